@@ -243,12 +243,23 @@ private:
 
   void enqueue(entry& call, stage at) {
     call.at = at;
-    queue_.emplace(position_of(call), &call);
+    queue_.emplace_hint(queue_.end(), position_of(call), &call);
+  }
+
+  /// Like `queue_.lower_bound`, but without a search in the usual case that the
+  /// result is at either end.
+  [[nodiscard]] auto seek(const position& wanted) const {
+    if (queue_.empty() || wanted <= queue_.begin()->first)
+      return queue_.begin();
+    return queue_.rbegin()->first < wanted ? queue_.end()
+                                           : queue_.lower_bound(wanted);
   }
 
   /// The first call at a stage, or null. `window` and `retry` require a key.
   [[nodiscard]] entry* first(stage at, std::string_view key = {}) const {
-    const auto i = queue_.lower_bound({at, key});
+    if (queue_.empty() || at < queue_.begin()->first.at)
+      return nullptr;
+    const auto i = seek({at, key});
     return i != queue_.end() && i->first.at == at && i->first.key == key
              ? i->second
              : nullptr;
@@ -257,7 +268,7 @@ private:
   entry* pop(stage at, std::string_view key = {}) {
     auto* call = first(at, key);
     if (call)
-      queue_.erase(queue_.lower_bound({at, key}));
+      queue_.erase(seek({at, key}));
     return call;
   }
 
@@ -356,9 +367,9 @@ private:
   /// Considers only the first queued call of each key.
   entry* take_oldest_for_window() {
     const entry* oldest = nullptr;
-    for (auto i = queue_.lower_bound({stage::window});
+    for (auto i = seek({stage::window});
          i != queue_.end() && i->first.at == stage::window;
-         i = queue_.upper_bound({stage::window, i->first.key, last_}))
+         i = seek({stage::window, i->first.key, last_ + 1}))
       if ((!oldest || i->second->id < oldest->id) && fits_window(*i->second))
         oldest = i->second;
     return oldest ? pop(stage::window, oldest->key) : nullptr;
