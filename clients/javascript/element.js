@@ -24,7 +24,7 @@ function themeOf({ colorScheme }) {
 function readToken(answer) {
   if (typeof answer === "string") return answer;
   if (!(answer instanceof Response)) throw new TypeError("getToken must return the token, as a string or a Response");
-  if (!answer.ok) throw new Error(`getToken got the status ${answer.status}`);
+  if (!answer.ok) throw new Error(`getToken returned HTTP status ${answer.status}`);
   return answer.text();
 }
 

@@ -35,7 +35,7 @@ export class CursorFile {
   save = cursor => (this.#lastSave = this.#lastSave.catch(() => {}).then(() => this.#write(cursor)));
 
   async #write(cursor) {
-    if (!cursor || typeof cursor !== "string") throw new TypeError("the cursor must be a string that is not empty");
+    if (!cursor || typeof cursor !== "string") throw new TypeError("the cursor must be a non-empty string");
     await sync(`${this.#path}.tmp`, "w", cursor);
     await rename(`${this.#path}.tmp`, this.#path);
     if (process.platform !== "win32")

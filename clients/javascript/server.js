@@ -52,7 +52,7 @@ function part(id) {
 function checkedUrl(url) {
   const { protocol, origin, pathname, href } = new URL(url);
   if (!/^https?:$/.test(protocol) || href !== origin + pathname)
-    throw new TypeError("url must be like http://127.0.0.1:8080 or " + "https://host.example/chat");
+    throw new TypeError("url must look like http://127.0.0.1:8080 or https://host.example/chat");
   return href.replace(/\/+$/, "");
 }
 
@@ -68,7 +68,7 @@ export class CaucusServer extends BatchCommands {
 
   constructor(options) {
     super();
-    if (!options.key) throw new TypeError("CaucusServer needs a key: `caucus admin key add NAME`");
+    if (!options.key) throw new TypeError("CaucusServer needs an API key; create one with `caucus admin key add NAME`");
     const {
       url,
       key,
@@ -152,7 +152,8 @@ export class CaucusServer extends BatchCommands {
 
   async command(op, fields = {}) {
     const { as } = checkedFields(fields);
-    if (as && as !== (this.#headers["Caucus-User"] ?? as)) throw new TypeError("as differs from the user of asUser()");
+    if (as && as !== (this.#headers["Caucus-User"] ?? as))
+      throw new TypeError("the `as` field differs from the user passed to asUser()");
     return (await this.#try("POST", "commands", { op, rid: 1, ...fields })).ok;
   }
 

@@ -17,7 +17,7 @@ function keyOf(secret) {
   const [, base64] = SECRET.exec(String(secret).trim()) ?? [];
   if (!base64)
     throw new TypeError(
-      "The webhook's secret is empty or malformed. Only the " + "first `caucus admin webhook add` prints it.",
+      "The webhook's secret is empty or malformed. Only the first `caucus admin webhook add` prints it.",
     );
   return crypto.subtle.importKey("raw", bytesOf(base64), { name: "HMAC", hash: "SHA-256" }, false, ["sign", "verify"]);
 }
@@ -54,6 +54,7 @@ export async function verifyWebhook(secret, headers, body, nowMs = Date.now()) {
   };
   const isFresh = /^\d+$/.test(timestamp) && Math.abs(nowMs / 1000 - Number(timestamp)) <= AGE_S_MAX;
   const checks = isFresh ? await Promise.all(header("webhook-signature").split(" ").map(isGood)) : [];
-  if (!checks.includes(true)) throw new CaucusError("bad_signature", "Caucus has not signed this.");
+  if (!checks.includes(true))
+    throw new CaucusError("bad_signature", "The webhook signature is invalid or has expired.");
   return JSON.parse(typeof body === "string" ? body : new TextDecoder().decode(body));
 }

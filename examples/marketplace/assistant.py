@@ -13,9 +13,9 @@ from caucus_chat.types import MessageEvent
 
 MODEL_URL = os.environ.get("OPENAI_BASE_URL")
 FIXED_ANSWER = (
-    "You can return any order within 14 days, and the seller pays for the parcel. "
+    "You can return any order within 14 days, and the seller pays for shipping. "
     "That is my answer to every question, until you set OPENAI_BASE_URL and "
-    "OPENAI_MODEL. Reload the page while I write, and you lose no word. Or press Stop."
+    "OPENAI_MODEL. Reload the page mid-stream: no text is lost. Or press Stop."
 )
 
 

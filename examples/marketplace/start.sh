@@ -2,7 +2,7 @@
 # Starts the marketplace and a node for it, whose data is deleted at the end.
 # Usage: start.sh FOLDER, with the programs caucusd and caucus in FOLDER.
 set -euo pipefail
-programs="$(realpath "${1:?name the folder of caucusd, or run: ./dev marketplace}")"
+programs="$(realpath "${1:?pass the directory that contains caucusd, or run: ./dev marketplace}")"
 cd "$(dirname "${BASH_SOURCE[0]}")"
 root="$(cd ../.. && pwd)"
 . "$root/scripts/lib.sh"

@@ -29,18 +29,19 @@ export function checkedOptions(options, ...known) {
     if (!known.includes(name)) throw new TypeError(`unknown option ${name}; known: ${known.join(", ")}`);
     if (typeof value === "number" && !Number.isFinite(value)) throw new TypeError(`${name} must not be ${value}`);
     // Without the list, every member could click.
-    if (name === "for" && !Array.isArray(value)) throw new TypeError("for must be a list of user names");
+    if (name === "for" && !Array.isArray(value)) throw new TypeError("`for` must be an array of usernames");
   }
   return options;
 }
 
 /** Returns the fields of a command of the protocol. */
 export function checkedFields(fields = {}) {
-  for (const name of ["op", "rid"]) if (name in fields) throw new TypeError(`${name} cannot be a field of a command`);
+  for (const name of ["op", "rid"])
+    if (name in fields) throw new TypeError(`${name} is reserved and cannot be used as a command field`);
   // The node checks the characters: a page may pass on what a user has typed.
   for (const name of SUBJECTS)
     if (name in fields && (typeof fields[name] !== "string" || fields[name] === ""))
-      throw new TypeError(`${name} must be a string that is not empty`);
+      throw new TypeError(`${name} must be a non-empty string`);
   return fields;
 }
 
@@ -48,5 +49,5 @@ export function checkedFields(fields = {}) {
  * shows it. */
 export function bearer(token, name = "the token") {
   if (typeof token === "string" && /^[!-~]+$/.test(token)) return `Bearer ${token}`;
-  throw new TypeError(`${name} is empty, or has a space, a newline or another ` + "character that it cannot have");
+  throw new TypeError(`${name} is empty or contains whitespace or another invalid character`);
 }

@@ -19,7 +19,7 @@ const REPLY_TIMEOUT_MS = 17_000;
 /** Tests the connection: the node answers at once, and nothing changes. */
 const PROBE = ["presence.unwatch", { conv: "g:0" }];
 const PROBE_TIMEOUT_MS = 3_000;
-const NO_ANSWER = { code: "no_answer", text: "The server has not answered.", retry: true };
+const NO_ANSWER = { code: "no_answer", text: "The server did not respond.", retry: true };
 const OPEN_TIMEOUT_MS = 10_000;
 
 export class Connection {
@@ -72,7 +72,8 @@ export class Connection {
     const rid = this.#nextRid++;
     const text = toJson({ op, rid, ...fields });
     // The node would close the connection, and again after each retry.
-    if (bytesOf(text) > FRAME_BYTES_MAX) throw new CaucusError("too_large", "This is too long.");
+    if (bytesOf(text) > FRAME_BYTES_MAX)
+      throw new CaucusError("too_large", "The request exceeds the maximum frame size.");
     return new Promise((resolve, reject) => {
       const asked = { rid, text, resolve, reject, page: PAGE_OPS.has(op) };
       if (this.#mayAsk(asked)) this.#ask(asked);
@@ -143,7 +144,7 @@ export class Connection {
     const hasCulprit = isOwnFault(code) && this.#waiting.size > 0;
     const error =
       hasCulprit && waiting.length === 1
-        ? new CaucusError("bad_request", "The server cannot read this.")
+        ? new CaucusError("bad_request", "The server could not parse the request.")
         : CaucusError.disconnected();
     this.#waiting.clear();
     this.#held = [];

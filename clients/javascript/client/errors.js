@@ -38,7 +38,7 @@ export class CaucusError extends Error {
       code = "unavailable",
       reason,
       err,
-      detail = `The server answered ${status}.`,
+      detail = `The server responded with HTTP ${status}.`,
     } = await response.json().catch(() => ({}));
     return new CaucusError(code, detail, {
       reason,
@@ -55,13 +55,13 @@ export class CaucusError extends Error {
     const text = String(cause.message || cause.code).trim();
     return LASTING_CODE.test(cause.code) || LASTING_TEXT.test(text)
       ? CaucusError.cannotConnect(cause)
-      : new CaucusError("disconnected", `The connection has failed: ${text}`, { retry: true, cause });
+      : new CaucusError("disconnected", `The connection failed: ${text}`, { retry: true, cause });
   }
 
   /** Another attempt would fail in the same way. */
   static cannotConnect(cause) {
     const hint = /wrong version number|packet length too long/.test(cause.message)
-      ? "This port does not speak TLS. "
+      ? "This port does not use TLS. "
       : "";
     return new CaucusError("cannot_connect", `Cannot connect. ${hint}${cause.message.trim()}`, { cause });
   }

@@ -18,7 +18,7 @@ export async function fetchJson(fetch, url, options) {
   try {
     return JSON.parse(text);
   } catch {
-    throw new CaucusError("cannot_connect", "The answer is not JSON. Is this the address of Caucus?");
+    throw new CaucusError("cannot_connect", "The response is not JSON. Check that the URL points to a Caucus server.");
   }
 }
 

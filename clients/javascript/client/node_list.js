@@ -21,7 +21,7 @@ export class NodeList {
   /** Throws a TypeError if there is no address. */
   constructor(bases, timers = realTimers) {
     this.#bases = [...new Set([bases].flat())];
-    if (this.#bases.length === 0) throw new TypeError("the list of addresses is empty");
+    if (this.#bases.length === 0) throw new TypeError("the list of URLs is empty");
     this.current = this.#bases[0];
     this.#timers = timers;
   }

@@ -88,7 +88,10 @@ export class Sender {
     at,
   }) {
     if (this.#timers.now() - at > AGE_MAX_MS)
-      throw new CaucusError("expired", "It has waited for days. Check whether " + "an earlier attempt has arrived.");
+      throw new CaucusError(
+        "expired",
+        "The message was queued too long to retry safely. Check whether it was already delivered.",
+      );
     return this.#preconditions.request("msg.send", {
       conv,
       cid,

@@ -23,11 +23,11 @@ export async function finishSignOn(base, fields, fetch = globalThis.fetch) {
   const answer = new URL(url).searchParams;
   const { state, verifier, redirect_uri } = attempt ?? {};
   if (!state || answer.get("state") !== state)
-    throw new CaucusError("forbidden", "This login did not begin here. Please start again.");
+    throw new CaucusError("forbidden", "This login was not started in this browser tab. Please start again.");
   if (!answer.get("code"))
     throw new CaucusError(
       "forbidden",
-      `The identity provider says: ${answer.get("error_description") ?? answer.get("error")}`,
+      `The identity provider returned an error: ${answer.get("error_description") ?? answer.get("error")}`,
     );
   return post(nodesOf(base).once(fetch), "/api/v1/oidc/finish", {
     redirect_uri,

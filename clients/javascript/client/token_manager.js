@@ -152,10 +152,10 @@ export class TokenManager {
         timer = timers.set(() => reject(new Error("no answer")), RENEW_TIMEOUT_MS);
         Promise.resolve(renewToken(token)).then(resolve, reject);
       });
-      if (typeof next?.token !== "string" || next.token === "") throw new TypeError("it must return {token}");
+      if (typeof next?.token !== "string" || next.token === "") throw new TypeError("renewToken must return {token}");
       return next;
     } catch (cause) {
-      throw new CaucusError("no_token", `renewToken has failed: ${cause}`, { retry: cause?.retry !== false, cause });
+      throw new CaucusError("no_token", `renewToken failed: ${cause}`, { retry: cause?.retry !== false, cause });
     } finally {
       timers.clear(timer);
     }

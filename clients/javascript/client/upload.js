@@ -71,7 +71,7 @@ export class Upload {
     this.#id ??= headers.get("Location")?.split("/").at(-1);
     this.#offset = parseInt(headers.get("Upload-Offset"), 10);
     if (!this.#id || Number.isNaN(this.#offset))
-      throw new CaucusError("cannot_connect", "The answer lacks the headers of tus.");
+      throw new CaucusError("cannot_connect", "The upload response is missing the tus protocol headers.");
     if (this.#offset > this.#furthest) {
       this.#furthest = this.#offset;
       this.#stall = null;

@@ -84,7 +84,7 @@ class Client(unittest.IsolatedAsyncioTestCase):
         for url, cause in (
             (host, "valid URI"),
             (f"ws://{host}/other", "404"),
-            (f"wss://{host}/ws", "does not speak TLS"),
+            (f"wss://{host}/ws", "does not use TLS"),
         ):
             with self.assertRaisesRegex(CaucusError, f"cannot_connect: .*{cause}"):
                 async with CaucusClient(url, "new"):

@@ -179,7 +179,7 @@ class Server(unittest.IsolatedAsyncioTestCase):
         server = await self.enterAsyncContext(await asyncio.start_server(refuse, "127.0.0.1", 0))
         port = server.sockets[0].getsockname()[1]
         async with CaucusServer(f"https://127.0.0.1:{port}", "ck_1") as caucus:
-            with self.assertRaisesRegex(CaucusError, "does not speak TLS") as raised:
+            with self.assertRaisesRegex(CaucusError, "does not use TLS") as raised:
                 await caucus.user("ann")
         self.assertFalse(raised.exception.retry)
 

@@ -32,13 +32,13 @@ describe("a wrong address", () => {
   const serverAt = (url, options) => new CaucusServer({ url, key: "ck_1", timers: new FakeTimers(), ...options });
 
   it("is an error for a back end and for a login", async () => {
-    const noTls = { code: "cannot_connect", retry: false, message: /does not speak TLS/ };
+    const noTls = { code: "cannot_connect", retry: false, message: /does not use TLS/ };
     await assert.rejects(serverAt(`https://${host}`).user("ann"), noTls);
     await assert.rejects(serverAt(`https://${host}`).events().next(), noTls);
     await assert.rejects(login(`https://${host}`, {}), noTls);
     await assert.rejects(serverAt(`http://${host}`).user("ann"), /not JSON/);
     await assert.rejects(serverAt(`http://${host}/moved`).send("a:1", {}), /301/);
-    await assert.rejects(renew(`http://${host}`, { token: "a\n" }), /newline/);
+    await assert.rejects(renew(`http://${host}`, { token: "a\n" }), /whitespace/);
   });
 
   it("is tried again if nobody listens, and the error says so", async () => {
@@ -52,7 +52,7 @@ describe("a wrong address", () => {
 
   it("stops a client, whose calls get the cause", async () => {
     for (const [url, message] of [
-      [`wss://${host}/ws`, /does not speak TLS/],
+      [`wss://${host}/ws`, /does not use TLS/],
       [`ws://${host}/other`, /response: 200/],
       ["no address", /Invalid URL/],
     ]) {

@@ -27,7 +27,7 @@ class TextSource {
 
   constructor(pieces, timers) {
     const iterate = pieces?.[Symbol.asyncIterator] ?? pieces?.[Symbol.iterator];
-    if (!iterate) throw new TypeError("stream needs an iterable of text");
+    if (!iterate) throw new TypeError("stream needs an iterable of strings");
     this.#iterator = iterate.call(pieces);
     this.#timers = timers;
   }
@@ -108,7 +108,7 @@ function commandsFor(persist, conv, options) {
 }
 
 const bytesOf = text => new TextEncoder().encode(text).length;
-const otherWriterError = () => new CaucusError("conflict", "Another writer has this message.");
+const otherWriterError = () => new CaucusError("conflict", "Another client is streaming to this message.");
 
 /** Appends the source from `offset` on, and closes the message. `isShared`:
  * another instance of the back end may be writing to it. */
@@ -140,12 +140,12 @@ async function writeAll(message, seq, source, { offset = 0, isShared = false } =
 }
 
 function checkArguments(pieces, { body, cid, resume }) {
-  if (body?.text !== undefined) throw new TypeError("body must not have a text: it comes from the iterator");
+  if (body?.text !== undefined) throw new TypeError("body.text must not be set: the text comes from the iterator");
   if (resume === undefined) return;
   if (resume !== "continue" && resume !== "replace") throw new TypeError('resume must be "continue" or "replace"');
   // An iterator would begin again, and so double the text.
   if (!cid || typeof pieces !== "function")
-    throw new TypeError("resume needs a cid, and a function that returns the pieces");
+    throw new TypeError("resume needs a cid, and a function that returns the chunks");
 }
 
 /** See `CaucusClient.stream`. `persist(op, fields)` repeats a command until it

@@ -34,7 +34,7 @@ def checked_fields(fields: dict[str, Any]) -> dict[str, Any]:
     """Returns the fields of a command of the protocol."""
     for name in ("op", "rid"):
         if name in fields:
-            raise TypeError(f"{name} cannot be a field of a command")
+            raise TypeError(f"{name} is reserved and cannot be used as a command field")
     # With None in one of these, a command can mean something else.
     for name in ("as", "conv", "user"):
         if name in fields:

@@ -100,9 +100,9 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self.rights: list[Right] = []  # the user's own; always up to date
         self._urls = [url] if isinstance(url, str) else list(url)
         if not self._urls:
-            raise ValueError("the client needs an address")
+            raise ValueError("the client needs a server URL")
         if not (callable(token) or (isinstance(token, str) and token)):
-            raise ValueError("the client needs a token, or a function that gets one")
+            raise ValueError("the client needs a token, or a callback that returns one")
         self._url = self._urls[0]  # of the newest session
         self._useless: set[str] = set()  # addresses that can never work
         self._refusals = 0  # of tokens, since the last session
@@ -370,13 +370,13 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
                 answer = self._token()
                 token = await answer if inspect.isawaitable(answer) else answer
             if not (isinstance(token, str) and token):
-                raise TypeError("it must return the token as a str")
+                raise TypeError("the token callback must return a str")
             return token
         except Exception as error:
             if isinstance(error, CaucusError) and not error.retry:
                 raise
-            _log.warning("the function for tokens has failed: %r", error)
-            raise CaucusError("no_token", f"the function for tokens has failed: {error!r}", retry=True) from error
+            _log.warning("the token callback failed: %r", error)
+            raise CaucusError("no_token", f"the token callback failed: {error!r}", retry=True) from error
 
     async def _begin_now(self, connection: Connection) -> None:
         """Lists the conversations once, because `since` needs all their heads."""

@@ -39,7 +39,7 @@ class Connection:
         rid = next(self._rids)
         frame = to_json({"op": op, "rid": rid, **fields})
         if len(frame) > _FRAME_BYTES_MAX:
-            raise CaucusError("too_large", "this is too long")
+            raise CaucusError("too_large", "the request exceeds the maximum frame size")
         reply: asyncio.Future[dict[str, Any]] = asyncio.get_running_loop().create_future()
         self._waiting[rid] = reply
         try:

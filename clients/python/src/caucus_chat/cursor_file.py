@@ -31,7 +31,7 @@ class CursorFile:
     def save(self, cursor: str) -> None:
         """Blocks until the cursor is on disk."""
         if not cursor or not isinstance(cursor, str):
-            raise TypeError("the cursor must be a str that is not empty")
+            raise TypeError("the cursor must be a non-empty str")
         with open(f"{self._path}.tmp", "w", encoding="utf-8") as file:
             file.write(cursor)
             file.flush()

@@ -65,11 +65,11 @@ class CaucusError(Exception):
         if type(cause) in (ssl.SSLError, ssl.SSLCertVerificationError):
             lasting = True
             if getattr(cause, "reason", "") in _NO_TLS:
-                text = f"this port does not speak TLS: {text}"
+                text = f"this port does not use TLS: {text}"
         result = (
             cls("cannot_connect", text)
             if lasting
-            else cls("disconnected", f"the connection has failed: {text}", retry=True)
+            else cls("disconnected", f"the connection failed: {text}", retry=True)
         )
         result.__cause__ = error
         return result

@@ -44,7 +44,7 @@ class _Upload:
             self._content.seek(offset)
             chunk = await asyncio.to_thread(self._content.read, min(_CHUNK_BYTES, self._size - offset))
             if not chunk:
-                raise ValueError("the file has become shorter during its upload")
+                raise ValueError("the file was truncated during the upload")
             answer = await self._send(
                 access,
                 "PATCH",
@@ -112,7 +112,7 @@ class FileCommands(Commands):
         `into` may have a part of them."""
         links = (await self.file_links([file_id]))["links"]
         if not links:
-            raise CaucusError("message_not_found", "there is no such file")
+            raise CaucusError("message_not_found", "file not found")
         path = links[0]["path"].removeprefix("/api/v1/")
         with network_errors():
             async with (

@@ -30,7 +30,7 @@ Urls = str | Iterable[str]
 def _checked_url(url: str) -> str:
     """Returns the node's address without a slash at its end."""
     if not re.fullmatch(r"https?://[^\s/?#@]+(/[^\s?#]*)?", url):
-        raise ValueError("url must be like http://127.0.0.1:8080 or https://host.example/chat")
+        raise ValueError("url must look like http://127.0.0.1:8080 or https://host.example/chat")
     return url.rstrip("/")
 
 
@@ -50,7 +50,7 @@ class NodeList:
         # Requests go to the first one.
         self._urls = [_checked_url(url) for url in ([urls] if isinstance(urls, str) else urls)]
         if not self._urls:
-            raise ValueError("the list of addresses is empty")
+            raise ValueError("the list of URLs is empty")
         self._http = httpx.AsyncClient(timeout=_ANSWER_S, transport=transport, headers=headers)
         # Requests that hang can fill a pool, so probes have their own.
         self._probes = self._http if len(self._urls) == 1 else httpx.AsyncClient(transport=transport)

@@ -84,7 +84,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     async def command(self, op: str, /, **fields: Any) -> dict[str, Any]:
         """Sends any command of the protocol, once. Returns its `ok`."""
         if self._user and fields.get("as", self._user) != self._user:
-            raise ValueError("as differs from the user of as_user()")
+            raise ValueError("the `as` field differs from the user passed to as_user()")
         checked_fields(fields)
         answer = await self._try("POST", "commands", {"op": op, "rid": 1, **fields})
         return cast(dict[str, Any], answer["ok"])

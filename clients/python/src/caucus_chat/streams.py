@@ -24,7 +24,7 @@ _ABORT_S = 5.0
 """If a failed stream cannot be closed in this time, the node closes it later."""
 _UNUSED_SEQ = 2**53 - 1
 """No message has this seq."""
-_OTHER_WRITER = "another writer has this message"
+_OTHER_WRITER = "another client is streaming to this message"
 
 Source = AsyncIterable[str] | AsyncIterable[bytes]
 ResumableSource = Callable[[str], Source]
@@ -158,14 +158,14 @@ class StreamCommands(Commands):
         )
         if resume is None:
             if not isinstance(source, AsyncIterable):
-                raise TypeError("source must be an async iterator of text")
+                raise TypeError("source must be an async iterator of str")
             seq = (await send(cid=cid))["seq"]
             return await self._write_all(conv, seq, body["text"], source, author, is_shared=False)
         if resume not in ("continue", "replace"):
             raise TypeError('resume must be "continue" or "replace"')
         # An iterator would begin again, and so double the text.
         if not cid or not callable(source) or body["text"]:
-            raise TypeError("resume needs a cid, a function that returns the source, and a body without a text")
+            raise TypeError("resume needs a cid, a function that returns the source, and a body without `text`")
         seq, found = await self._resume_message(conv, send, cid, resume, author)
         if not isinstance(found, str):
             return {"conv": conv, "seq": seq, "status": found["status"], "length": found["length"]}

@@ -26,7 +26,7 @@ def error_of(response: httpx.Response) -> CaucusError:
         code, text = problem["code"], problem.get("detail", "")
     except (ValueError, TypeError, KeyError):
         problem = {}
-        code, text = "unavailable", f"the server answered {response.status_code}"
+        code, text = "unavailable", f"the server responded with HTTP {response.status_code}"
     wait = response.headers.get("Retry-After", "")
     return CaucusError(
         code,
@@ -41,9 +41,7 @@ def error_of(response: httpx.Response) -> CaucusError:
 def bearer(token: str) -> dict[str, str]:
     """Returns the header that carries a token or a key."""
     if not isinstance(token, str) or not re.fullmatch("[!-~]+", token):
-        raise ValueError(
-            "the token or key is empty, or has a space, a newline or another character that it cannot have"
-        )
+        raise ValueError("the token or key is empty or contains whitespace or another invalid character")
     return {"Authorization": f"Bearer {token}"}
 
 
@@ -64,4 +62,6 @@ async def send_request(
     try:
         return cast(dict[str, Any], response.json())
     except ValueError:
-        raise CaucusError("cannot_connect", "the answer is not JSON; is this the address of Caucus?") from None
+        raise CaucusError(
+            "cannot_connect", "the response is not JSON; check that the URL points to a Caucus server"
+        ) from None

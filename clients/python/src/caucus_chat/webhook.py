@@ -51,5 +51,5 @@ def verify_webhook(secret: str, headers: Mapping[str, str], body: str | bytes, *
     if not abs(age) <= _AGE_MAX_S or not any(
         hmac.compare_digest(expected.encode(), signature.encode(errors="replace")) for signature in signatures
     ):
-        raise CaucusError("bad_signature", "Caucus has not signed this")
+        raise CaucusError("bad_signature", "the webhook signature is invalid or has expired")
     return json.loads(body)
