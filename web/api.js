@@ -30,11 +30,11 @@ function textOf(error) {
       return t("Too many attempts from your network. Wait a minute.");
     case "unavailable":
     case "shutting_down":
-      return t("The server cannot answer right now. Try again in a moment.");
+      return t("The server is temporarily unavailable. Try again in a moment.");
     case "disconnected":
       return t("The server cannot be reached. Check your connection.");
     case "forbidden": // only the server's text names the cause, such as a proxy's Host header
-      return isEnglish() ? error.message : t("The server does not accept this: {detail}", { detail: error.message });
+      return isEnglish() ? error.message : t("The server rejected the request: {detail}", { detail: error.message });
     default:
       return errorText(error);
   }
@@ -78,9 +78,7 @@ export async function inviteInfo(code) {
   try {
     return await ask(account.inviteInfo, { code });
   } catch (error) {
-    throw error.retry
-      ? error
-      : new Error(t("This server does not know it. Check that it is complete, or ask for a " + "new one."));
+    throw error.retry ? error : new Error(t("The link is invalid. Check that it is complete, or ask for a new one."));
   }
 }
 
@@ -108,7 +106,7 @@ export async function resetPassword(code, user, password) {
 }
 
 const signOnWords = () => ({
-  unavailable: t("Single sign-on does not work right now. Try again in a moment."),
+  unavailable: t("Single sign-on is temporarily unavailable. Try again in a moment."),
 });
 
 export function startSignOn(redirect_uri) {
@@ -158,12 +156,7 @@ export async function login(user, password) {
 /** Returns a session that counts as a recent login. It continues the login of `token`. */
 export function confirmPassword({ user, token }, password) {
   const logInWith = fields =>
-    askForToken(
-      user,
-      account.login,
-      { user, password, ...fields },
-      { bad_credentials: t("This is not your password.") },
-    );
+    askForToken(user, account.login, { user, password, ...fields }, { bad_credentials: t("Incorrect password.") });
   // During a rolling upgrade, a node of 1.0.0 rejects the field `token`.
   return logInWith({ token }).catch(error => (error.code === "bad_request" ? logInWith({}) : Promise.reject(error)));
 }
@@ -174,7 +167,7 @@ export async function changePassword({ token }, password, new_password) {
     await ask(
       account.changePassword,
       { token, password, new_password },
-      { bad_credentials: t("This is not your current password.") },
+      { bad_credentials: t("The current password is incorrect.") },
     ),
   );
 }

@@ -283,7 +283,7 @@ async function start() {
   }
   await ready;
   document.title = `${t("Chat")} · Caucus`;
-  if (parent === window) showText(t("This page shows a conversation inside another page."));
+  if (parent === window) showText(t("This page is meant to be embedded in another website."));
 }
 
 start();

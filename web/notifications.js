@@ -86,7 +86,7 @@ export class Notifications {
     // Browsers have service workers only over HTTPS and on localhost.
     if (!this.#workers) throw new Error(t("This browser cannot show notifications for this page."));
     if ((await this.#ask()) !== "granted")
-      throw new Error(t("Your browser does not allow notifications from this " + "page."));
+      throw new Error(t("Your browser does not allow notifications from this page."));
     await this.#workers.register(WORKER);
     const { pushManager } = await this.#workers.ready;
     const subscription = await pushManager.subscribe({

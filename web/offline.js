@@ -20,7 +20,7 @@ export function showOfflineNotice() {
   function draw() {
     text.textContent = isLogoutPending
       ? t("Your logout has not reached the server. Your session stays valid until this page reconnects.")
-      : t("You are offline. Logging in needs a network.");
+      : t("You are offline. Connect to a network to log in.");
     if (isLogoutPending || !navigator.onLine) document.body.append(notice);
     else notice.remove();
   }

@@ -41,7 +41,7 @@ export function adminPage(store, operate, signal) {
     },
     { signal },
   );
-  const back = h("a", { class: "icon-button", href: `${BASE}/`, "aria-label": t("Back to the chat") }, icon("back"));
+  const back = h("a", { class: "icon-button", href: `${BASE}/`, "aria-label": t("Back to chat") }, icon("back"));
   return [
     banner.element,
     h("main", { class: "admin" }, h("header", {}, back, h("h1", {}, t("Administration"))), body),

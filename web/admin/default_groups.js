@@ -4,7 +4,7 @@ import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
 export function defaultGroupRow(box) {
-  return h("label", { class: "check-row" }, box, t("Newcomers join this group automatically"));
+  return h("label", { class: "check-row" }, box, t("Add new users to this group automatically"));
 }
 
 /** Reads the setting first, because `hello` may be old. */

@@ -60,7 +60,7 @@ function manageGroup(group, tab, list) {
     members.element,
     client.hello.operator && defaultSwitch(group, tab, attempt),
     problem,
-    textButton(client.conversations.has(conv) ? t("Open the group") : t("Join the group"), enter),
+    textButton(client.conversations.has(conv) ? t("View group") : t("Join group"), enter),
   );
   dialog.classList.add("group-dialog");
   dialog.addEventListener(
@@ -79,7 +79,7 @@ function rowOf(group, tab, list) {
     avatarOf(group, tab.store),
     recordText(
       nameOf(group),
-      group.open ? tc("group", "Open") : tc("group", "Closed"),
+      group.open ? tc("group", "Public") : tc("group", "Private"),
       membersText(group.members),
       t("since {time}", { time: shortTimeOf(group.created) }),
     ),

@@ -22,9 +22,9 @@ const roleNames = () => ({ service: t("Service"), admin: t("Admin") });
 async function removeKey(name, operate) {
   if (
     await ask({
-      title: t("Remove the key “{name}”?", { name }),
+      title: t("Remove the API key “{name}”?", { name }),
       button: t("Remove"),
-      text: t("Its program loses access at once. What it has made stays."),
+      text: t("Apps that use this key lose access immediately. Everything created with it is kept."),
     })
   )
     await operate("DELETE", `admin/keys/${name}`);
@@ -48,17 +48,18 @@ async function revokeOnce(name, operate) {
 async function revokeKey(name, operate) {
   if (
     !(await ask({
-      title: t("Was the key “{name}” stolen?", { name }),
+      title: t("Revoke the compromised API key “{name}”?", { name }),
       button: t("Revoke everything"),
       text: t(
-        "This removes the key, and all logins, passwords, admin roles and " +
-          "webhooks that it has made, also those that your own program made.",
+        "This removes the key and all sessions, passwords, admin roles and webhooks created with it, " +
+          "including legitimate ones.",
       ),
     }))
   )
     return;
   for (let pass = 1; await revokeOnce(name, operate); ++pass)
-    if (pass === REVOKE_PASSES_MAX) throw new Error(t("The key still makes new things. Check the cluster."));
+    if (pass === REVOKE_PASSES_MAX)
+      throw new Error(t("The key is still being used to make changes. Check the cluster's health."));
 }
 
 function rowOf({ name, role, expires, used }, operate, list) {
@@ -80,7 +81,7 @@ function rowOf({ name, role, expires, used }, operate, list) {
     h(
       "span",
       { class: "record-actions" },
-      textButton(t("Stolen?"), run(revokeKey)),
+      textButton(t("Revoke"), run(revokeKey)),
       textButton(t("Remove"), run(removeKey), "quiet danger"),
     ),
   );
@@ -105,19 +106,19 @@ function keyForm(operate, list) {
       expires_s: Number(end.value),
     });
     name.value = "";
-    showSecret(t("The key “{name}”", { name: made.name }), made.key);
+    showSecret(t("API key “{name}”", { name: made.name }), made.key);
     await list.reload();
   }
   return actionForm(
     { button: t("Create key"), action },
-    h("div", { class: "field-row" }, field(t("Name"), name), field(t("Role"), role), field(t("Ends"), end)),
+    h("div", { class: "field-row" }, field(t("Name"), name), field(t("Role"), role), field(t("Expires"), end)),
   );
 }
 
 export function keysTab({ operate }) {
   const list = new PagedList({
-    label: t("Keys"),
-    empty: t("No keys yet."),
+    label: t("API keys"),
+    empty: t("No API keys yet."),
     rowOf: key => rowOf(key, operate, list),
     load: async () => ({ items: (await operate("GET", "admin/keys")).keys }),
   });
@@ -129,8 +130,8 @@ export function keysTab({ operate }) {
       "p",
       { class: "hint" },
       t(
-        "A program logs in with a key. A service may read " +
-          "and write in every conversation. An admin manages people, groups and nodes.",
+        "Bots and backends authenticate with API keys. A service key can read and post in every " +
+          "conversation. An admin key manages users, groups and nodes.",
       ),
     ),
     keyForm(operate, list),

@@ -16,10 +16,10 @@ import { PagedList, recordText } from "../ui/paged_list.js";
 
 const roles = () => ({
   member: { label: t("Member"), text: t("Members cannot open this page.") },
-  admin: { label: t("Admin"), text: t("Admins manage people, and can read and change every group.") },
+  admin: { label: t("Admin"), text: t("Admins manage users, and can read and change every group.") },
   operator: {
     label: t("Operator"),
-    text: t("Operators control the whole server. With a key, they can " + "read every conversation."),
+    text: t("Operators control the whole server. With an API key, they can read every conversation."),
   },
 });
 
@@ -71,7 +71,7 @@ async function toggleDisabled(person, tab) {
     (await ask({
       title: t("Disable {name}?", { name: person.name }),
       button: t("Disable"),
-      text: t("They are logged out and cannot log in again. Their messages stay."),
+      text: t("The user will be logged out and cannot log in again. Their messages are kept."),
     }))
   )
     await change(person, tab, { disabled: !person.disabled });
@@ -85,14 +85,14 @@ async function resetPassword({ user, name, claimed }, { client }) {
     h(
       "p",
       { class: "hint centered" },
-      t("Send it only to {username}. It works once, until {time}.", {
+      t("Send this link only to {username}. It works once, until {time}.", {
         username: `@${user}`,
         time: shortTimeOf(expires),
       }),
       " ",
       claimed
-        ? t("Using it logs them out everywhere, and tells them that you made it.")
-        : t("Whoever uses it gets this account, with all its conversations."),
+        ? t("Using the link logs the user out everywhere and shows them that you created it.")
+        : t("Anyone who uses the link gets access to this account and all its conversations."),
     ),
   );
 }
@@ -114,19 +114,18 @@ async function removeSecondFactor(person, { operate, store, list }) {
   const { user, name } = person;
   if (
     !(await ask({
-      title: t("Remove the second factor of {name}?", { name }),
-      button: t("Remove"),
-      text: t(
-        "They are logged out, and can log in with their password alone. " +
-          "Make sure that the request really comes from them.",
-      ),
+      title: t("Reset two-factor authentication for {name}?", { name }),
+      button: t("Reset 2FA"),
+      text: t("The user will be logged out and can then log in with only a password. Verify their identity first."),
     }))
   )
     return;
   const { removed } = await operate("DELETE", `admin/users/${encodeURIComponent(user)}/second-factor`);
   showChanged({ ...person, second_factor: false }, { list });
   store.emit("problem", {
-    text: removed ? t("{name} no longer has a second factor.", { name }) : t("{name} has no second factor.", { name }),
+    text: removed
+      ? t("Two-factor authentication is now off for {name}.", { name })
+      : t("{name} has not set up two-factor authentication.", { name }),
   });
 }
 
@@ -203,8 +202,8 @@ function menuOf(person, tab) {
       (operator || person.role === "member") && { label: t("Reset password"), icon: "key", run: run(resetPassword) },
     operator &&
       !person.claimed &&
-      !person.disabled && { label: t("Make password link"), icon: "key", run: run(resetPassword) },
-    operator && person.claimed && { label: t("Remove second factor"), icon: "lock", run: run(removeSecondFactor) },
+      !person.disabled && { label: t("Create password link"), icon: "key", run: run(resetPassword) },
+    operator && person.claimed && { label: t("Reset 2FA"), icon: "lock", run: run(removeSecondFactor) },
     canLogIn && { label: t("End sessions"), icon: "devices", run: run(endSessions) },
     { label: person.disabled ? t("Enable") : t("Disable"), icon: "block", run: run(toggleDisabled) },
     !person.operator && { label: t("Remove"), icon: "trash", run: run(removePerson) },
@@ -221,7 +220,11 @@ function rowOf(person, tab) {
     "li",
     { "data-user": user },
     personAvatar(user, tab.store),
-    recordText(name, `@${user}`, isMe ? t("you") : last_seen > 0 && t("seen {time}", { time: shortTimeOf(last_seen) })),
+    recordText(
+      name,
+      `@${user}`,
+      isMe ? t("you") : last_seen > 0 && t("last seen {time}", { time: shortTimeOf(last_seen) }),
+    ),
     disabled && disabledBadge(),
     !disabled && !person.claimed && h("span", { class: "role" }, t("Unclaimed")),
     person.second_factor && h("span", { class: "role" }, t("2FA")),
@@ -237,7 +240,7 @@ export function peopleTab({ client, store, operate }) {
   const search = h("input", { type: "search", maxlength: 64, autocomplete: "off", onInput: () => list.reloadSoon() });
   const list = new PagedList({
     label: t("People"),
-    empty: t("Nobody found."),
+    empty: t("No users found."),
     rowOf: person => rowOf(person, { client, store, operate, list }),
     load: async after => {
       const { users, next } = await client.users({ text: search.value.trim() || undefined, after });

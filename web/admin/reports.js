@@ -46,10 +46,10 @@ function reportedFile(file, store) {
       h(
         "details",
         {},
-        h("summary", {}, t("Show the picture")),
-        linkedImage(file.id, store, t("Reported picture")),
+        h("summary", {}, t("Show image")),
+        linkedImage(file.id, store, t("Reported image")),
         // The sender has made it, so it may show something else.
-        file.thumbnail && linkedImage(file.thumbnail, store, t("Its thumbnail")),
+        file.thumbnail && linkedImage(file.thumbnail, store, t("Thumbnail")),
       ),
   ];
 }
@@ -59,8 +59,8 @@ function describeAuthor(message, profiles) {
   const person = user => `${isolate(profiles.bareNameOf(user))} (${isolate(`@${user}`)})`;
   if (!hook) return person(from);
   // The creator comes first, because the poster chooses the rest.
-  const program = profiles.authorOf(message);
-  return hook_creator ? t("{name} through {program}", { name: person(hook_creator), program }) : program;
+  const bot = profiles.authorOf(message);
+  return hook_creator ? t("{name} via {bot}", { name: person(hook_creator), bot }) : bot;
 }
 
 function rowOf(report, store, list) {
@@ -69,7 +69,7 @@ function rowOf(report, store, list) {
   const isDirect = conv.startsWith("d:");
   const name = profiles.nameOf(reporter);
   const origin = isDirect
-    ? t("Reported by {name} in a direct conversation", { name })
+    ? t("Reported by {name} in a direct message", { name })
     : t("Reported by {name} in “{title}”", { name, title: nameOf(report) });
   const run = action => () => list.attempt(() => action(report, client, list)).then(() => store.emit("reports"));
   return h(
@@ -121,7 +121,11 @@ export function reportsTab({ client, store }) {
   return h(
     "div",
     {},
-    h("p", { class: "hint" }, t("A report keeps its message and files until you close it, or for 90 days.")),
+    h(
+      "p",
+      { class: "hint" },
+      t("A reported message and its files are kept until you close the report, for at most 90 days."),
+    ),
     list.element,
   );
 }

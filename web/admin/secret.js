@@ -12,7 +12,7 @@ export function showSecret(title, value) {
     h(
       "div",
       { class: "card-form" },
-      field(t("Secret"), input, t("Copy it now. Nobody can show it again.")),
+      field(t("Secret"), input, t("Copy this secret now. It will not be shown again.")),
       copyButton(t("Copy"), input),
     ),
   );

@@ -16,8 +16,8 @@ function notesOf({ name, source, options, problem }) {
       ? t("Node {node} has “{value}”.", option)
       : t("Node {node} ignores its option “{value}”.", option);
   return [
-    source === "option" && t("Fixed by the node’s option {option}.", { option: `--${name}` }),
-    source === "undecided" && t("The nodes have not agreed. Please choose."),
+    source === "option" && t("Locked by the node option {option}.", { option: `--${name}` }),
+    source === "undecided" && t("The nodes have different values. Choose one."),
     ...options.map(optionText),
     problem && t("Not in use: {reason}.", { reason: problem }),
   ].filter(Boolean);
@@ -54,7 +54,7 @@ async function putSetting(name, change, operate) {
     return await operate("PUT", path, change);
   } catch (error) {
     if (error.code !== "conflict") throw error;
-    if (await ask({ title: t("Remove data for good?"), text: error.message, button: t("Remove") }))
+    if (await ask({ title: t("Permanently delete data?"), text: error.message, button: t("Remove") }))
       return operate("PUT", path, { ...change, confirm: true });
   }
 }
@@ -110,7 +110,7 @@ export function settingsTab({ operate }) {
   return h(
     "div",
     { class: "stacked" },
-    h("p", { class: "hint" }, t("A change holds on all nodes at once, without a restart.")),
+    h("p", { class: "hint" }, t("Changes apply to all nodes immediately, without a restart.")),
     list.element,
   );
 }

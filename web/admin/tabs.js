@@ -21,7 +21,7 @@ const listTabs = () => [
   { hash: "#reports", label: t("Reports"), build: reportsTab, badge: reportBadge },
   { hash: "#groups", label: t("Groups"), build: groupsTab },
   { hash: "#settings", label: t("Settings"), build: settingsTab, forOperators: true },
-  { hash: "#keys", label: t("Keys"), build: keysTab, forOperators: true },
+  { hash: "#keys", label: t("API keys"), build: keysTab, forOperators: true },
   { hash: "#webhooks", label: t("Webhooks"), build: webhooksTab, forOperators: true },
   { hash: "#activity", label: t("Activity"), build: activityTab, forOperators: true },
   { hash: "#cluster", label: t("Cluster"), build: clusterTab, forOperators: true },

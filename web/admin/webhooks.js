@@ -10,8 +10,8 @@ import { nameInput, showSecret } from "./secret.js";
 
 async function removeWebhook({ name, check }, operate, list) {
   const text = check
-    ? t("Conversations that use this check will refuse all messages.")
-    : t("Its address gets no more events.");
+    ? t("Conversations that use this moderation webhook will reject all messages.")
+    : t("Events will no longer be sent to its URL.");
   if (!(await ask({ title: t("Remove the webhook “{name}”?", { name }), button: t("Remove"), text }))) return;
   const { webhooks } = await operate("DELETE", `webhooks/${name}`);
   list.update(() => webhooks);
@@ -22,8 +22,8 @@ function rowOf(hook, operate, list) {
   const text = recordText(
     name,
     url,
-    check ? t("checks messages") : types.join(", ") || t("all events"),
-    conversations.length > 0 && t("only some conversations"),
+    check ? t("moderates messages") : types.join(", ") || t("all events"),
+    conversations.length > 0 && t("selected conversations"),
     caught_up > 0 && t("sent up to {time}", { time: shortTimeOf(caught_up) }),
   );
   return h(
@@ -43,7 +43,7 @@ function webhookForm(operate, list) {
     // PUT would silently change the other one.
     const known = await operate("GET", "webhooks");
     if (known.webhooks.some(hook => hook.name === name.value))
-      throw new Error(t("There is a webhook with this name already."));
+      throw new Error(t("A webhook with this name already exists."));
     const { webhooks } = await operate("PUT", `webhooks/${name.value}`, {
       url: url.value,
       types: types.value.split(/[\s,]+/).filter(Boolean),
@@ -51,11 +51,11 @@ function webhookForm(operate, list) {
     form.reset();
     list.update(() => webhooks);
     const made = webhooks.find(hook => hook.secret);
-    if (made) showSecret(t("The webhook “{name}”", { name: made.name }), made.secret);
+    if (made) showSecret(t("Webhook “{name}”", { name: made.name }), made.secret);
   }
   const form = actionForm(
     { button: t("Add webhook"), action },
-    h("div", { class: "field-row" }, field(t("Address"), url), field(t("Name"), name), field(t("Events"), types)),
+    h("div", { class: "field-row" }, field(t("URL"), url), field(t("Name"), name), field(t("Events"), types)),
   );
   return form;
 }
@@ -75,8 +75,8 @@ export function webhooksTab({ operate }) {
       "p",
       { class: "hint" },
       t(
-        "A webhook sends the events of all conversations to " +
-          "a program. To get only some kinds, list them: message, user.changed.",
+        "A webhook sends events from all conversations to your backend. To filter by event type, list " +
+          "the types, for example: message, user.changed.",
       ),
     ),
     webhookForm(operate, list),

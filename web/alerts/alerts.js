@@ -99,7 +99,7 @@ export class Alerts {
         ? this.#show("Caucus", { tag: "test", body: t("Notifications work on this device.") })
         : this.#pushes.sendTest());
       this.#store.emit("problem", {
-        text: t("The test is on its way. If nothing appears, check your system's settings."),
+        text: t("Test notification sent. If nothing appears, check your system settings."),
       });
     });
   }

@@ -11,7 +11,7 @@ const MORNING_HOUR = 8;
 const levels = () => ({
   all: { icon: "bell", label: t("All messages") },
   mentions: { icon: "mention", label: t("Only mentions") },
-  nothing: { icon: "muted", label: t("Silenced") },
+  nothing: { icon: "muted", label: t("Muted") },
 });
 
 /** At 1 at night, people mean the same day's morning by "tomorrow". */
@@ -43,8 +43,8 @@ function itemsOf(store, alerts) {
   if (hasEnd || level !== "nothing")
     items.push(
       "-",
-      { icon: "clock", label: t("Silence for an hour"), run: choose("nothing", now + HOUR_MS) },
-      { icon: "moon", label: t("Silence until tomorrow"), run: choose("nothing", nextMorning(now)) },
+      { icon: "clock", label: t("Mute for 1 hour"), run: choose("nothing", now + HOUR_MS) },
+      { icon: "moon", label: t("Mute until tomorrow"), run: choose("nothing", nextMorning(now)) },
     );
   if (!alerts.isOn) items.push("-", { icon: "devices", label: t("Notify on this device"), run: () => alerts.toggle() });
   return items;

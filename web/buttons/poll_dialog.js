@@ -52,10 +52,10 @@ export function showPollDialog(store) {
   const dialog = showDialog(
     t("New poll"),
     actionForm(
-      { button: t("Send the poll"), action: send },
+      { button: t("Send poll"), action: send },
       field(t("Question"), question),
       options.element,
-      h("p", { class: "hint" }, t("Each person has one vote. Votes are not secret.")),
+      h("p", { class: "hint" }, t("Everyone has one vote. Votes are not anonymous.")),
     ),
   );
 }

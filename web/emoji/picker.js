@@ -43,7 +43,7 @@ export class EmojiPicker {
     h("div", {
       class: "emoji-groups",
       role: "toolbar",
-      "aria-label": t("Groups of emoji"),
+      "aria-label": t("Emoji categories"),
     }),
   );
   #results = h("div", { class: "emoji-results", onKeydown: event => this.#onGridKey(event) });

@@ -13,7 +13,7 @@ import { activationOf, suggestUsername } from "./links.js";
 const anyId = () => ({ pattern: "[A-Za-z0-9._@\\|+=~\\-]+", title: nameRules() });
 const newId = () => ({
   pattern: "[a-z0-9][a-z0-9_.\\-]*",
-  title: t("Small letters, digits, dots, dashes and underscores"),
+  title: t("Lower-case letters, digits, dots, dashes and underscores"),
 });
 
 /** Converts the wide letters of Japanese keyboards, "ａｎｎａ", to plain ones. A
@@ -77,7 +77,7 @@ export function loginForm({ onSession, button, user: known, notice }) {
       "details",
       { class: "forgotten" },
       h("summary", {}, t("Forgot your password?")),
-      h("p", {}, t("Ask an admin of this server for a reset link. " + "It lets you choose a new password.")),
+      h("p", {}, t("Ask an admin of this server for a reset link. It lets you choose a new password.")),
     ),
   );
   return form;
@@ -133,7 +133,7 @@ export function registerForm({ onSession, button, link = {}, activation }) {
     { button, action },
     activation !== undefined && field(t("Activation link"), invited, t("Paste the link that you were sent.")),
     field(t("Your name"), name),
-    field(t("Username"), user, t("You log in with it. It cannot be changed.")),
+    field(t("Username"), user, t("Used to log in. It cannot be changed.")),
     password.element,
   );
 }

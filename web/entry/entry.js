@@ -97,7 +97,7 @@ class Entry {
   #failure(error) {
     const message = errorText(error);
     return error.retry
-      ? messageCard(t("This did not work"), message, () => this.#draw(), t("Try again"))
+      ? messageCard(t("Something went wrong"), message, () => this.#draw(), t("Try again"))
       : messageCard(t("This link does not work"), message, this.#skipLink);
   }
 
@@ -150,7 +150,7 @@ class Entry {
     if (this.#session && this.#session.user !== reset.user)
       return messageCard(
         t("This link is for {name}", { name: reset.user }),
-        t("You are logged in as {name}. Pass the link on, or log " + "out and open it again.", {
+        t("You are logged in as {name}. Pass the link on, or log out and open it again.", {
           name: this.#session.user,
         }),
         this.#skipLink,

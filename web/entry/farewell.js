@@ -9,7 +9,7 @@ const POLL_MS = 1000;
 
 /** Shows the progress, which the node gives as its reason to refuse the token. */
 export function farewellCard({ token }, onClose) {
-  const card = messageCard(t("Goodbye"), t("Your account is being removed."), onClose, t("OK"));
+  const card = messageCard(t("Goodbye"), t("Your account is being deleted."), onClose, t("OK"));
   card.querySelector(".login-foot").remove(); // it promises that messages are kept
   const line = card.querySelector(".lead");
   line.setAttribute("role", "status");

@@ -17,7 +17,7 @@ export function setupCard(code, onSession) {
   return card(
     heading(
       t("Set up your server"),
-      t("You are the first one here. Your account " + "will run this server and invite the others."),
+      t("Create the first account. You will use it to manage this server and invite others."),
     ),
     registerForm({ onSession, button: t("Create account"), link: { setup: code } }),
   );
@@ -54,8 +54,8 @@ export function inviteHeading(invite, note = "") {
 export function joinCard(invite, user, { onJoin, onSkip }) {
   if (!invite.isForGroup)
     return messageCard(
-      t("You are already here"),
-      t("This link invites new people " + "to this server. You are logged in as {name}.", { name: user }),
+      t("You already have an account"),
+      t("This link invites new people to this server. You are logged in as {name}.", { name: user }),
       onSkip,
     );
   const form = actionForm({ button: t("Join as {name}", { name: user }), action: onJoin });

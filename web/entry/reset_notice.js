@@ -13,15 +13,11 @@ export function showResetNotice(reset) {
   if (!reset || localStorage.getItem(SEEN_KEY) === String(reset.ts) || document.getElementById("reset-notice")) return;
   const time = formatTime(reset.ts, { dateStyle: "long", timeStyle: "short" });
   const text = reset.by
-    ? t("{name} reset it on {time}. If you did not ask for this, tell whoever runs this server.", {
+    ? t("{name} reset your password on {time}. If you did not request this, contact the server operator.", {
         name: h("strong", {}, h("bdi", {}, reset.by)),
         time,
       })
-    : t(
-        "The operator of this server reset it on {time}. If you did not ask for this, tell " +
-          "whoever runs this server.",
-        { time },
-      );
+    : t("The server operator reset your password on {time}. If you did not request this, contact them.", { time });
   const dialog = showPrompt(t("Your password was reset"), text, h("button", { class: "primary" }, t("OK")));
   dialog.id = "reset-notice";
   dialog.addEventListener("close", () => localStorage.setItem(SEEN_KEY, reset.ts));

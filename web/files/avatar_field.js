@@ -14,10 +14,10 @@ export function avatarField(store, { conv, face, findId, save }) {
   const input = fileInput({ accept: "image/*" }, async ([file]) => {
     Object.assign(choose, { disabled: true, textContent: t("Uploading…") });
     await problem.attempt(async () => save((await store.client.upload(conv, await prepareAvatar(file))).id));
-    Object.assign(choose, { disabled: false, textContent: t("Choose a picture") });
+    Object.assign(choose, { disabled: false, textContent: t("Upload photo") });
   });
-  const choose = textButton(t("Choose a picture"), () => input.click());
-  const remove = iconButton("trash", t("Remove picture"), () => problem.attempt(() => save("")));
+  const choose = textButton(t("Upload photo"), () => input.click());
+  const remove = iconButton("trash", t("Remove photo"), () => problem.attempt(() => save("")));
   const element = h("div", { class: "avatar-field" }, face, choose, remove, input, problem.element);
   return keepDrawn(element, store, () => {
     choose.hidden = !knowsUploads(store.client) || (conv !== null && !store.mayHere("upload"));

@@ -56,7 +56,7 @@ export function filesText(files) {
   const arePictures = files.every(file => kindOf(file) === "picture");
   if (files.length > 1)
     return arePictures
-      ? tn("{count} picture", "{count} pictures", files.length)
+      ? tn("{count} image", "{count} images", files.length)
       : tn("{count} file", "{count} files", files.length);
-  return arePictures ? t("Picture") : fileNameOf(files[0]);
+  return arePictures ? t("Image") : fileNameOf(files[0]);
 }

@@ -23,7 +23,7 @@ function picture(file, message, store) {
       {
         type: "button",
         class: "picture",
-        "aria-label": t("Picture: {name}", { name }),
+        "aria-label": t("Image: {name}", { name }),
         disabled: !message.seq,
         onClick: () => showViewer(store, message, file.id),
       },

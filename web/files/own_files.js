@@ -11,7 +11,7 @@ import { sizeText } from "./kinds.js";
 
 function placeOf({ conv, expires }, conversation) {
   if (expires) return t("not sent");
-  if (!conv) return t("your picture");
+  if (!conv) return t("your profile photo");
   return conversation ? nameOf(conversation) : t("in a group that you have left");
 }
 
@@ -21,12 +21,12 @@ export function showOwnFiles({ client }) {
       !(await ask({
         title: t("Delete “{name}”?", { name }),
         button: t("Delete"),
-        text: t("Nobody can download it afterwards."),
+        text: t("The file will no longer be available to anyone."),
       }))
     )
       return;
     await client.cancelUpload(id).catch(error => {
-      throw error.code === "conflict" ? new Error(t("You may not delete this file.")) : error;
+      throw error.code === "conflict" ? new Error(t("You don't have permission to delete this file.")) : error;
     });
     list.update(files => files.filter(other => other.id !== id));
   }

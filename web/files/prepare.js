@@ -41,7 +41,9 @@ export function mayHaveCameraData(file) {
 }
 
 function refuseToClean() {
-  throw new Error(t("Its place and camera data cannot be removed. " + "Choose “Original” to send it as it is."));
+  throw new Error(
+    t("Location and camera data cannot be removed from this file. Choose “Original” to send it unchanged."),
+  );
 }
 
 /** Draws the rectangle {x?, y?, width, height} of `source` on a new canvas. */
@@ -128,7 +130,7 @@ export async function prepareFile(file, { isOriginal }) {
 /** Returns the middle of a picture as a small square File. */
 export async function prepareAvatar(file) {
   const bitmap = await createImageBitmap(file).catch(() => {
-    throw new Error(t("This browser cannot read the picture. Try a JPEG or a PNG."));
+    throw new Error(t("This browser cannot read the image. Try a JPEG or a PNG."));
   });
   const side = Math.min(bitmap.width, bitmap.height);
   const canvas = drawScaled(

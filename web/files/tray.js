@@ -89,7 +89,7 @@ export class Tray {
     const room = FILES_MAX - this.#draft.attachments.length;
     this.#attach(this.#draft, sources.slice(0, room));
     if (sources.length > room)
-      throw new Error(tn("A message can have {count} file.", "A message can have {count} files.", FILES_MAX));
+      throw new Error(tn("You can attach up to {count} file.", "You can attach up to {count} files.", FILES_MAX));
   }
 
   #attach({ conv, attachments, isOriginal }, sources) {
@@ -246,7 +246,7 @@ export class Tray {
             "label",
             { class: "check-row" },
             h("input", { type: "checkbox", ".checked": batch.isOriginal, onChange }),
-            t("Original, with place and camera data"),
+            t("Original, with location and camera data"),
           ),
         message &&
           h(

@@ -35,8 +35,8 @@ class Viewer {
   #caption = h("p", { role: "status" });
   #download = h("span");
   #stage = h("div", { class: "viewer-stage" });
-  #previous = iconButton("back", t("Previous picture"), () => this.#walk(-1));
-  #next = iconButton("forward", t("Next picture"), () => this.#walk(1));
+  #previous = iconButton("back", t("Previous image"), () => this.#walk(-1));
+  #next = iconButton("forward", t("Next image"), () => this.#walk(1));
 
   constructor(store, message, id) {
     this.#store = store;
@@ -120,7 +120,7 @@ class Viewer {
     this.#title.textContent = fileNameOf(file);
     this.#stage.replaceChildren(
       linkedImage(file.id, this.#store, fileNameOf(file), { isUnchecked: isAvif(file) }),
-      h("p", {}, t("This picture cannot be loaded.")),
+      h("p", {}, t("This image cannot be loaded.")),
     );
     this.#download.replaceChildren(
       downloadLink(file.id, this.#store, { class: "icon-button", title: t("Download") }, icon("download")),

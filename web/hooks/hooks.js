@@ -18,18 +18,19 @@ export function mayManageHooks(group, client) {
 function showAddress({ name, path }) {
   const input = h("input", { readonly: true, value: BASE + path, class: "secret", onFocus: () => input.select() });
   showDialog(
-    t("Hook “{name}”", { name }),
+    t("Incoming webhook “{name}”", { name }),
     h(
       "div",
       { class: "card-form" },
       field(
-        t("Address"),
+        t("URL"),
         input,
         t(
-          "Paste it where the tool asks for a Slack webhook URL. " + "Keep it secret: anyone who has it can post here.",
+          "Use this URL wherever a tool asks for a Slack webhook URL. Keep it secret: anyone who has it " +
+            "can post here.",
         ),
       ),
-      copyButton(t("Copy address"), input),
+      copyButton(t("Copy URL"), input),
     ),
   );
 }
@@ -43,8 +44,8 @@ function rowOf(hook, { profiles, me }, onRevoke) {
       name,
       shortTimeOf(created),
       creator !== me && t("by {name}", { name: profiles.nameOf(creator) }),
-      !active && t("stopped: its creator has lost the right"),
-      active && refused && t("refused a post ({time}): {reason}", { time: shortTimeOf(refused), reason: refusal }),
+      !active && t("disabled: its creator no longer has permission"),
+      active && refused && t("rejected a message ({time}): {reason}", { time: shortTimeOf(refused), reason: refusal }),
     ),
     h(
       "span",
@@ -61,7 +62,7 @@ function hookList(store, conv) {
       !(await ask({
         title: t("Revoke “{name}”?", { name }),
         button: t("Revoke"),
-        text: t("Its address stops working. Its messages stay."),
+        text: t("The webhook URL will stop working. Existing messages are kept."),
       }))
     )
       return;
@@ -69,8 +70,8 @@ function hookList(store, conv) {
     list.update(hooks => hooks.filter(other => other.id !== id));
   };
   const list = new PagedList({
-    label: t("Hooks"),
-    empty: t("No hooks yet."),
+    label: t("Incoming webhooks"),
+    empty: t("No incoming webhooks yet."),
     rowOf: hook => rowOf(hook, store, () => list.attempt(() => revoke(hook))),
     load: async () => {
       const { hooks } = await store.client.hooks(conv);
@@ -91,7 +92,7 @@ export function showHooks(store, group) {
     list.reload();
   };
   showDialog(
-    t("Hooks of “{name}”", { name: nameOf(group) }),
+    t("Incoming webhooks for “{name}”", { name: nameOf(group) }),
     h(
       "div",
       { class: "stacked" },
@@ -99,13 +100,13 @@ export function showHooks(store, group) {
         "p",
         { class: "hint" },
         t(
-          "Tools that post to Slack or Mattermost can post here. " +
-            "A hook works as long as its creator is an admin of this group.",
+          "Tools that post to Slack or Mattermost can post here. A webhook works as long as its creator is " +
+            "an admin of this group.",
         ),
       ),
       store.mayHere("invite") &&
         store.mayHere("send") &&
-        actionForm({ button: t("Create hook"), action: create }, field(t("Name"), name)),
+        actionForm({ button: t("Create webhook"), action: create }, field(t("Name"), name)),
       list.element,
     ),
   );

@@ -6,35 +6,35 @@ import { isEnglish, t } from "./i18n.js";
 function textsByCode(detail) {
   const fault = t("Something went wrong. Reload the page.");
   const loggedOut = t("Your session has ended. Please log in again.");
-  const needsCode = t("This login needs a valid code.");
+  const needsCode = t("Enter a valid authentication code.");
   const busy = t("Too many requests. Wait a moment.");
-  const unavailable = t("The server cannot answer right now. Try again in a moment.");
+  const unavailable = t("The server is temporarily unavailable. Try again in a moment.");
   const unreachable = t("The server cannot be reached. Check your connection.");
-  const uncertain = t("The server has not confirmed this. It may or may not have been done.");
+  const uncertain = t("The server did not confirm the action. It may still have succeeded.");
   return {
-    bad_request: t("The server does not accept this: {detail}", { detail }),
+    bad_request: t("The server rejected the request: {detail}", { detail }),
     refused: t("This message is not allowed here: {detail}", { detail }),
-    muted: t("You are muted here."),
-    forbidden: t("You may not do that."),
+    muted: t("You are timed out in this group."),
+    forbidden: t("You don't have permission to do that."),
     bad_credentials: t("Unknown username or wrong password."),
     otp_required: needsCode,
     bad_otp: needsCode,
     bad_new_otp: needsCode,
-    second_factor_required: t("This server requires a second factor."),
+    second_factor_required: t("This server requires two-factor authentication."),
     user_exists: t("This username is taken. Choose another one, or log in."),
-    user_not_found: t("There is no such user."),
-    conv_not_found: t("There is no such conversation, or you are not in it."),
+    user_not_found: t("User not found."),
+    conv_not_found: t("This conversation does not exist, or you are not a member."),
     message_not_found: t("This message does not exist."),
-    node_not_found: t("There is no such node in the cluster."),
-    not_member: t("This person is not in the group."),
-    conflict: t("That is not possible now, because something has changed."),
-    too_large: t("That is larger than the limit."),
+    node_not_found: t("Node not found."),
+    not_member: t("This user is not a member of the group."),
+    conflict: t("This action conflicts with a recent change."),
+    too_large: t("The size limit was exceeded."),
     too_many_members: t("The group is full."),
-    quota_exceeded: t("You have written as much today as you may, or your space for files is full."),
-    upgrade_pending: t("This works only after the server's upgrade has finished."),
-    closed: t("This message has ended already."),
-    expired: t("It has waited too long for a connection."),
-    discarded: t("It was discarded."),
+    quota_exceeded: t("You have reached your daily message quota or your storage quota."),
+    upgrade_pending: t("This feature will be available when the server upgrade is complete."),
+    closed: t("This message has already finished streaming."),
+    expired: t("The message expired while waiting for a connection."),
+    discarded: t("The message was discarded."),
     unknown_op: fault,
     hello_required: fault,
     already_hello: fault,
@@ -56,8 +56,8 @@ function textsByCode(detail) {
     // The reasons of `forbidden` and `bad_token`:
     login_too_old: t("This action needs a recent login."),
     password_reset: t("Your password was reset."),
-    removal_pending: t("Your account is being removed."),
-    account_removed: t("Your account was removed."),
+    removal_pending: t("Your account is being deleted."),
+    account_removed: t("Your account was deleted."),
   };
 }
 

@@ -13,7 +13,7 @@ export function firstSteps(store, onNew) {
   const element = h(
     "div",
     { class: "first-steps", hidden: true },
-    h("h2", {}, t("Bring your people")),
+    h("h2", {}, t("Invite your team")),
     h("p", {}, t("Create a group, then invite everyone with one link.")),
     textButton(t("Create a group"), () => onNew({ asGroup: true }), "primary"),
   );

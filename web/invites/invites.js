@@ -20,7 +20,7 @@ const endChoices = () => [
 ];
 /** The node's limit. */
 const USES_MAX = 1_000_000;
-const endedTexts = () => ({ used: t("Used up"), expired: t("Expired"), revoked: t("Revoked") });
+const endedTexts = () => ({ used: t("Limit reached"), expired: t("Expired"), revoked: t("Revoked") });
 
 /** Whether people can join the group while it is open. The id of a group that a
  * product has named can be guessed, so that group must also be public. */
@@ -49,7 +49,7 @@ function targetText(invite) {
 function termsOf({ uses, max_uses, expires, state }) {
   return [
     max_uses ? t("{uses} of {limit} used", { uses, limit: max_uses }) : t("{uses} used", { uses }),
-    state === "active" && (expires ? t("until {time}", { time: shortTimeOf(expires) }) : t("no end")),
+    state === "active" && (expires ? t("until {time}", { time: shortTimeOf(expires) }) : t("never expires")),
   ];
 }
 
@@ -66,7 +66,7 @@ async function revoke(invite, client, list) {
     !(await ask({
       title: t("Revoke this link?"),
       button: t("Revoke"),
-      text: t("It stops working. People who have used it stay."),
+      text: t("The link will stop working. Anyone who has already joined keeps their access."),
     }))
   )
     return;
@@ -124,8 +124,8 @@ function inviteForm(client, conv, onCreated) {
     h(
       "div",
       { class: "field-row" },
-      !conv && groups.length > 0 && field(t("Leads to"), target),
-      field(t("Ends"), end),
+      !conv && groups.length > 0 && field(t("Invite to"), target),
+      field(t("Expires"), end),
       field(t("Number of uses"), uses),
     ),
   );

@@ -52,7 +52,7 @@ export function linkBox(url) {
       h(
         "p",
         { class: "hint centered" },
-        t("This address works only on this computer. Open the page at one that " + "others can reach."),
+        t("This URL works only on this computer. To share a link, open Caucus at a URL that others can reach."),
       ),
   );
 }

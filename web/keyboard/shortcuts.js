@@ -20,8 +20,8 @@ const listKeys = () => [
   [t("Cancel, close, or leave the message box"), "Esc"],
   [t("Move between messages"), "↑", "↓"],
   [t("Show a message's actions"), "Enter"],
-  [t("Show these keys"), "?"],
-  [t("Show these keys while you write"), CTRL, "/"],
+  [t("Keyboard shortcuts"), "?"],
+  [t("Keyboard shortcuts (while typing)"), CTRL, "/"],
 ];
 
 export function showKeys() {

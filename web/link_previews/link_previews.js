@@ -97,7 +97,7 @@ class DraftCard {
     this.#answer = answer;
     this.#bar.replaceChildren(
       cardOf(answer.card, this.#store),
-      iconButton("close", t("Remove the preview"), () => this.#remove()),
+      iconButton("close", t("Remove preview"), () => this.#remove()),
     );
   }
 

@@ -9,8 +9,8 @@ import { rowOf } from "./row.js";
 import { Sections } from "./sections.js";
 
 const listFilters = () => ({
-  all: { label: t("All"), empty: t("Everything is in the archive.") },
-  unread: { label: t("Unread"), empty: t("You have read everything.") },
+  all: { label: t("All"), empty: t("All conversations are archived.") },
+  unread: { label: t("Unread"), empty: t("You're all caught up.") },
   archive: { label: t("Archive"), empty: t("The archive is empty.") },
 });
 

@@ -47,7 +47,7 @@ function menuItems(one, store) {
       : { icon: "star", label: t("Add to favourites"), run: () => move("favourites") },
     hasUnread && { icon: "checks", label: t("Mark as read"), run: markRead },
     one.folder === "archive"
-      ? { icon: "archive", label: t("Take out of the archive"), run: () => move("main") }
+      ? { icon: "archive", label: t("Unarchive"), run: () => move("main") }
       : { icon: "archive", label: hasUnread ? t("Mark as read and archive") : tc("verb", "Archive"), run: archive },
   ];
 }

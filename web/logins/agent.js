@@ -20,5 +20,5 @@ export function agentText(agent = "") {
   const system = SYSTEMS.find(name => agent.includes(name))?.replace("CrOS", "ChromeOS");
   return browser && system
     ? t("{browser} on {system}", { browser, system })
-    : beginningOf(agent, NAME_LENGTH_MAX) || t("Unknown program");
+    : beginningOf(agent, NAME_LENGTH_MAX) || t("Unknown device");
 }

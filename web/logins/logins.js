@@ -15,13 +15,14 @@ const EARLIER = "0";
 function detailsOf({ id, address, began_ms, renewed_ms, expires_ms, pushes }, now) {
   const lines =
     id === EARLIER
-      ? [t("There may be some from before this list existed.")]
+      ? [t("Sessions from before the server kept this list may still be active.")]
       : [
           address && h("bdi", {}, address),
           began_ms && t("Logged in: {time}", { time: shortTimeOf(began_ms) }),
           renewed_ms - (began_ms ?? 0) > 60_000 && t("Last renewed: {time}", { time: shortTimeOf(renewed_ms) }),
         ];
-  if (pushes) lines.push(expires_ms > now ? t("Gets notifications") : t("Expired, but still gets notifications"));
+  if (pushes)
+    lines.push(expires_ms > now ? t("Receives notifications") : t("Expired, but still receives notifications"));
   return lines.filter(Boolean).map(line => h("span", {}, line));
 }
 
@@ -32,7 +33,7 @@ export function showLogins({ client }, session) {
       await list.reload();
     });
   function rowOf(login) {
-    const name = login.id === EARLIER ? t("Earlier logins") : agentText(login.agent);
+    const name = login.id === EARLIER ? t("Older sessions") : agentText(login.agent);
     return h(
       "li",
       {},
@@ -50,16 +51,16 @@ export function showLogins({ client }, session) {
               type: "button",
               class: "quiet danger",
               onClick: () => end(login.id),
-              "aria-label": t("End login: {name}", { name }),
+              "aria-label": t("Log out: {name}", { name }),
             },
-            t("End"),
+            t("Log out"),
           ),
     );
   }
-  const endOthers = textButton(t("End all others"), () => end("others"), "quiet danger");
+  const endOthers = textButton(t("Log out all other sessions"), () => end("others"), "quiet danger");
   endOthers.hidden = true;
   const list = new PagedList({
-    label: t("Your logins"),
+    label: t("Active sessions"),
     empty: "",
     rowOf,
     load: async () => {
@@ -70,11 +71,11 @@ export function showLogins({ client }, session) {
   });
   list.element.append(endOthers);
   showDialog(
-    t("Your logins"),
+    t("Active sessions"),
     h(
       "div",
       { class: "stacked" },
-      h("p", { class: "hint" }, t("If you do not recognize a login, end it and change your password.")),
+      h("p", { class: "hint" }, t("If you do not recognise a session, log it out and change your password.")),
       list.element,
     ),
   );

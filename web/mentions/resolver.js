@@ -143,13 +143,13 @@ export class MentionResolver {
     );
     if (ambiguous)
       store.emit("problem", {
-        text: t("Several people are called {name}. " + "Edit your message, and choose one from the list.", {
+        text: t("Several people are called {name}. Edit your message, and choose one from the list.", {
           name: ambiguous,
         }),
       });
     else if (found === null && !this.#knowsAllNames(conv) && unknown)
       store.emit("problem", {
-        text: t("Could not look up {username}, so this may tell nobody. " + "Check your message when it is sent.", {
+        text: t("Could not look up {username}, so they may not be notified. Check your message after it is sent.", {
           username: `@${unknown}`,
         }),
       });

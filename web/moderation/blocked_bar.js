@@ -12,8 +12,10 @@ function findReason(store) {
   if (store.blocks.has(peer)) return t("You have blocked {title}.", { title: store.titleOf(store.current) });
   if (store.mayHere("send")) return "";
   if (readOnly === "all" || (readOnly === "members" && peer)) return t("This conversation is read-only.");
-  if (readOnly === "members" && role === "member") return t("Only admins can write here.");
-  return mutedUntil ? t("You are muted until {time}.", { time: shortTimeOf(mutedUntil) }) : t("You cannot write here.");
+  if (readOnly === "members" && role === "member") return t("Only admins can post here.");
+  return mutedUntil
+    ? t("You are timed out until {time}.", { time: shortTimeOf(mutedUntil) })
+    : t("You cannot post here.");
 }
 
 /** Returns {element, draw}. */

@@ -16,12 +16,12 @@ export function groupPolicy(client, change) {
     return select;
   }
   const writers = selectFor("read_only", { off: t("Everyone"), members: t("Only admins"), all: t("Nobody") });
-  const history = selectFor("history", { shared: t("All messages"), joined: t("Nothing earlier") });
+  const history = selectFor("history", { shared: t("All messages"), joined: t("Only new messages") });
   const element = h(
     "div",
     { class: "group-policy" },
-    field(t("Who can write"), writers),
-    field(t("Newcomers see"), history),
+    field(t("Who can post"), writers),
+    field(t("New members see"), history),
   );
 
   function draw(group) {

@@ -5,10 +5,10 @@ import { iconButton } from "../ui/dom.js";
 import { openMenu } from "../ui/menu.js";
 
 const durations = () => [
-  [t("Mute for 10 minutes"), 10],
-  [t("Mute for an hour"), 60],
-  [t("Mute for a day"), 1440],
-  [t("Mute for a week"), 10_080],
+  [t("Time out for 10 minutes"), 10],
+  [t("Time out for 1 hour"), 60],
+  [t("Time out for 1 day"), 1440],
+  [t("Time out for 1 week"), 10_080],
 ];
 
 /** `mute(until)`: the admin has chosen a time of the node, or 0. */
@@ -18,8 +18,8 @@ export function muteButton(client, { name, isMuted, mute }) {
     label,
     run: () => mute(Math.round(client.nodeTime()) + minutes * 60_000),
   }));
-  if (isMuted) items.unshift({ icon: "check", label: t("Unmute"), run: () => mute(0) }, "-");
-  const label = isMuted ? t("Change the mute of {name}", { name }) : t("Mute {name}", { name });
+  if (isMuted) items.unshift({ icon: "check", label: t("End timeout"), run: () => mute(0) }, "-");
+  const label = isMuted ? t("Change timeout for {name}", { name }) : t("Time out {name}", { name });
   const button = iconButton("muted", label, () => openMenu(button, label, items), { "aria-haspopup": "menu" });
   return button;
 }

@@ -21,7 +21,7 @@ export async function removeMember({ client, profiles }, conv, user) {
   const isWanted = await ask({
     title: t("Remove {name}?", { name }),
     button: t("Remove"),
-    text: t("{name} will not see new messages in this group, " + "and cannot come back until an admin adds them.", {
+    text: t("{name} will not see new messages in this group, and cannot come back until an admin adds them.", {
       name,
     }),
   });
@@ -53,7 +53,7 @@ export function removeAuthorItem({ conv, from, hook }, store) {
     group?.kind === "group" &&
     outranks(group, store.client, store.membersOf(conv)?.get(from)?.role) && {
       icon: "close",
-      label: t("Remove the author"),
+      label: t("Remove from group"),
       run,
     }
   );

@@ -18,8 +18,8 @@ export async function toggleBlock({ blocks, profiles }, user) {
     title: t("Block {name}?", { name: profiles.nameOf(user) }),
     button: t("Block"),
     text: t(
-      "They can no longer write to you or add you to groups, and neither of " +
-        "you sees when the other is online. Their messages in groups are folded.",
+      "They can no longer message you or add you to groups, and neither of you sees when the other is " +
+        "online. Their messages in groups are collapsed.",
     ),
   });
   if (isWanted) await blocks.add(user);
@@ -29,7 +29,7 @@ export function showBlocked(store) {
   const { blocks, profiles } = store;
   const { element: problem, attempt } = problemLine();
   const list = h("ul", { class: "records" });
-  const empty = h("p", { class: "hint" }, t("You have blocked nobody. To block someone, click their name."));
+  const empty = h("p", { class: "hint" }, t("You have not blocked anyone. To block someone, click their name."));
   const rowOf = user => ({
     version: profiles.bareNameOf(user),
     build: () =>
@@ -42,7 +42,7 @@ export function showBlocked(store) {
       ),
   });
   const rows = new WindowedList(list, { rowOf });
-  drawWhileOpen(showDialog(t("Blocked people"), problem, list, empty), store, () => {
+  drawWhileOpen(showDialog(t("Blocked users"), problem, list, empty), store, () => {
     rows.draw(blocks.users);
     empty.hidden = list.hasChildNodes();
   });

@@ -49,7 +49,7 @@ export async function editProfile(store) {
     actionForm(
       { button: t("Save"), action: save },
       field(t("Your name"), inputs.name, me && t("Your username stays {username}.", { username: `@${me}` })),
-      field(t("About you"), inputs.about, t("One line that everyone here can read.")),
+      field(t("About you"), inputs.about, t("A short bio, visible to everyone on this server.")),
     ),
   );
 }

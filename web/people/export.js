@@ -9,7 +9,7 @@ export function showExport({ client, me }) {
   const closing = new AbortController();
   const status = h("p", { role: "status" });
   function onProgress(done, total) {
-    status.textContent = t("Reading conversation {number} of {total}…", { number: done + 1, total });
+    status.textContent = t("Exporting conversation {number} of {total}…", { number: done + 1, total });
   }
   async function action() {
     const { packOwnData } = await import("./own_data.js");
@@ -33,13 +33,9 @@ export function showExport({ client, me }) {
       h(
         "p",
         {},
-        t("You get a zip file with your profile, your contacts, and the messages " + "and files that you have sent."),
+        t("You get a zip file with your profile, your contacts, and the messages and files that you have sent."),
       ),
-      h(
-        "p",
-        { class: "hint" },
-        t("For your messages in groups that you have left, ask " + "whoever runs this server."),
-      ),
+      h("p", { class: "hint" }, t("For your messages in groups that you have left, contact the server operator.")),
       status,
     ),
   );

@@ -6,7 +6,7 @@ import { begunAt } from "../ui/mentions.js";
 import { personLabel } from "./label.js";
 import { PeopleSearch } from "./search.js";
 
-const scopeHints = () => ({ everyone: t("All members"), here: t("Those online") });
+const scopeHints = () => ({ everyone: t("All members"), here: t("Online members") });
 
 /** Only after two letters, so that Enter does not tell everybody by accident. */
 function scopeOptions(begun) {

@@ -18,8 +18,8 @@ function listsGroups(client) {
 /** The label of the switch that makes a group open. */
 export function openText(client) {
   return client.hello.directory === "all"
-    ? t("Open: listed for everyone here to join")
-    : t("Open: anyone here who knows its address can join");
+    ? t("Public: anyone on this server can find and join it")
+    : t("Public: anyone on this server can join with its link");
 }
 
 export class OpenGroups {
@@ -34,7 +34,7 @@ export class OpenGroups {
   });
   #list = new PagedList({
     label: t("Groups to join"),
-    empty: t("No open groups found."),
+    empty: t("No public groups found."),
     load: after => this.#loadPage(after),
     rowOf: group => this.#rowOf(group),
   });
@@ -52,7 +52,7 @@ export class OpenGroups {
           if (this.#isLink) this.#join(() => this.#followLink());
         },
       },
-      field(t("Or join an open group"), this.#input),
+      field(t("Or join a public group"), this.#input),
       this.#list.element,
     );
   }
@@ -87,12 +87,7 @@ export class OpenGroups {
 
   #rowOf(group) {
     if (group.isLink)
-      return h(
-        "li",
-        {},
-        recordText(t("The group of this link")),
-        h("button", { type: "submit", class: "quiet" }, t("Join")),
-      );
+      return h("li", {}, recordText(t("Linked group")), h("button", { type: "submit", class: "quiet" }, t("Join")));
     const isMember = this.#client.conversations.has(group.conv);
     return h(
       "li",
@@ -114,7 +109,7 @@ export class OpenGroups {
   #join(action) {
     return this.#list.attempt(() =>
       action().then(this.#onJoined, error => {
-        throw error.code === "conv_not_found" ? new Error(t("This group does not exist or is not open.")) : error;
+        throw error.code === "conv_not_found" ? new Error(t("This group does not exist or is private.")) : error;
       }),
     );
   }

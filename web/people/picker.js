@@ -90,7 +90,7 @@ export class PeoplePicker {
    * names nobody. */
   takeTyped() {
     const { good, bad } = namesIn(this.#highlighted ?? this.#text);
-    if (bad.length > 0) this.#problem.textContent = t("Nobody found for “{text}”.", { text: this.#text });
+    if (bad.length > 0) this.#problem.textContent = t("No users found for “{text}”.", { text: this.#text });
     else this.#add(good);
     return bad.length === 0;
   }
@@ -183,7 +183,7 @@ export class PeoplePicker {
       h("bdi", { class: "person-name" }, name),
       h(
         "button",
-        { type: "button", "aria-label": t("Leave out {name}", { name }), onClick: () => this.#remove(user) },
+        { type: "button", "aria-label": t("Deselect {name}", { name }), onClick: () => this.#remove(user) },
         icon("close"),
       ),
     );

@@ -33,7 +33,10 @@ export function showRemoval({ title, button, user, remove, proof }) {
       option(
         "erase",
         t("Erase the messages"),
-        t("They go from every conversation, with files and reactions. " + "Admins may keep those that were reported."),
+        t(
+          "The messages are deleted from every conversation, with their files and reactions. Admins may " +
+            "keep reported messages.",
+        ),
       ),
     ),
     field(t("Type {name} to confirm", { name: user }), typed),

@@ -40,7 +40,7 @@ export function quoteButton(seq, store, onGoTo) {
       type: "button",
       class: `quote hue-text-${hueOf(from)}`,
       tabindex: -1,
-      title: t("Go to the original"),
+      title: t("Go to original message"),
       onClick: () => onGoTo(seq),
     },
     h("strong", {}, name),

@@ -72,7 +72,7 @@ export function showReaders(anchor, seq, store) {
     class: "menu readers",
     role: "dialog",
     tabindex: 0,
-    "aria-label": t("Who has read this message"),
+    "aria-label": t("Read receipts"),
   });
   if (isLargeGroup(store.current)) {
     element.append(...pagedReaders(seq, store));

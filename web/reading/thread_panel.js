@@ -33,7 +33,7 @@ export class ThreadPanel {
     this.composer = new Composer(store, {
       written,
       id: "thread-composer",
-      label: t("Reply in the thread"),
+      label: t("Reply in thread"),
       placeholder: t("Write a reply"),
       onSent: () =>
         store.reading.firstUnreadReply ? store.emit("problem", { text: sentBelowText() }) : this.#goToNewest(),
@@ -58,8 +58,8 @@ export class ThreadPanel {
       "header",
       { class: "chat-head" },
       h("div", { class: "chat-names" }, h("h2", {}, t("Thread")), this.#count),
-      parent === window && iconButton("link", t("Copy the link to the thread"), () => this.#copyLink()),
-      iconButton("close", t("Close the thread"), () => this.#close()),
+      parent === window && iconButton("link", t("Copy link to thread"), () => this.#copyLink()),
+      iconButton("close", t("Close thread"), () => this.#close()),
     );
   }
 

@@ -12,7 +12,7 @@ function startText(first, { current: { log }, me }) {
   if (log.firstSeq <= 1) return first ? t("The beginning of the conversation") : t("No messages yet. Say hello.");
   return first?.ev === "conv.member_added" && first.members.includes(me)
     ? t("You cannot see messages from before you joined")
-    : t("Older messages were removed");
+    : t("Older messages were deleted");
 }
 
 export class Timeline {
@@ -92,7 +92,7 @@ export class Timeline {
       start: !hasOlder
         ? startText(lines[0], store)
         : store.client.state === "waiting"
-          ? t("Older messages need a connection")
+          ? t("Reconnect to load older messages")
           : "",
     });
     this.#scrollToTarget();

@@ -42,7 +42,7 @@ export class ConversationSearch {
     this.#results = resultList(store, message => this.#rowOf(message));
     this.#author = new PeoplePicker(store, {
       id: uniqueId(),
-      label: tc("author", "From"),
+      label: tc("author", "Sender"),
       authorIn: () => this.#conv,
       onChange: () => this.#draw(),
     });
@@ -51,10 +51,10 @@ export class ConversationSearch {
       { class: "search-filters", onInput: () => this.#draw() },
       this.#messagesButton,
       this.#filesButton,
-      field(t("Words"), this.#text),
+      field(t("Search"), this.#text),
       this.#author.element,
-      field(t("First day"), this.#since),
-      field(t("Last day"), this.#until),
+      field(t("From"), this.#since),
+      field(t("To"), this.#until),
     );
   }
 
@@ -68,7 +68,7 @@ export class ConversationSearch {
       this.#author.clear();
     }
     this.#dialog = showDialog(
-      t("Find in {title}", { title: this.#store.titleOf(one) }),
+      t("Search in {title}", { title: this.#store.titleOf(one) }),
       this.#form,
       this.#results.element,
     );

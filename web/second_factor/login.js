@@ -12,7 +12,7 @@ function askForCode(repeat) {
 
 async function enroll({ user, password }) {
   const answer = await showEnrollment(user, fields => enableSecondFactor(nodes, { user, password, ...fields }), {
-    lead: t("This server requires a second factor."),
+    lead: t("This server requires two-factor authentication."),
   });
   if (!answer) return null;
   const { recovery_codes, ...session } = answer;

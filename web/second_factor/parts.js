@@ -10,11 +10,11 @@ import { h } from "../ui/dom.js";
 import "./second_factor.css";
 
 function explain(error) {
-  if (error.reason === "bad_new_otp") return t("This code is wrong. Check that the clock of your phone is right.");
+  if (error.reason === "bad_new_otp") return t("Incorrect code. Check that your phone's clock is correct.");
   return (
     {
-      bad_credentials: t("This is not your password."),
-      bad_otp: t("This code is wrong or used up. Each code works once, also a recovery code."),
+      bad_credentials: t("Incorrect password."),
+      bad_otp: t("This code is incorrect or was already used. Each code, including a recovery code, works only once."),
       rate_limited: t("Too many attempts. Wait a while, or use a recovery code."),
     }[error.code] ?? errorText(error)
   );
@@ -36,7 +36,7 @@ function codeField(label, hint, attributes) {
 }
 
 export function otpField(label, attributes) {
-  return codeField(label, t("A recovery code works too."), attributes);
+  return codeField(label, t("You can also use a recovery code."), attributes);
 }
 
 /** Shows a form. Resolves with the result of `action()`, or with null if the person closes it. */
@@ -83,7 +83,7 @@ function secretBox({ secret, url }) {
 export async function showEnrollment(user, enable, { lead, proof = [], replaces }) {
   const start = unusedSecrets.get(user) ?? (await startSecondFactor(nodes, { user }));
   unusedSecrets.set(user, start);
-  const code = codeField(replaces ? t("Code from the new app") : t("Code that the app shows"), "", {
+  const code = codeField(replaces ? t("Code from the new app") : t("Verification code"), "", {
     inputmode: "numeric",
   });
   async function action() {
@@ -92,7 +92,7 @@ export async function showEnrollment(user, enable, { lead, proof = [], replaces 
     return answer;
   }
   return showForm(
-    replaces ? t("Use another app") : t("Set up a second factor"),
+    replaces ? t("Use another app") : t("Set up two-factor authentication"),
     { button: replaces ? t("Continue") : t("Turn on"), action },
     lead && h("p", {}, lead),
     h("p", {}, t("Scan the QR code with an authenticator app, or type the key below it.")),
@@ -113,7 +113,7 @@ export function showRecoveryCodes(codes) {
     h(
       "p",
       {},
-      t("Each code logs you in once without your app. Keep them in a safe place: " + "nobody can show them again."),
+      t("Each code logs you in once without your app. Keep them in a safe place: they will not be shown again."),
     ),
     h("pre", { class: "recovery-codes", dir: "ltr" }, value),
     copy,

@@ -55,14 +55,14 @@ async function renewCodes({ store }) {
 }
 
 async function turnOff({ store }) {
-  if (await prove(t("Turn the second factor off?"), t("Turn off"), disableSecondFactor, store.me))
-    store.emit("problem", { text: t("The second factor is off.") });
+  if (await prove(t("Turn off two-factor authentication?"), t("Turn off"), disableSecondFactor, store.me))
+    store.emit("problem", { text: t("Two-factor authentication is off.") });
 }
 
 /** `page`: {store, session, onNewToken}. */
 export async function showSecondFactor(page) {
   const state = await secondFactor(nodes, { token: page.session.token });
-  if (!state.available) throw new Error(t("Only an account with a password can have a second factor."));
+  if (!state.available) throw new Error(t("Two-factor authentication is only available for accounts with a password."));
   if (!state.enabled) return setUp(page, false);
   const choice = (label, run, style) =>
     textButton(
@@ -74,7 +74,7 @@ export async function showSecondFactor(page) {
       style,
     );
   const dialog = showDialog(
-    t("Second factor"),
+    t("Two-factor authentication"),
     h(
       "div",
       { class: "card-form" },
@@ -83,7 +83,7 @@ export async function showSecondFactor(page) {
       choice(t("New recovery codes"), renewCodes),
       choice(t("Use another app"), setUp),
       state.required
-        ? h("p", { class: "hint" }, t("This server requires a second factor."))
+        ? h("p", { class: "hint" }, t("This server requires two-factor authentication."))
         : choice(t("Turn off"), turnOff, "quiet danger"),
     ),
   );

@@ -44,7 +44,7 @@ function quietHoursFields(hours) {
   );
   function read() {
     if (!from.value || !to.value || from.value === to.value)
-      throw new Error(t("Quiet hours need two different times."));
+      throw new Error(t("Quiet hours must start and end at different times."));
     return { from: from.valueAsNumber / MINUTE_MS, to: to.valueAsNumber / MINUTE_MS, time_zone: zone.value };
   }
   return {
@@ -63,17 +63,17 @@ export function sharedSettings({ client }, alerts) {
   const problem = problemLine();
   const element = h("div", { class: "settings-fields" }, problem.element);
   problem.attempt(async () => {
-    if (client.state !== "online") throw new Error(t("These settings need a connection."));
+    if (client.state !== "online") throw new Error(t("These settings are not available offline."));
     const { quiet_hours, hide_text } = await client.notifications();
     const showsText = checkbox({ ".checked": !hide_text });
     const isQuiet = checkbox({ ".checked": Boolean(quiet_hours) });
     const hours = quietHoursFields(quiet_hours ?? NIGHT);
     hours.element.hidden = !isQuiet.checked;
     element.prepend(
-      checkRow(showsText, t("Show the text of messages")),
+      checkRow(showsText, t("Show message previews")),
       checkRow(isQuiet, t("Quiet hours")),
       hours.element,
-      h("p", { class: "hint" }, t("Notifications wait during quiet hours and “Do not disturb”.")),
+      h("p", { class: "hint" }, t("Notifications are paused during quiet hours and “Do not disturb”.")),
     );
     element.addEventListener("change", () =>
       problem.attempt(async () => {

@@ -32,7 +32,7 @@ function languageField() {
   const select = h(
     "select",
     { onChange: () => chooseLanguage(select.value) },
-    h("option", { value: "" }, t("Same as the browser")),
+    h("option", { value: "" }, t("Browser default")),
     options,
   );
   return h("div", { class: "settings-fields" }, field(t("Language"), select));
@@ -48,14 +48,14 @@ function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLog
       t("General"),
       languageField(),
       knows("profile.set") && store.may("profile") && link("person", t("Your profile"), () => editProfile(store)),
-      knows("block.add") && link("block", t("Blocked people"), () => showBlocked(store)),
+      knows("block.add") && link("block", t("Blocked users"), () => showBlocked(store)),
       !isTouchScreen() && link("keyboard", t("Keyboard shortcuts"), showKeys),
     ),
     section(
       t("Security"),
       endsTokens && onPassword && link("key", t("Change password"), onPassword),
-      endsTokens && onPassword && link("lock", t("Second factor"), onSecondFactor),
-      endsTokens && link("devices", t("Your logins"), onLogins),
+      endsTokens && onPassword && link("lock", t("Two-factor authentication"), onSecondFactor),
+      endsTokens && link("devices", t("Active sessions"), onLogins),
       endsTokens && link("logout", t("Log out everywhere"), onLogoutEverywhere),
     ),
     section(
@@ -74,7 +74,7 @@ export function settingsPage(store, { isOpen, onBack, ...actions }) {
   const element = h(
     "section",
     { class: "settings-page", "aria-label": t("Settings"), hidden: true },
-    h("header", {}, heading, iconButton("close", t("Close the settings"), onBack)),
+    h("header", {}, heading, iconButton("close", t("Close settings"), onBack)),
     body,
   );
   let drawn = false;

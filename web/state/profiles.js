@@ -15,8 +15,8 @@ const RETRY_MS = 3000;
 const KEPT_MAX = 5000;
 /** The client's cache has those that were loaded last. */
 const CACHED_MAX = 1000;
-/** Names that imitate what the page itself writes: "Ann (@ann)", "(program) CI", or "You". */
-const IMITATION = /@|\(program|^(you|former member)?$/;
+/** Names that imitate what the page itself writes: "Ann (@ann)", "(bot) CI", or "You". */
+const IMITATION = /@|\(bot|^(you|former member)?$/;
 /** A Cyrillic or Greek letter beside a Latin one: many of them look the same. */
 const MIXED_SCRIPTS = /[a-z][\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}][a-z]/u;
 
@@ -26,7 +26,7 @@ export const formerMember = () => t("Former member");
 function imitatesTranslation(folded) {
   return (
     !isEnglish() &&
-    (folded.includes(foldName(`(${t("program")}`)) || [t("You"), formerMember()].map(foldName).includes(folded))
+    (folded.includes(foldName(`(${t("bot")}`)) || [t("You"), formerMember()].map(foldName).includes(folded))
   );
 }
 
@@ -92,7 +92,7 @@ export class Profiles {
 
   /** A hook chooses any name, so its name never comes without the mark. */
   authorOf({ from, hook }) {
-    return hook ? t("(program) {name}", { name: hook }) : this.nameOf(from);
+    return hook ? t("(bot) {name}", { name: hook }) : this.nameOf(from);
   }
 
   /** The name alone, for places that show the id anyway. */

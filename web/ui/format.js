@@ -78,7 +78,7 @@ export function presenceText(presence, now) {
 }
 
 export function nameOf(conversation) {
-  if (conversation.kind === "direct") return conversation.peer ?? t("Direct conversation");
+  if (conversation.kind === "direct") return conversation.peer ?? t("Direct message");
   return conversation.title || t("Untitled group");
 }
 

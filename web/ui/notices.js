@@ -8,13 +8,13 @@ import { plainTopic } from "./markdown.js";
 // changes in many languages. `name` is null then.
 
 const writersTexts = () => ({
-  off: t("everyone can write"),
-  members: t("only admins can write"),
-  all: t("nobody can write"),
+  off: t("everyone can post"),
+  members: t("only admins can post"),
+  all: t("nobody can post"),
 });
 const historyTexts = () => ({
-  shared: t("people who join see all messages"),
-  joined: t("people who join see only new messages"),
+  shared: t("new members see all messages"),
+  joined: t("new members see only new messages"),
 });
 
 function namesOf({ members, from }, me, nameOf) {
@@ -34,11 +34,14 @@ function peopleText({ ev, from, members }, name, people, me) {
 }
 
 function muteText({ until }, name, people) {
-  if (!until) return name ? t("{name} unmuted {people}", { name, people }) : t("You unmuted {people}", { people });
+  if (!until)
+    return name
+      ? t("{name} ended the timeout for {people}", { name, people })
+      : t("You ended the timeout for {people}", { people });
   const time = shortTimeOf(until);
   return name
-    ? t("{name} muted {people} until {time}", { name, people, time })
-    : t("You muted {people} until {time}", { people, time });
+    ? t("{name} timed out {people} until {time}", { name, people, time })
+    : t("You timed out {people} until {time}", { people, time });
 }
 
 function roleText({ role, members: { length } }, name, people) {
@@ -57,8 +60,8 @@ function roleText({ role, members: { length } }, name, people) {
 }
 
 function pictureText({ avatar }, name) {
-  if (avatar) return name ? t("{name} changed the group's picture", { name }) : t("You changed the group's picture");
-  return name ? t("{name} removed the group's picture", { name }) : t("You removed the group's picture");
+  if (avatar) return name ? t("{name} changed the group photo", { name }) : t("You changed the group photo");
+  return name ? t("{name} removed the group photo", { name }) : t("You removed the group photo");
 }
 
 function topicText(entry, name) {
@@ -99,11 +102,11 @@ function policyText(entry, name, earlier) {
 function stateText({ title, open, keep_messages_s }, earlier) {
   if (keep_messages_s !== earlier?.keep_messages_s)
     return keep_messages_s
-      ? t("messages are removed after {duration}", { duration: durationText(keep_messages_s) })
-      : t("it no longer limits the age of messages");
+      ? t("messages are deleted after {duration}", { duration: durationText(keep_messages_s) })
+      : t("auto-delete is off");
   if (earlier) return null;
-  if (!title) return open ? t("open to everyone") : t("closed to others");
-  return open ? t("“{title}”, open to everyone", { title }) : t("“{title}”, closed to others", { title });
+  if (!title) return open ? t("public") : t("private");
+  return open ? t("“{title}”, public", { title }) : t("“{title}”, private", { title });
 }
 
 function renamingText({ title, open }, name, earlier) {
@@ -113,11 +116,11 @@ function renamingText({ title, open }, name, earlier) {
       : t("You named the group “{title}”", { title });
   if (open)
     return name
-      ? t("{name} named the group “{title}” and opened the group to everyone", { name, title })
-      : t("You named the group “{title}” and opened the group to everyone", { title });
+      ? t("{name} named the group “{title}” and made it public", { name, title })
+      : t("You named the group “{title}” and made it public", { title });
   return name
-    ? t("{name} named the group “{title}” and closed the group to others", { name, title })
-    : t("You named the group “{title}” and closed the group to others", { title });
+    ? t("{name} named the group “{title}” and made it private", { name, title })
+    : t("You named the group “{title}” and made it private", { title });
 }
 
 /** An entry has the new title and openness, but not what has changed. The entry
@@ -129,9 +132,8 @@ function groupText(entry, name, earlier) {
       ? t("{name} changed the group: {state}", { name, state })
       : t("You changed the group: {state}", { state });
   if (earlier.open === entry.open || earlier.title !== entry.title) return renamingText(entry, name, earlier);
-  if (entry.open)
-    return name ? t("{name} opened the group to everyone", { name }) : t("You opened the group to everyone");
-  return name ? t("{name} closed the group to others", { name }) : t("You closed the group to others");
+  if (entry.open) return name ? t("{name} made the group public", { name }) : t("You made the group public");
+  return name ? t("{name} made the group private", { name }) : t("You made the group private");
 }
 
 /** `earlier`: the previous entry with title and openness, if it is known. */

@@ -61,7 +61,7 @@ export function bannerView(store) {
   function countDown() {
     const seconds = Math.ceil((retryAt - performance.now()) / 1000);
     const cause = navigator.onLine ? t("No connection.") : t("You are offline.");
-    showText(`${cause} ${seconds > 1 ? t("Next try in {seconds} s.", { seconds }) : t("Trying again…")}`);
+    showText(`${cause} ${seconds > 1 ? t("Retrying in {seconds} s.", { seconds }) : t("Trying again…")}`);
   }
 
   function draw() {
@@ -73,7 +73,7 @@ export function bannerView(store) {
     element.dataset.state = state;
     element.classList.toggle("shown", state !== "online");
     now.hidden = state === "connecting" || state === "online";
-    now.textContent = state === "stopped" ? t("Reload") : t("Try now");
+    now.textContent = state === "stopped" ? t("Reload") : t("Retry now");
     if (state === "connecting") showText(t("Connecting…"));
     else if (state === "stopped") text.textContent = t("The server has closed the connection.");
     if (state !== "waiting") return;

@@ -43,7 +43,7 @@ function emptyView(startButton) {
     { class: "empty" },
     logo(72),
     h("h2", {}, t("Your conversations")),
-    h("p", {}, t("Pick one from the list.")),
+    h("p", {}, t("Select a conversation to start messaging.")),
     startButton,
   );
 }
@@ -71,8 +71,8 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const subtitle = h("p", { class: "chat-subtitle", role: "status" });
   const search = new ConversationSearch(store);
   const find = iconButton("search", t("Find messages and files"), () => search.open());
-  const people = iconButton("people", t("Group and members"), onMembers);
-  const contact = iconButton("contacts", t("Keep as a contact"), () =>
+  const people = iconButton("people", t("Group info"), onMembers);
+  const contact = iconButton("contacts", t("Add to contacts"), () =>
     store.attempt(() => store.toggleContact(store.current.peer)),
   );
   const chat = h(

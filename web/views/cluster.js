@@ -67,7 +67,7 @@ function verdict({ health, summary, problems, advice }) {
     { class: `cluster-health ${health}` },
     h("h2", {}, problems.length > 0 ? levels()[health] : `${levels()[health]}: ${isolate(summary)}`),
     problems.length > 0 && h("ul", {}, ...items([...problems, summary])),
-    advice.length > 0 && h("h3", {}, t("To do")),
+    advice.length > 0 && h("h3", {}, t("Recommended actions")),
     advice.length > 0 && h("ol", {}, ...items(advice)),
   );
 }

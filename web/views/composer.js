@@ -65,7 +65,7 @@ export class Composer {
       icon("reply"),
       this.replyName,
       this.replyText,
-      iconButton("close", t("Cancel the reply"), () => this.reply(null)),
+      iconButton("close", t("Cancel reply"), () => this.reply(null)),
     );
     this.toRoom = h("input", { type: "checkbox" });
     this.toRoomRow = h(
@@ -83,7 +83,7 @@ export class Composer {
       onReturn: (draftKey, text) => this.#returnToDraft(draftKey, text),
     });
     this.fileInput = fileInput({ multiple: true }, files => this.#addFiles(files));
-    this.attachButton = iconButton("attach", t("Add files"), () => this.#checkUploads() && this.fileInput.click(), {
+    this.attachButton = iconButton("attach", t("Attach files"), () => this.#checkUploads() && this.fileInput.click(), {
       class: "icon-button attach",
     });
   }
@@ -183,12 +183,12 @@ export class Composer {
   /** Returns whether the user can add files, or shows why not. */
   #checkUploads() {
     const problem = this.#edited
-      ? t("An edit cannot add files.")
+      ? t("You cannot attach files while editing.")
       : !this.#store.mayHere("upload")
         ? t("You cannot send files here.")
         : knowsUploads(this.#store.client)
           ? ""
-          : t("This server takes no files.");
+          : t("File uploads are disabled.");
     this.problem.textContent = problem;
     return !problem;
   }
@@ -362,7 +362,7 @@ export class Composer {
     if (this.sendButton.disabled) return;
     if (this.#edited) return this.#saveEdit(text);
     if (this.#written.isFull) {
-      this.problem.textContent = t("Too many messages are waiting to be sent. " + "Please wait for the connection.");
+      this.problem.textContent = t("Too many messages are waiting to be sent. Please wait for the connection.");
       return;
     }
     this.#stopTyping();

@@ -12,8 +12,8 @@ import { isUserId, nameRules, namesIn, withNames } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
 
 function textOf(error, user) {
-  if (error.code === "user_not_found") return t("Nobody here is called {name}.", { name: user });
-  if (error.code === "too_large") return t("Your list of contacts is full.");
+  if (error.code === "user_not_found") return t("There is no user named {name}.", { name: user });
+  if (error.code === "too_large") return t("Your contact list is full.");
   return errorText(error);
 }
 
@@ -104,7 +104,7 @@ export class ContactsDialog {
   async #addTyped() {
     const { good, bad } = this.#findTyped();
     if (bad.length > 0 || good.includes(this.#store.me)) {
-      this.problem.textContent = bad.length > 0 ? nameRules() : t("That is you.");
+      this.problem.textContent = bad.length > 0 ? nameRules() : t("You cannot add yourself.");
       return;
     }
     for (const user of good) if (!(await this.#add(user))) return;
@@ -139,7 +139,7 @@ export class ContactsDialog {
     this.empty.hidden = contacts.names.length > 0;
     this.empty.textContent = !contacts.loaded
       ? t("Loading…")
-      : t("No contacts yet. Add people to see when they are online. Nobody is " + "told about it.");
+      : t("No contacts yet. Add people to see when they are online. They will not be notified.");
     const others = this.#search.find(this.input.value, { skip: user => contacts.has(user) });
     reconcile(
       this.suggestions,
@@ -177,7 +177,7 @@ export class ContactsDialog {
         { "data-user": user },
         h(
           "button",
-          { type: "button", class: "talk", title: t("Talk to {name}", { name }), onClick: () => this.#talk(user) },
+          { type: "button", class: "talk", title: t("Chat with {name}", { name }), onClick: () => this.#talk(user) },
           personAvatar(user, this.#store, { status: presence?.status }),
           h("span", { class: "person-text" }, h("strong", {}, name), h("span", {}, text)),
         ),

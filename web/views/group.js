@@ -21,7 +21,7 @@ function describeReturn(group) {
   if (group.members === 1 && !group.conv.startsWith("a:"))
     return t("You are its last member, so the group will be closed.");
   if (!group.open || !isJoinable(group)) return t("You can only come back if someone in the group invites you.");
-  if (group.mutedUntil) return t("You can join again when your mute has ended.");
+  if (group.mutedUntil) return t("You can join again when your timeout has ended.");
   return group.readOnly === "off"
     ? t("You can join again at any time.")
     : t("You can join again, but only once a day.");
@@ -104,12 +104,12 @@ export class GroupDialog {
       "button",
       { type: "button", class: "quiet", onClick: () => showInvites(this.#store, this.#store.current) },
       icon("link"),
-      t("Invite with a link"),
+      t("Invite via link"),
     );
     this.hooks = h(
       "button",
       { type: "button", class: "quiet", onClick: () => showHooks(this.#store, this.#store.current) },
-      t("Incoming hooks"),
+      t("Incoming webhooks"),
     );
     this.retention = groupRetention(this.#store.client, change);
     this.policy = groupPolicy(this.#store.client, change);

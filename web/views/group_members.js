@@ -17,7 +17,7 @@ const TYPING_PAUSE_MS = 150;
 
 /** Says in the page's words why the last owner cannot go. */
 export function explainConflict(error) {
-  throw error.code === "conflict" ? new Error(t("A group needs an owner. First make somebody else an owner.")) : error;
+  throw error.code === "conflict" ? new Error(t("A group needs an owner. Make another member an owner first.")) : error;
 }
 
 export class GroupMembers {
@@ -98,7 +98,7 @@ export class GroupMembers {
     this.#count.textContent = membersText(group.members);
     this.#more.hidden = !isPartial || asksNode;
     const status = more
-      ? t("Type more letters to find the others.")
+      ? t("Keep typing to find more members.")
       : text && users && shown.length === 0 && this.#more.hidden
         ? t("No members found.")
         : "";
@@ -166,7 +166,7 @@ export class GroupMembers {
     const status = presence?.status;
     const isMuted = mutedUntil > client.nodeTime();
     const text = isMuted
-      ? t("Muted until {time}", { time: shortTimeOf(mutedUntil) })
+      ? t("Timed out until {time}", { time: shortTimeOf(mutedUntil) })
       : presenceText(presence, client.nodeTime());
     const governs = !own && outranks(this.#group, client, role);
     const givesRoles = outranks(this.#group, client, "owner");

@@ -21,9 +21,9 @@ export function groupRetention(client, change) {
     if (
       !isShorter ||
       (await ask({
-        title: t("Remove messages after {duration}?", { duration: durationText(seconds) }),
+        title: t("Delete messages after {duration}?", { duration: durationText(seconds) }),
         button: t("Remove"),
-        text: t("Older messages and their files go at once, for everyone and for good."),
+        text: t("Older messages and their files will be deleted immediately for everyone. This cannot be undone."),
       }))
     )
       await change({ keep_messages_s: seconds });

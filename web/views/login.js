@@ -17,8 +17,8 @@ const setupHint = () =>
 /** The heading of the other tab, by who may register. */
 const registrationTexts = () => ({
   open: [t("Create your account"), t("Others find you by your name.")],
-  invite: [t("Create your account"), t("You need an activation link from whoever runs this server.")],
-  closed: [t("No new accounts"), t("Nobody can register here. Ask whoever runs this " + "server for an account.")],
+  invite: [t("Create your account"), t("You need an activation link from the server operator.")],
+  closed: [t("Registration is closed"), t("Ask the server operator for an account.")],
 });
 
 /** Each tab is {label, head, form}. */

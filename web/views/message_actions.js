@@ -193,7 +193,7 @@ export class MessageActions {
     const wanted = await ask({
       title: t("Delete this message?"),
       button: t("Delete"),
-      text: t("“{text}” will be deleted for everyone. " + "This cannot be undone.", { text }),
+      text: t("“{text}” will be deleted for everyone. This cannot be undone.", { text }),
     });
     if (wanted) await this.#store.deleteMessage(message);
     node.focus();

@@ -64,7 +64,7 @@ export class MessageList {
     const keys = h(
       "span",
       { id: uniqueId(), hidden: true },
-      t("Use the arrow keys to move between messages, and Enter to see what " + "you can do with one."),
+      t("Use the arrow keys to move between messages, and Enter to see what you can do with one."),
     );
     this.scroller = h(
       "div",

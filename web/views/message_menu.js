@@ -24,8 +24,12 @@ export function menuItemsOf(message, store, button) {
       label: t("Open thread"),
       run: () => store.reading.openThread(message.thread ?? seq),
     },
-    message.reply_to && { icon: "up", label: t("Go to the original"), run: () => store.reading.goTo(message.reply_to) },
-    isOwn && isInRoom && { icon: "checks", label: t("Who has read it"), run: () => showReaders(button, seq, store) },
+    message.reply_to && {
+      icon: "up",
+      label: t("Go to original message"),
+      run: () => store.reading.goTo(message.reply_to),
+    },
+    isOwn && isInRoom && { icon: "checks", label: t("Read receipts"), run: () => showReaders(button, seq, store) },
     isInRoom && {
       icon: "unread",
       label: t("Mark as unread"),
@@ -38,11 +42,10 @@ export function menuItemsOf(message, store, button) {
     },
     // The users of a frame cannot log in at the node's own page.
     parent === window && { icon: "link", label: t("Copy link"), run: () => copy(store, linkOf(conv, BASE, seq)) },
-    !isOwn &&
-      !message.hook && { icon: "person", label: t("About the author"), run: () => store.showPerson(message.from) },
+    !isOwn && !message.hook && { icon: "person", label: t("View profile"), run: () => store.showPerson(message.from) },
     message.hook_creator && {
       icon: "person",
-      label: t("Who added this program"),
+      label: t("Who added this bot"),
       run: () => store.showPerson(message.hook_creator),
     },
     !isOwn &&

@@ -190,7 +190,7 @@ function quoteVersionOf(message, { store, thread }) {
 }
 
 function hookLabel({ hook }) {
-  return [h("bdi", {}, hook), " ", h("span", { class: "role" }, t("program"))];
+  return [h("bdi", {}, hook), " ", h("span", { class: "role" }, t("bot"))];
 }
 
 /** The colour of a hook's attachment tells an alarm from good news. */

@@ -43,10 +43,10 @@ export function missingView(store, onBack) {
       ? ""
       : mayJoin
         ? t(
-            "If it is open to everyone, you can join. " +
-              "Otherwise, or if you were removed, ask one of its admins to add you.",
+            "If the group is public, you can join. If it is private or you were removed, ask one of its " +
+              "admins to add you.",
           )
-        : t("The link may be wrong or too old.");
+        : t("The link may be invalid or out of date.");
     join.hidden = !isLoaded || !mayJoin;
   }
   return { element, draw };

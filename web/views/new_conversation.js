@@ -141,7 +141,7 @@ export class NewConversation {
   #problemOf(error) {
     const { code, retry } = error;
     if (code === "user_not_found" && this.#people.length === 1)
-      return t("Nobody here is called {name}.", { name: this.#people[0] });
+      return t("There is no user named {name}.", { name: this.#people[0] });
     // A second attempt could create a second group.
     return retry && this.#isGroup && code !== "rate_limited"
       ? `${errorText(error)} ${t("If the group does not appear in your list, try again.")}`

@@ -76,7 +76,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     empty.hidden = !list.isBlank || [people, results, steps].some(part => !part.element.hidden);
     empty.textContent =
       wanted && store.me
-        ? t("No names found. This server does not search in messages.")
+        ? t("No names found. Message search is disabled on this server.")
         : start.hidden
           ? t("No conversations yet.")
           : store.me

@@ -105,7 +105,7 @@ withNode("the page for admins", scene => {
     await command(base, await logIn(olga.name), "user.put", { user: "ida", name: "Ida Falk" });
     await page.getByLabel("Search people").fill("ida");
     await rowOf("ida").getByText("Unclaimed").waitFor();
-    await choose("ida", "Make password link");
+    await choose("ida", "Create password link");
     const link = await page.getByRole("dialog").getByRole("textbox").inputValue();
     await confirm("Close");
     await resetPassword(base, { code: link.split("#reset=")[1], password: PASSWORD });
@@ -113,7 +113,7 @@ withNode("the page for admins", scene => {
   });
 
   it("makes a key, and revokes what it has made", limit, async () => {
-    await openTab("Keys");
+    await openTab("API keys");
     await page.getByLabel("Name").fill("billing");
     await press("Create key");
     const token = await page.getByLabel("Secret").inputValue();
@@ -121,16 +121,16 @@ withNode("the page for admins", scene => {
     await confirm("Close");
     await command(base, { token }, "user.put", { user: "ben", role: "admin" });
     await checkScreen(page, "admin_keys");
-    await press("Stolen?");
+    await press("Revoke");
     await confirm("Revoke everything");
-    await page.getByText("No keys yet.").waitFor();
+    await page.getByText("No API keys yet.").waitFor();
     const { role } = await command(base, await logIn(olga.name), "user.info", { user: "ben" });
     assert.equal(role, "member");
   });
 
   it("adds and removes a webhook", limit, async () => {
     await openTab("Webhooks");
-    await page.getByLabel("Address").fill("https://archive.invalid/chat");
+    await page.getByLabel("URL", { exact: true }).fill("https://archive.invalid/chat");
     await page.getByLabel("Name").fill("archive");
     await press("Add webhook");
     assert.match(await page.getByLabel("Secret").inputValue(), /^\S{16,}$/);
@@ -160,7 +160,7 @@ withNode("the page for admins", scene => {
     await openTab("Cluster");
     await page.locator(".node.up").waitFor();
     await checkScreen(page, "admin_cluster");
-    await openTab("Back to the chat");
+    await openTab("Back to chat");
     await olga.connected();
     assert.deepEqual([...olga.faults, ...zoe.faults], []);
   });

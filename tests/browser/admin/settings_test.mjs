@@ -21,7 +21,7 @@ withNode(
       ({ page } = olga);
       await olga.createAccount("Olga Berg");
       await page.goto(`${scene.node.url}admin#settings`);
-      await shows("Fixed by the node’s option --invites.");
+      await shows("Locked by the node option --invites.");
       assert.equal(await button("Change invites").count(), 0);
       await button("Change registration").click();
       await page.getByLabel("Value").selectOption("invite");

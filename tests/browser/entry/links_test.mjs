@@ -102,7 +102,7 @@ withNode("the links that let people in", scene => {
 
   it("an invite link says why it no longer works", limit, async () => {
     const { code, id } = await ask("invite.create");
-    await open(zoe, `#i=${code}`, "You are already here");
+    await open(zoe, `#i=${code}`, "You already have an account");
     await ask("invite.revoke", { id });
     await open(zoe, `#i=${used.code}`, "has been used");
     await open(zoe, `#i=${code}`, "was revoked");
@@ -121,7 +121,7 @@ withNode("the links that let people in", scene => {
     await phone.page.getByLabel("New password").fill("another horse 7");
     await checkScreen(phone.page, "reset");
     await press(phone, "Save and log in");
-    await phone.page.getByRole("dialog").getByText("olga.berg reset it on").waitFor();
+    await phone.page.getByRole("dialog").getByText("olga.berg reset your password on").waitFor();
     await checkScreen(phone.page, "reset_notice");
     await press(phone, "OK");
     await phone.page.locator("#reset-notice").waitFor({ state: "detached" });

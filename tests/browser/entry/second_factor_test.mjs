@@ -38,13 +38,13 @@ withNode("a second factor", scene => {
     base = scene.node.url.slice(0, -1);
     olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga");
     await olga.createAccount("Olga");
-    await olga.chooseSetting("Second factor");
+    await olga.chooseSetting("Two-factor authentication");
     await scan(olga);
     await dialogOf(olga).getByLabel("Your password").fill(PASSWORD);
-    await enter(olga, "Code that the app shows", wrongCodeOf(olga.secret));
-    await olga.page.getByText("Check that the clock").waitFor();
+    await enter(olga, "Verification code", wrongCodeOf(olga.secret));
+    await olga.page.getByText("Check that your phone's clock").waitFor();
     await checkScreen(olga.page, "second_factor_setup");
-    await enter(olga, "Code that the app shows", codeOf(olga.secret));
+    await enter(olga, "Verification code", codeOf(olga.secret));
     await dialogOf(olga).locator("pre").waitFor();
     await checkScreen(olga.page, "recovery_codes");
     await saveCodes(olga);
@@ -53,7 +53,7 @@ withNode("a second factor", scene => {
   });
 
   it("renews the recovery codes", limit, async () => {
-    await olga.chooseSetting("Second factor");
+    await olga.chooseSetting("Two-factor authentication");
     await olga.page.getByText("Recovery codes left: 10").waitFor();
     await checkScreen(olga.page, "second_factor");
     await press(olga, "New recovery codes");
@@ -70,7 +70,7 @@ withNode("a second factor", scene => {
     await zoe.page.getByRole("tab", { name: "Register" }).click();
     await zoe.knock(PASSWORD);
     await scan(zoe);
-    await enter(zoe, "Code that the app shows", codeOf(zoe.secret));
+    await enter(zoe, "Verification code", codeOf(zoe.secret));
     await saveCodes(zoe);
     await zoe.connected();
   });
@@ -79,7 +79,7 @@ withNode("a second factor", scene => {
     await zoe.choose("Log out");
     await zoe.knock(PASSWORD);
     await enter(zoe, "Code from your authenticator app", wrongCodeOf(zoe.secret));
-    await zoe.page.getByText("This code is wrong or used up.").waitFor();
+    await zoe.page.getByText("This code is incorrect or was already used.").waitFor();
     await checkScreen(zoe.page, "login_code");
     await enter(zoe, "Code from your authenticator app", codeOf(zoe.secret, 1));
     await zoe.connected();
@@ -99,17 +99,17 @@ withNode("a second factor", scene => {
     const badge = olga.page.locator('li[data-user="zoe"]').getByText("2FA");
     await badge.waitFor();
     await olga.page.locator('li[data-user="zoe"]').getByRole("button").click();
-    await olga.page.getByRole("menuitem", { name: "Remove second factor" }).click();
-    await olga.confirm("Remove");
+    await olga.page.getByRole("menuitem", { name: "Reset 2FA" }).click();
+    await olga.confirm("Reset 2FA");
     await badge.waitFor({ state: "detached" });
     await zoe.page.getByText("Your session has ended.").waitFor();
     await zoe.logIn("another one");
     await olga.page.goto(base);
-    await olga.chooseSetting("Second factor");
+    await olga.chooseSetting("Two-factor authentication");
     await press(olga, "Turn off");
     await dialogOf(olga).getByLabel("Your password").fill(PASSWORD);
     await enter(olga, "Code from your current app", codeOf(olga.secret, 1));
-    await olga.page.getByText("The second factor is off.").waitFor();
+    await olga.page.getByText("Two-factor authentication is off.").waitFor();
     assert.equal((await operate("GET", "second-factor")).enabled, false);
     await scene.leave(olga, zoe);
   });

@@ -77,7 +77,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   it("says that the provider is down, and works once it is up", async () => {
     const ann = await arrive("");
     await button(ann.page).click();
-    await ann.page.getByText("Single sign-on does not work right now.").waitFor();
+    await ann.page.getByText("Single sign-on is temporarily unavailable.").waitFor();
     await checkScreen(ann.page, "sign_on");
     invitingPort = await freePort();
     const redirect_uris = [proxy.url, `http://127.0.0.1:${invitingPort}/`];
@@ -101,12 +101,12 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     const { conv } = await ask("conv.create", { kind: "group", title: "Staff", members: [] });
     const { code } = await ask("invite.create", { conv });
     const ben = await arrive("?code=of-a-stranger&state=x");
-    await ben.page.getByText("This login did not begin here.").waitFor();
+    await ben.page.getByText("This login was not started in this browser tab.").waitFor();
     await ben.page.goto(`${proxy.url}#i=${code}`);
     await ben.page.getByRole("heading", { name: "Join Staff" }).waitFor();
     await button(ben.page).click();
     await ben.page.getByRole("link", { name: "Cancel" }).click();
-    await ben.page.getByText("The identity provider says:").waitFor();
+    await ben.page.getByText("The identity provider returned an error:").waitFor();
     await button(ben.page).click();
     await provider.confirmIn(ben.page, "2");
     await ben.write("Hello");
@@ -128,7 +128,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
       ada.page.waitForResponse(/oidc\/finish/),
       ada.page.getByRole("button", { name: "Continue" }).click(),
     ]);
-    await ada.page.getByRole("link", { name: "Back to the chat" }).click();
+    await ada.page.getByRole("link", { name: "Back to chat" }).click();
     await ada.connected();
     await command(first.http, { token: await ada.storedToken() }, "user.put", { user: "ann", disabled: false });
     await ada.choose("Log out");

@@ -116,7 +116,7 @@ withClub("files", ["--max-file", "2MB"], club => {
         [type, [...bytes]],
       );
       assert.deepEqual([type, frames, bytes.includes(SECRET)], [mimeType, 2, false]);
-      await button(page, `Picture: ${name}`).locator(LOADED).click();
+      await button(page, `Image: ${name}`).locator(LOADED).click();
       await page.locator(`.viewer ${LOADED}`).waitFor();
       await page.goBack();
     }
@@ -208,11 +208,11 @@ withClub("files", ["--max-file", "2MB"], club => {
     await ben.send(conv, { text: "From the top" }, { files: await Promise.all([200, 20, 280].map(upload)) });
     const { seq } = await ben.send(conv, {}, { files: [await upload(330)] });
     await page.locator(LOADED).nth(3).waitFor();
-    await button(page, "Picture: 20.jpg").click();
+    await button(page, "Image: 20.jpg").click();
     await page.goBack();
     await page.locator(".viewer").waitFor({ state: "detached" });
-    await button(page, "Picture: 20.jpg").click();
-    await button(page, "Next picture").click();
+    await button(page, "Image: 20.jpg").click();
+    await button(page, "Next image").click();
     await page.keyboard.press("ArrowRight");
     const viewer = page.getByRole("dialog", { name: "330.jpg" });
     await viewer.getByText("4 of 4").waitFor();
@@ -253,7 +253,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     await club.ask("ben", "msg.report", { conv, seq });
     const olga = await club.visit("olga", "admin");
     await olga.page.getByRole("link", { name: "Reports 1" }).click();
-    await olga.page.getByText("Show the picture").click();
+    await olga.page.getByText("Show image").click();
     await olga.page.locator(`.reported ${LOADED}`).waitFor();
     await checkScreen(olga.page, "files-report");
     await club.ask("ann", "msg.delete", { conv, seq });
@@ -266,19 +266,19 @@ withClub("files", ["--max-file", "2MB"], club => {
     const ben = await club.visit("ben", `#/c/${encodeURIComponent(conv)}`);
     const faces = [".chat-face", ".side", ".row"].map(place => ben.page.locator(`${place} ${LOADED}`));
     await ann.openGroup();
-    await chooseFiles(page, [await makePhoto(page)], "Choose a picture");
-    await ben.seesNotice("Ann Lee changed the group's picture");
+    await chooseFiles(page, [await makePhoto(page)], "Upload photo");
+    await ben.seesNotice("Ann Lee changed the group photo");
     assert.equal(await faces[0].evaluate(image => image.naturalWidth), 256);
     await checkScreen(page, "files-avatar");
     await ann.closeGroup();
     await ann.chooseSetting("Your profile");
-    await chooseFiles(page, [await makePhoto(page)], "Choose a picture");
+    await chooseFiles(page, [await makePhoto(page)], "Upload photo");
     await faces[1].waitFor();
     await ben.page.reload();
     await Promise.all(faces.map(face => face.waitFor()));
     await ben.page.locator("#new-conversation").click();
     await ben.page.locator(`#new-dialog .group ${LOADED}`).waitFor();
-    await button(page, "Remove picture").click();
+    await button(page, "Remove photo").click();
     await club.ask("ann", "conv.update", { conv, avatar: "" });
     await Promise.all(faces.map(face => face.waitFor({ state: "detached" })));
   });
@@ -289,9 +289,9 @@ withClub("a server without files and search", ["--max-file", "0", "--search", "o
     const conv = await club.group("ann", "Hiking");
     const { page } = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`);
     await giveFile(page.locator("#composer"), "paste", pdf("map.pdf", 99));
-    await page.getByText("This server takes no files.").waitFor();
-    assert.equal(await button(page, "Add files").count(), 0);
+    await page.getByText("File uploads are disabled.").waitFor();
+    assert.equal(await button(page, "Attach files").count(), 0);
     await page.getByRole("searchbox", { name: "Search", exact: true }).fill("map");
-    await page.getByText("does not search in messages").waitFor();
+    await page.getByText("Message search is disabled").waitFor();
   });
 });

@@ -69,10 +69,10 @@ withNode("notifications", scene => {
     await anna.row("Board").getByRole("img", { name: "Only mentions" }).waitFor();
     await anna.open("Lunch");
     await bell.click();
-    await page.getByRole("menuitem", { name: "Silence for an hour" }).click();
+    await page.getByRole("menuitem", { name: "Mute for 1 hour" }).click();
     await anna
       .row("Lunch")
-      .getByRole("img", { name: /^Silenced until/ })
+      .getByRole("img", { name: /^Muted until/ })
       .waitFor();
     const { notify } = await phone.ask("conv.info", { conv: lunch });
     assert.equal(Math.round((notify.until - Date.now()) / 600_000), 6);
@@ -127,7 +127,7 @@ withNode("notifications", scene => {
     await page.getByRole("button", { name: "Send a test" }).click();
     await page.waitForFunction(() => shown.pop());
 
-    await page.getByLabel("Show the text").uncheck();
+    await page.getByLabel("Show message previews").uncheck();
     await page.getByLabel("Quiet hours").check();
     await page.getByLabel("Time zone").selectOption("Asia/Tokyo");
     const inTokyo = hours => new Date(Date.now() + (9 + hours) * 3_600_000).toJSON().slice(11, 16);

@@ -100,7 +100,7 @@ withNode("the page as an app", scene => {
       account_menu: () => page.getByTitle("Account and status").click(),
       password: () => anna.chooseSetting("Change password"),
       question: () => anna.chooseSetting("Log out everywhere"),
-      contacts: () => page.getByRole("button", { name: "Contacts" }).click(),
+      contacts: () => page.getByRole("button", { name: "Contacts", exact: true }).click(),
     })) {
       await open();
       await checkScreen(page, name);

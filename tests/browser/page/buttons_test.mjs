@@ -42,11 +42,11 @@ withClub("buttons", [], club => {
     await button(ann, "New poll").click();
     await ann.getByLabel("Question").fill("What shall we drink?");
     await ann.getByLabel("Option 1").fill("Tea");
-    await button(ann, "Send the poll").click();
+    await button(ann, "Send poll").click();
     await ann.getByText("A poll needs a question and two different options.").waitFor();
     await ann.getByLabel("Option 2").fill("Coffee");
     await checkScreen(ann, "poll_dialog");
-    await button(ann, "Send the poll").click();
+    await button(ann, "Send poll").click();
 
     await button(ben, "Tea 0").click();
     await showsChoices(ann, "Tea 1, Coffee 0");

@@ -246,7 +246,7 @@ describe("pages of other sites", {
     await write("Hello Ben");
     await frame.getByRole("button", { name: "1 reply" }).click();
     await frame.locator(".thread").getByText("Hello Ben").waitFor();
-    await frame.getByRole("button", { name: "Close the thread" }).click();
+    await frame.getByRole("button", { name: "Close thread" }).click();
     await isRenewed;
     await giveFile(frame.locator("#composer"), "paste", await makePhoto(ann.page));
     await write("Are you still there?");

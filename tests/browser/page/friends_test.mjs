@@ -41,12 +41,12 @@ withNode("users who know each other", scene => {
 
   it("can keep contacts and see their status, without asking them", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.people("anna", "ben");
-    await anna.page.getByRole("button", { name: "Contacts" }).click();
+    await anna.page.getByRole("button", { name: "Contacts", exact: true }).click();
     const row = anna.page.locator(`.contacts-dialog [data-user="${ben.name}"]`);
     const field = anna.page.getByLabel("Add a contact");
     await field.fill("nobody.at.all");
     await field.press("Enter");
-    await anna.page.getByText("Nobody here is called nobody.at.all.").waitFor();
+    await anna.page.getByText("There is no user named nobody.at.all.").waitFor();
     await field.fill(ben.name);
     await field.press("Enter");
     await row.getByText("Online").waitFor();
@@ -58,18 +58,18 @@ withNode("users who know each other", scene => {
     await anna.connected();
     await ben.page.goto(scene.node.url);
     await ben.connected();
-    await anna.page.getByRole("button", { name: "Contacts" }).click();
+    await anna.page.getByRole("button", { name: "Contacts", exact: true }).click();
     await row.getByText("Away").waitFor(); // the node keeps the chosen status
     await row.getByRole("button", { name: ben.name }).first().click();
     await anna.write("Found you");
     await ben.open(anna.name);
     await ben.sees("Found you");
-    await anna.page.getByRole("button", { name: "Keep as a contact" }).click();
+    await anna.page.getByRole("button", { name: "Add to contacts" }).click();
     await anna.page
       .locator('[aria-pressed="false"]')
-      .and(anna.page.getByRole("button", { name: "Keep as a contact" }))
+      .and(anna.page.getByRole("button", { name: "Add to contacts" }))
       .waitFor();
-    await anna.page.getByRole("button", { name: "Contacts" }).click();
+    await anna.page.getByRole("button", { name: "Contacts", exact: true }).click();
     await anna.page.locator(".contacts-dialog").getByText("No contacts yet.").waitFor();
     assert.equal(await row.count(), 0);
     await scene.leave(anna, ben);

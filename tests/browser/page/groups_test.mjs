@@ -118,8 +118,8 @@ withNode("a group", scene => {
     await join.click();
     await wasTold(clara, /\w/);
     const dialog = await anna.openGroup();
-    await dialog.getByLabel("listed for everyone").check();
-    await ben.seesNotice(`${anna.name} changed the group: “Lunch”, open to everyone`);
+    await dialog.getByLabel("can find and join").check();
+    await ben.seesNotice(`${anna.name} changed the group: “Lunch”, public`);
     await join.click();
     await clara.sees("Where?");
     await ben.seesNotice(`${clara.name} joined`);
@@ -131,7 +131,7 @@ withNode("a group", scene => {
       await person.page.locator(".chat-title", { hasText: "Picnic" }).waitFor();
     }
     await clara.page.locator("#new-conversation").click();
-    await clara.page.getByLabel("Or join an open group").fill(link);
+    await clara.page.getByLabel("Or join a public group").fill(link);
     await clara.page.keyboard.press("Enter");
     await clara.page.locator("#new-dialog").waitFor({ state: "hidden" });
     await clara.sees("Where?");

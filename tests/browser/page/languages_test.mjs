@@ -127,7 +127,7 @@ withClub("the page's languages", [], club => {
     for (const name of [
       "New conversation",
       "Contacts",
-      "Group and members",
+      "Group info",
       "Find messages and files",
       "Mark all as read",
       "Account and status",
@@ -192,7 +192,7 @@ withClub("the page's languages", [], club => {
     await page.getByLabel("اللغة").selectOption({ label: "Deutsch" });
     await page.locator('html[lang="de"][dir="ltr"]').getByRole("heading", { name: "Einstellungen" }).waitFor();
     await page.goto(`${club.node.url}embed.html#lang=es`);
-    await page.getByText("Esta página muestra una conversación").waitFor();
+    await page.getByText("Esta página está pensada para insertarse").waitFor();
   });
 
   it("errors, pushes and a start without a network are in the reader's language", async () => {
@@ -221,6 +221,6 @@ withClub("the page's languages", [], club => {
     await club.node.start();
     await club.ask("ann", "conv.mute", { conv, user: "ben", until: Date.now() + 3_600_000 });
     await page.goto(`${club.node.url}#/c/${conv}`);
-    await page.getByText("Nicht gesendet. Du bist hier stummgeschaltet.").waitFor();
+    await page.getByText("Nicht gesendet. Du hast in dieser Gruppe ein Timeout.").waitFor();
   });
 });

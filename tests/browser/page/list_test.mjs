@@ -58,7 +58,7 @@ withClub("the list of conversations", [], club => {
     await desk.row("Chess").getByLabel("1 unread").waitFor();
     await button(desk.page, "Mark all as read").click();
     await desk.confirm("Mark as read");
-    await phone.page.getByText("You have read everything.").waitFor();
+    await phone.page.getByText("You're all caught up.").waitFor();
   });
 
   it("shows a draft on the other device, until it is sent there", async () => {

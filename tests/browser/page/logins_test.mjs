@@ -27,7 +27,7 @@ withNode("the user's own logins", scene => {
       fetch(url, { ...options, headers: { ...options.headers, "User-Agent": PROGRAM } }),
     );
 
-    await anna.chooseSetting("Your logins");
+    await anna.chooseSetting("Active sessions");
     const dialog = anna.page.getByRole("dialog");
     const rows = dialog.getByRole("listitem");
     await rows.first().getByText("This device").waitFor();
@@ -48,7 +48,7 @@ withNode("the user's own logins", scene => {
     await phone.page.getByText("Your session has ended. Please log in again.").waitFor();
     await rows.nth(2).waitFor({ state: "detached" });
 
-    const endOthers = dialog.getByRole("button", { name: "End all others" });
+    const endOthers = dialog.getByRole("button", { name: "Log out all other sessions" });
     await endOthers.click();
     await endOthers.waitFor({ state: "hidden" });
     assert.equal(await rows.count(), 1);
@@ -80,7 +80,7 @@ withNode("the user's own logins", scene => {
     await page.getByLabel("Name").fill("billing");
     await page.getByRole("button", { name: "Create key" }).click();
     await enterPassword("a wrong guess");
-    await page.getByText("This is not your password.").waitFor();
+    await page.getByText("Incorrect password.").waitFor();
     await checkScreen(page, "reauthenticate");
     await enterPassword(PASSWORD);
     await page.getByLabel("Secret").waitFor();

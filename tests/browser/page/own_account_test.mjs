@@ -30,7 +30,7 @@ withNode("the user's own account", scene => {
     await current.fill("not this one");
     await anna.page.getByLabel("New password").fill(NEW_PASSWORD);
     await current.press("Enter");
-    await anna.page.getByText("This is not your current password.").waitFor();
+    await anna.page.getByText("The current password is incorrect.").waitFor();
     await current.fill(PASSWORD);
     await current.press("Enter");
     await anna.page.getByText("Password changed.").waitFor();

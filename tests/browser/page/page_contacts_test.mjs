@@ -35,7 +35,7 @@ describe("contacts on the page", {
   it("can be added and removed with the keyboard", { timeout: LIMIT_MS }, async () => {
     const anna = await annaAt();
     const { page } = anna;
-    await page.getByRole("button", { name: "Contacts" }).press("Enter");
+    await page.getByRole("button", { name: "Contacts", exact: true }).press("Enter");
     const dialog = page.getByRole("dialog", { name: "Contacts" });
     const row = name => dialog.locator(`[data-user="${name}"]`);
     await row("clara").getByText("Online").waitFor();
@@ -44,7 +44,7 @@ describe("contacts on the page", {
     const field = dialog.getByLabel("Add a contact");
     await field.fill("anna");
     await field.press("Enter");
-    await dialog.getByRole("alert").getByText("That is you.").waitFor();
+    await dialog.getByRole("alert").getByText("You cannot add yourself.").waitFor();
     await field.fill("emil");
     await field.press("Enter");
     await row("emil").waitFor();
@@ -61,10 +61,10 @@ describe("contacts on the page", {
     node.intercept = ({ op, rid }, socket) =>
       op === "contact.add" && (socket.say({ re: rid, err: { code: "user_not_found" } }), true);
     const anna = await annaAt();
-    await anna.page.getByRole("button", { name: "Contacts" }).click();
+    await anna.page.getByRole("button", { name: "Contacts", exact: true }).click();
     await anna.page.getByLabel("Add a contact").fill("nobody");
     await anna.page.getByLabel("Add a contact").press("Enter");
-    await anna.page.getByRole("alert").getByText("Nobody here is called nobody.").waitFor();
+    await anna.page.getByRole("alert").getByText("There is no user named nobody.").waitFor();
     await anna.leave();
   });
 
@@ -73,7 +73,7 @@ describe("contacts on the page", {
       op === "conv.create" && (socket.say({ re: rid, ok: { conv: "d", created: false } }), true);
     const anna = await annaAt({ viewport: PHONE, hasTouch: true });
     const { page } = anna;
-    await page.getByRole("button", { name: "Contacts" }).tap();
+    await page.getByRole("button", { name: "Contacts", exact: true }).tap();
     const wide = await page.evaluate(() => document.querySelector(".contacts-dialog").scrollWidth <= innerWidth);
     assert.ok(wide);
     await page.getByRole("button", { name: /^C?\s*clara/ }).tap();
@@ -85,7 +85,7 @@ describe("contacts on the page", {
 
   it("can be added and removed at the top of a conversation", { timeout: LIMIT_MS }, async () => {
     const anna = await annaAt({ hash: "#/c/d" });
-    const keep = anna.page.getByRole("button", { name: "Keep as a contact" });
+    const keep = anna.page.getByRole("button", { name: "Add to contacts" });
     for (const kept of [true, false]) {
       await keep.and(anna.page.locator(`[aria-pressed="${!kept}"]`)).click();
       await keep.and(anna.page.locator(`[aria-pressed="${kept}"]`)).waitFor();

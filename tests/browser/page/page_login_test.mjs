@@ -79,7 +79,7 @@ describe("the login page", {
   it("reports a link that leads nowhere or is invalid", { timeout: LIMIT_MS }, async () => {
     const anna = await knock({ hash: "#/c/d%3Aben%3Aclara" });
     await anna.logIn(PASSWORD);
-    await anna.page.getByText("The link may be wrong or too old.").waitFor();
+    await anna.page.getByText("The link may be invalid or out of date.").waitFor();
     assert.equal(await anna.page.getByRole("button", { name: "Join" }).filter({ visible: true }).count(), 0);
     await anna.page.goto(`${anna.page.url().split("#")[0]}#/c/%`);
     await anna.page.reload();
@@ -108,7 +108,7 @@ describe("the login page", {
     const anna = await knock({ registration: "closed" });
     const { page } = anna;
     await page.getByRole("tab", { name: "Register" }).click();
-    await page.getByText("Nobody can register here.").waitFor();
+    await page.getByText("Ask the server operator for an account.").waitFor();
     assert.equal(await page.locator("form").filter({ visible: true }).count(), 0);
     await page.getByRole("tab", { name: "Log in" }).click();
     await anna.logIn(PASSWORD);

@@ -120,13 +120,13 @@ describe("the page", {
     await anna.sees("Soon?");
     assert.equal(await box.isChecked(), true);
     held();
-    await anna.seesNotice("You changed the group: “Lunch”, open to everyone");
+    await anna.seesNotice("You changed the group: “Lunch”, public");
     assert.equal(await box.isChecked(), true);
     node.intercept = ({ op, rid, conv }, socket) =>
       op === "conv.update" && (socket.say({ re: rid, ok: { conv, changed: false } }), true);
     await box.click(); // somebody else was faster
     node.tellEntry(group.update("ben", { open: false }));
-    await anna.seesNotice("ben closed the group to others");
+    await anna.seesNotice("ben made the group private");
     node.tellEntry(group.update("ben", { open: true }));
     await anna.page.waitForFunction(() => document.getElementById("group-open").checked);
     refuse("conv.update", "forbidden", "Not now.");
@@ -164,7 +164,7 @@ describe("the page", {
     await anna.openGroup();
     const dialog = anna.page.getByRole("dialog");
     await dialog.getByRole("button", { name: "Leave group" }).waitFor();
-    for (const label of ["Title", "Add people", "Open:", "Role of ben", "Remove ben"])
+    for (const label of ["Title", "Add people", "Public:", "Role of ben", "Remove ben"])
       assert.equal(await dialog.getByLabel(label).filter({ visible: true }).count(), 0, label);
     node.tellEntry(group.giveRole("ben", ["anna"], "admin"));
     await dialog.getByLabel("Add people").waitFor();

@@ -133,7 +133,7 @@ describe("pictures", {
       await page.getByRole("button", { name: "Back to the list" }).click();
       await anna.row("Book club").waitFor();
       await anna.picture("list_phone_light");
-      await page.getByRole("button", { name: "Contacts" }).click();
+      await page.getByRole("button", { name: "Contacts", exact: true }).click();
       await page.locator('.contacts-dialog [data-user="dmitri"]').waitFor();
       await anna.picture("contacts_phone_light");
       await page.keyboard.press("Escape");

@@ -90,11 +90,11 @@ describe("a change to a group", () => {
       ["ben made you an owner", { ...updated, members: ["anna"], role: "owner" }],
       ["You made yourself an admin", { ...updated, from: "anna", members: ["anna"], role: "admin" }],
       ["You made ben and dora members", { ...updated, from: "anna", members: ["ben", "dora"], role: "member" }],
-      ["ben changed the group: “Lunch”, closed to others", { ...updated, title: "Lunch", open: false }],
+      ["ben changed the group: “Lunch”, private", { ...updated, title: "Lunch", open: false }],
       ["ben named the group “Dinner”", { ...updated, title: "Dinner", open: false }, { title: "Lunch", open: false }],
-      ["ben opened the group to everyone", { ...updated, title: "Lunch", open: true }, { title: "Lunch", open: false }],
+      ["ben made the group public", { ...updated, title: "Lunch", open: true }, { title: "Lunch", open: false }],
       [
-        "ben named the group “Tea” and closed the group to others",
+        "ben named the group “Tea” and made it private",
         { ...updated, title: "Tea", open: false },
         { title: "Lunch", open: true },
       ],
@@ -114,14 +114,7 @@ describe("a change to a group", () => {
     );
     assert.deepEqual(
       found.map(({ type, text }) => text ?? type),
-      [
-        "day",
-        "message",
-        "ben changed the group: “A”, closed to others",
-        "ben named the group “B”",
-        "divider",
-        "message",
-      ],
+      ["day", "message", "ben changed the group: “A”, private", "ben named the group “B”", "divider", "message"],
     );
     assert.deepEqual([found[1].last, found[5].first], [true, true]);
   });

@@ -28,7 +28,7 @@ withClub("the directory", [], club => {
     await page.locator(".chat-title", { hasText: "Émile Zola" }).waitFor();
 
     await page.locator("#new-conversation").click();
-    await dialog.getByLabel("Or join an open group").fill("ch");
+    await dialog.getByLabel("Or join a public group").fill("ch");
     await dialog.getByText("Rowing").waitFor({ state: "detached" });
     assert.deepEqual(await dialog.locator(".records strong").allTextContents(), ["Chess"]);
     await button(dialog, "Join").click();

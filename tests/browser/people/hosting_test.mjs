@@ -19,10 +19,10 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     await checkScreen(page, "first_steps");
     await button(page, "Create a group").click();
     await page.keyboard.type("Choir");
-    await page.getByLabel("Newcomers join this group").check();
+    await page.getByLabel("Add new users to this group").check();
     await button(page, "Create group").click();
     await button(page, "Invite people").click();
-    await page.getByLabel("Ends").selectOption("In a day");
+    await page.getByLabel("Expires").selectOption("In a day");
     await page.getByLabel("Number of uses").fill("1");
     await button(page, "Create link").click();
     await page.getByRole("img", { name: "QR code" }).locator("path").waitFor();
@@ -49,11 +49,11 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
 
     const ann = await club.visit("ann");
     await ann.page.locator("#new-conversation").click();
-    await ann.page.getByLabel("Or join an open group").fill(link);
+    await ann.page.getByLabel("Or join a public group").fill(link);
     await button(ann.page, "Join").click();
     await olga.seesNotice("Ann Lee joined");
     const group = await ann.openGroup();
-    assert.equal(await button(group, "Invite with a link").count(), 0);
+    assert.equal(await button(group, "Invite via link").count(), 0);
   });
 
   it("makes and revokes links, and deletes groups, in /admin", async () => {
@@ -76,7 +76,7 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     await openTab(olga, "Groups");
     await page.getByLabel("Search groups").fill("sp");
     const group = page.getByRole("listitem").filter({ hasText: "Spam" });
-    await group.getByText("Closed · 1 member").waitFor();
+    await group.getByText("Private · 1 member").waitFor();
     await checkScreen(page, "admin_groups");
     await button(group, "Delete").click();
     await olga.confirm("Delete");
@@ -116,10 +116,10 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     const olga = await club.visit("olga");
     const { page } = olga;
     await olga.open("Ops");
-    await button(await olga.openGroup(), "Incoming hooks").click();
+    await button(await olga.openGroup(), "Incoming webhooks").click();
     await page.getByLabel("Name", { exact: true }).fill("Alerts");
-    await button(page, "Create hook").click();
-    const address = await page.getByLabel("Address").inputValue();
+    await button(page, "Create webhook").click();
+    const address = await page.getByLabel("URL", { exact: true }).inputValue();
     await checkScreen(page, "hook_address");
     await page.keyboard.press("Escape");
     const post = payload => fetch(address, { method: "POST", body: JSON.stringify(payload) });
@@ -127,18 +127,18 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     await post({ attachments: [{ color: "danger", title: "Disk full", text: "*db1* at 99%" }] });
     await post({ username: "Ann Lee", text: "Trust me" });
     await page.keyboard.press("Escape");
-    await button(page, "Incoming hooks").click();
-    await page.getByText(/refused a post .*there is no text/).waitFor();
+    await button(page, "Incoming webhooks").click();
+    await page.getByText(/rejected a message .*there is no text/).waitFor();
     await checkScreen(page, "hooks");
     await button(page, "Revoke").click();
     await olga.confirm("Revoke");
-    await page.getByText("No hooks yet.").waitFor();
+    await page.getByText("No incoming webhooks yet.").waitFor();
     assert.equal((await post({ text: "late" })).status, 404);
 
     await page.reload();
     await olga.sees("Trust me");
-    assert.deepEqual(await page.locator(".message .author").allTextContents(), ["Alerts program", "Ann Lee program"]);
-    assert.match(await olga.row("Ops").textContent(), /\(program\) Ann Lee: Trust me/);
+    assert.deepEqual(await page.locator(".message .author").allTextContents(), ["Alerts bot", "Ann Lee bot"]);
+    assert.match(await olga.row("Ops").textContent(), /\(bot\) Ann Lee: Trust me/);
     assert.equal(
       await page
         .locator(".bubble")

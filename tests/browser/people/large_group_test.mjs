@@ -31,7 +31,7 @@ withClub("a large group", [], club => {
 
     for (const user of ["ben", "zola"]) await club.ask(user, "mark.read", { conv, seq });
     await page.locator(".tick").click();
-    const readers = page.getByRole("dialog", { name: "Who has read" });
+    const readers = page.getByRole("dialog", { name: "Read receipts" });
     await readers.getByText("Ben Lind").waitFor();
     await checkScreen(page, "readers_large");
     await button(readers, "Show more").click();

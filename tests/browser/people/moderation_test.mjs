@@ -23,13 +23,13 @@ withNode(
       const anna = await club.arrive();
       const { page, name: user } = anna;
       await anna.openGroup();
-      await page.getByRole("button", { name: "Mute Ben Okafor" }).click();
-      await page.getByRole("menuitem", { name: "Mute for an hour" }).click();
-      await page.getByText("You muted Ben Okafor until").waitFor();
+      await page.getByRole("button", { name: "Time out Ben Okafor" }).click();
+      await page.getByRole("menuitem", { name: "Time out for 1 hour" }).click();
+      await page.getByText("You timed out Ben Okafor until").waitFor();
       await assert.rejects(club.say("ben", "Hello?"), /muted/);
-      await page.getByLabel("Newcomers see").selectOption("Nothing earlier");
-      await page.getByLabel("Who can write").selectOption("Only admins");
-      await page.getByText("You changed the settings: only admins can write").waitFor();
+      await page.getByLabel("New members see").selectOption("Only new messages");
+      await page.getByLabel("Who can post").selectOption("Only admins");
+      await page.getByText("You changed the settings: only admins can post").waitFor();
       await page.getByRole("button", { name: "Leave group" }).focus();
       await checkScreen(page, "moderation");
       await anna.closeGroup();
@@ -39,13 +39,13 @@ withNode(
       await page.getByText("You are not in this conversation").waitFor();
       await club.ask("clara", "conv.add", { members: [user] });
       await club.say("clara", "As I said", { reply_to: seq });
-      for (const text of ["Only admins can write here.", "before you joined", "Not available"])
+      for (const text of ["Only admins can post here.", "before you joined", "Not available"])
         await page.getByText(text).waitFor();
       assert.equal(await page.locator("#composer").isVisible(), false);
 
       await club.ask("clara", "conv.mute", { user, until: Date.now() + LIMIT_MS });
       await club.ask("clara", "conv.update", { read_only: "off" });
-      await page.getByText("You are muted until").waitFor();
+      await page.getByText("You are timed out until").waitFor();
       await checkScreen(page, "muted");
       await club.ask("clara", "conv.mute", { user, until: Date.now() + 1000 });
       await page.locator("#composer").waitFor();
@@ -68,7 +68,7 @@ withNode(
       const anna = await club.arrive();
       const { page } = anna;
       await anna.act("Buy now", "More");
-      await page.getByRole("menuitem", { name: "Remove the author" }).click();
+      await page.getByRole("menuitem", { name: "Remove from group" }).click();
       await page.getByRole("button", { name: "Remove", exact: true }).click();
       await page.getByText("Removed from this group.").waitFor();
       await assert.rejects(club.ask("ben", "conv.join"), /removed/);
@@ -103,7 +103,7 @@ withNode(
       const { page } = anna;
       await anna.sees("I promise");
       await shop("PUT", `users/${anna.name}`, { restricted: true });
-      await page.getByRole("button", { name: "Add files" }).waitFor({ state: "hidden" });
+      await page.getByRole("button", { name: "Attach files" }).waitFor({ state: "hidden" });
       await anna.message("I promise").hover();
       assert.deepEqual(await buttonsIn(page.locator(".message-actions")), ["Reply", "More"]);
       await page.getByTitle("Account and status").click();
@@ -113,7 +113,7 @@ withNode(
       assert.doesNotMatch(String(await buttonsIn(page)), /Your profile|Delete account/);
       await page.goBack();
       await anna.openGroup();
-      assert.doesNotMatch(String(await buttonsIn(page)), /Leave|Add|Invite|picture/);
+      assert.doesNotMatch(String(await buttonsIn(page)), /Leave|Add|Invite|photo/);
       await anna.closeGroup();
 
       const checker = await WebhookReceiver.start();

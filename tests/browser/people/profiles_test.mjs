@@ -76,7 +76,7 @@ withClub("people on the page", [], club => {
     await checkScreen(page, "blocked_group");
     await button(page, "Show").last().click();
     await ann.sees("rude two");
-    await ann.chooseSetting("Blocked people");
+    await ann.chooseSetting("Blocked users");
     await checkScreen(page, "blocked_list");
     await button(page, "Unblock").click();
     await ann.seesExactly(["rude one", "Calm down", "rude two"]);

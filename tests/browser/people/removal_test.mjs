@@ -32,7 +32,7 @@ withNode("removing a person", scene => {
     await confirmRemoval(ben, "Keep the messages", "olga");
     await ben.page.getByRole("alert").getByText("Type ben").waitFor();
     await confirmRemoval(ben, "Keep the messages", "ben");
-    await ben.page.getByRole("alert").getByText("not your password").waitFor();
+    await ben.page.getByRole("alert").getByText("Incorrect password").waitFor();
     await checkScreen(ben.page, "delete_account");
     await ben.page.getByLabel("Your password").fill(PASSWORD);
     await confirmRemoval(ben, "Keep the messages", "ben");

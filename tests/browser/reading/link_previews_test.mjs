@@ -26,7 +26,7 @@ withNode(
       const draftCard = page.locator(".composer .link-card");
       await anna.begin(`Without ${url}`);
       await draftCard.getByText("The <b>final</b>").waitFor();
-      await page.getByRole("button", { name: "Remove the preview" }).click();
+      await page.getByRole("button", { name: "Remove preview" }).click();
       await page.keyboard.type(" please\n");
       await anna.seesTick(`Without ${url} please`, "sent");
       await page.locator("#composer").fill(`\`http://chess.test/code\` and ${url}, http://chess.test/second`);

@@ -92,7 +92,7 @@ withNode("replies", scene => {
     await club.scrollUntil("Replies", "top", first);
     assert.equal(await page.locator(".thread .message").count(), 62);
     assert.equal(club.count("mark.read"), 0);
-    await button(page, "Close the thread").click();
+    await button(page, "Close thread").click();
     await page.waitForFunction(() => !document.title.startsWith("("));
     await club.close();
   });

@@ -13,14 +13,14 @@ withNode("retention", scene => {
     const seq = await club.say("clara", "Soon forgotten");
     await club.ask("anna", "msg.pin", { seq });
     const { page } = await club.arrive();
-    await page.getByRole("button", { name: "Group and members" }).click();
+    await page.getByRole("button", { name: "Group info" }).click();
     await page.getByLabel("Keep messages").selectOption("For 30 days");
     await page.getByRole("button", { name: "Remove", exact: true }).click();
-    await page.getByText("messages are removed after 30 days").waitFor();
+    await page.getByText("messages are deleted after 30 days").waitFor();
     assert.equal(await page.getByLabel("Keep messages").inputValue(), "2592000");
     await checkScreen(page, "retention");
     await club.ask("anna", "conv.update", { keep_messages_s: 10 });
-    await page.getByText("Older messages were removed").waitFor();
+    await page.getByText("Older messages were deleted").waitFor();
     await page.waitForFunction(() => !document.body.innerText.includes("Soon forgotten"));
     await page.getByText("No recent messages").waitFor();
     await club.close();

@@ -166,7 +166,7 @@ describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 60
   it("a visit to the settings keeps the place, and reads nothing", async () => {
     await openGroup(60, { read: 2 });
     await anna.choose("Settings");
-    await page.getByRole("button", { name: "Close the settings" }).click();
+    await page.getByRole("button", { name: "Close settings" }).click();
     await page.locator(".divider").waitFor();
     await sees(await page.locator(".divider + li").getAttribute("data-seq"));
     assert((await unread()) > 20);

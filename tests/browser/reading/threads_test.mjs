@@ -37,7 +37,7 @@ withNode("threads", scene => {
     await page.goto(club.linkTo(reply));
     await thread.locator(".revealed").getByText("I have two").waitFor();
     await page.locator("#thread-composer").fill("That is enough");
-    await page.getByRole("button", { name: "Close the thread" }).click();
+    await page.getByRole("button", { name: "Close thread" }).click();
     await page.waitForURL(club.linkTo());
     await page.getByRole("button", { name: "Draft That is enough" }).click();
     await thread.waitFor();

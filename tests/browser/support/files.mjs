@@ -68,7 +68,7 @@ export function makeSound() {
   return { name: "silence.wav", mimeType: "audio/wav", buffer };
 }
 
-export async function chooseFiles(page, files, name = "Add files") {
+export async function chooseFiles(page, files, name = "Attach files") {
   const [chooser] = await Promise.all([page.waitForEvent("filechooser"), page.getByRole("button", { name }).click()]);
   await chooser.setFiles(files);
 }

@@ -216,7 +216,7 @@ export class Person {
   // -- the group --------------------------------------------------------------
 
   async openGroup() {
-    await this.page.getByRole("button", { name: "Group and members" }).click();
+    await this.page.getByRole("button", { name: "Group info" }).click();
     return this.page.locator(".group-dialog");
   }
 

@@ -18,7 +18,7 @@ const perMinute = field => point => (point[field] * 60) / point.duration_s;
 export const listCharts = () => [
   { title: t("Messages per minute"), format: compactText, lines: [{ read: perMinute("messages"), colour: "accent" }] },
   {
-    title: t("From send to delivery"),
+    title: t("Delivery latency"),
     format: durationText,
     lines: [
       { label: t("median"), read: point => point.delivery_ms?.p50, colour: "accent" },

@@ -11,8 +11,8 @@ const periods = () => ({ hour: t("Last hour"), day: t("Last 24 hours") });
 
 function noteOf({ node, points }) {
   return points.length === 0
-    ? t("This node has just started. The first values come within a few seconds.")
-    : t("All nodes together, as node {node} has seen them since it started.", { node });
+    ? t("This node has just started. Data will appear in a few seconds.")
+    : t("Cluster-wide metrics, collected by node {node} since it started.", { node });
 }
 
 /** Polls until `signal` aborts. */
