@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { Caucusd } from "../support/caucusd.mjs";
+import { Node } from "../../process/lib/node.mjs";
 import { DESK, launchBrowser, Person, PHONE } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
@@ -38,8 +38,8 @@ async function foundGroup({ page }, title) {
 }
 
 it("ten people get from the first link to a reply", { timeout: LIMIT_MS }, async t => {
-  const node = await Caucusd.start(process.env.CAUCUSD, ["--registration", "invite"]);
-  t.after(() => node.stop());
+  const node = await Node.start({ args: ["--registration", "invite"] });
+  t.after(() => node.remove());
   const browser = await launchBrowser();
   t.after(() => browser.close());
 

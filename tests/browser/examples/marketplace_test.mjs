@@ -9,13 +9,12 @@ import { createInterface } from "node:readline";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 
-import { freePort } from "../support/caucusd.mjs";
+import { binary, freePort } from "../../process/lib/node.mjs";
 import { LOADED } from "../support/files.mjs";
 import { launchBrowser, Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
-const { CAUCUSD } = process.env;
 const HOME = fileURLToPath(new URL("../../../examples/marketplace/", import.meta.url));
 
 const chatOf = ({ page }) => page.frameLocator("iframe");
@@ -38,16 +37,13 @@ function drawBicycle() {
   return canvas.toDataURL().split(",")[1];
 }
 
-describe("examples/marketplace", {
-  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
-  timeout: LIMIT_MS,
-}, () => {
+describe("examples/marketplace", { timeout: LIMIT_MS }, () => {
   const model = createServer();
   let shop, ended, url, browser, ann, sam;
 
   before(async () => {
     await once(model.listen(0, "127.0.0.1"), "listening");
-    shop = spawn(`${HOME}start.sh`, [dirname(CAUCUSD)], {
+    shop = spawn(`${HOME}start.sh`, [dirname(binary)], {
       stdio: ["ignore", "pipe", "inherit"],
       env: { ...process.env, PORT: await freePort(), OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}/v1` },
     });

@@ -10,7 +10,7 @@ import WebSocket from "ws";
 
 import { CaucusClient, login, renew } from "../../../clients/javascript/caucus.js";
 import { CaucusServer } from "../../../clients/javascript/server.js";
-import { freePort } from "../support/caucusd.mjs";
+import { freePort } from "../../process/lib/node.mjs";
 import { connected, LONG_MS, oneConversation } from "../support/client.mjs";
 import { FakeTimers } from "../support/fake_timers.mjs";
 

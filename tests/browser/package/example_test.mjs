@@ -1,7 +1,5 @@
 // The bot of clients/javascript/README.md, exactly as printed there. It runs in its
 // own process, with a real node.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -16,9 +14,8 @@ import { fileURLToPath } from "node:url";
 import WebSocket from "ws";
 
 import { CaucusClient, login, logout, register } from "../../../clients/javascript/caucus.js";
-import { Caucusd } from "../support/caucusd.mjs";
+import { Node } from "../../process/lib/node.mjs";
 
-const CAUCUSD = process.env.CAUCUSD;
 const PASSWORD = "correct horse 9";
 const LIMIT_MS = 600_000;
 
@@ -66,21 +63,18 @@ class Bot {
   }
 }
 
-describe("the bot of clients/javascript/README.md", {
-  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
-  timeout: LIMIT_MS,
-}, () => {
+describe("the bot of clients/javascript/README.md", { timeout: LIMIT_MS }, () => {
   let node;
   let folder;
   let bot;
 
   before(async () => {
-    node = await Caucusd.start(CAUCUSD);
+    node = await Node.start();
     folder = await install();
   });
   after(async () => {
     bot?.kill();
-    await node?.stop();
+    await node?.remove();
     await rm(folder, { recursive: true, force: true });
   });
 
@@ -110,7 +104,7 @@ describe("the bot of clients/javascript/README.md", {
     };
     await answers(1);
     await node.kill();
-    await node.start();
+    await node.up();
     await bot.says("up to date");
     await answers(2);
     const own = await login(base, { user: "bot", password: PASSWORD });

@@ -1,6 +1,4 @@
 // The client library in Node.js, with the `ws` package and a real node.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
@@ -8,9 +6,8 @@ import { after, before, describe, it } from "node:test";
 import WebSocket from "ws";
 
 import { CaucusClient, login, register } from "../../../clients/javascript/caucus.js";
-import { Caucusd } from "../support/caucusd.mjs";
+import { Node } from "../../process/lib/node.mjs";
 
-const CAUCUSD = process.env.CAUCUSD;
 const PASSWORD = "correct horse 9";
 const LIMIT_MS = 600_000;
 
@@ -44,14 +41,11 @@ async function arrive(user) {
   return client;
 }
 
-describe("the library in Node.js", {
-  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
-  timeout: LIMIT_MS,
-}, () => {
+describe("the library in Node.js", { timeout: LIMIT_MS }, () => {
   before(async () => {
-    node = await Caucusd.start(CAUCUSD);
+    node = await Node.start();
   });
-  after(() => node?.stop());
+  after(() => node?.remove());
 
   it("reports a wrong password with its error code", async () => {
     await register(node.url.slice(0, -1), { user: "eve", password: PASSWORD });
@@ -114,7 +108,7 @@ describe("the library in Node.js", {
     for (const index of [10, 35]) {
       await acks[index];
       await node.kill();
-      await node.start();
+      await node.up();
     }
     const seqs = (await Promise.all(acks)).map(({ seq }) => seq);
     assert.deepEqual(

@@ -1,6 +1,4 @@
 // Typing, presence and receipts in the store, with a real node and a product's users.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -13,26 +11,21 @@ import WebSocket from "ws";
 import { CaucusClient } from "../../../clients/javascript/caucus.js";
 import { CaucusServer } from "../../../clients/javascript/server.js";
 import { CaucusStore } from "../../../clients/javascript/store.js";
-import { Caucusd } from "../support/caucusd.mjs";
+import { Node, binary } from "../../process/lib/node.mjs";
 
-const { CAUCUSD } = process.env;
-
-it("the store follows a restricted user's fellow members, also after a reconnect", {
-  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
-  timeout: 120_000,
-}, async t => {
-  const node = await Caucusd.start(CAUCUSD);
-  t.after(() => node.stop());
+it("the store follows a restricted user's fellow members, also after a reconnect", { timeout: 120_000 }, async t => {
+  const node = await Node.start();
+  t.after(() => node.remove());
   const url = node.url.slice(0, -1);
   const shop = new CaucusServer({
     url,
-    key: execFileSync(join(dirname(CAUCUSD), "caucus"), [
+    key: execFileSync(join(dirname(binary), "caucus"), [
       "admin",
       "key",
       "add",
       "shop",
       "--data",
-      node.folder,
+      node.data,
       "--url",
       url,
     ])

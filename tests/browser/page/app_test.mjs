@@ -154,7 +154,7 @@ withNode("the page as an app", scene => {
     await scene.node.kill(); // `setOffline` does not cut off the worker
     await startOffline();
     await checkScreen(page, "offline");
-    await scene.node.start();
+    await scene.node.up();
     await context.setOffline(false);
     await anna.connected();
     await anna.leave();

@@ -110,7 +110,7 @@ withClub("buttons", [], club => {
     const conv = await club.group("olga", "Refunds", ["ann"]);
     const seq = await club.say("olga", conv, "Pay 40?", { actions, once: true });
     const { page } = await club.visit("ann", `#/c/${conv}`);
-    await command(club.base, { token: await addKey({ http: club.base, data: club.node.folder }, "shop") }, "msg.act", {
+    await command(club.base, { token: await addKey(club.node, "shop") }, "msg.act", {
       as: "ann",
       conv,
       seq,

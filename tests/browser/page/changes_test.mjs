@@ -1,6 +1,4 @@
 // Edits, deletions and reactions, with two pages in Chromium and a real node.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -92,7 +90,7 @@ withNode("what is done to a message", scene => {
     await scene.node.kill();
     await anna.disconnected();
     await anna.edit("before", "after");
-    await scene.node.start();
+    await scene.node.up();
     await anna.connected();
     await ben.sees("after");
     await anna.seesExactly(["after"]);

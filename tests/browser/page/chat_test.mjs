@@ -1,6 +1,4 @@
 // Two users with two pages in Chromium and a real node.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -85,7 +83,7 @@ withNode("two people in two browsers", scene => {
     await anna.disconnected();
     await anna.write("written while it was down");
     await anna.seesTick("written while it was down", "waiting");
-    await scene.node.start();
+    await scene.node.up();
     await anna.connected();
     await ben.sees("written while it was down");
     await ben.write("after");

@@ -1,6 +1,4 @@
 // The page works in a browser whose clock is wrong by days.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";

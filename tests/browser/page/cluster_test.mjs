@@ -1,6 +1,4 @@
 // The status page, with a real node and with made-up clusters.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
@@ -8,11 +6,10 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 
-import { Caucusd } from "../support/caucusd.mjs";
+import { Node } from "../../process/lib/node.mjs";
 import { launchBrowser, Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
-const CAUCUSD = process.env.CAUCUSD;
 const LIMIT_MS = 600_000;
 const PATH = "**/api/v1/admin/cluster";
 
@@ -25,7 +22,7 @@ async function adminToken() {
   const now = Math.floor(Date.now() / 1000);
   const text =
     `${part({ alg: "HS256", typ: "JWT" })}.` + part({ iss: "caucus", role: "admin", iat: now, exp: now + 600 });
-  const key = await readFile(join(node.folder, "token.key"));
+  const key = await readFile(join(node.data, "token.key"));
   return `${text}.${createHmac("sha256", key).update(text).digest("base64url")}`;
 }
 
@@ -77,17 +74,14 @@ async function arrive() {
   };
 }
 
-describe("the status page", {
-  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
-  timeout: LIMIT_MS,
-}, () => {
+describe("the status page", { timeout: LIMIT_MS }, () => {
   before(async () => {
-    node = await Caucusd.start(CAUCUSD);
+    node = await Node.start();
     browser = await launchBrowser();
   });
   after(async () => {
     await browser?.close();
-    await node?.stop();
+    await node?.remove();
   });
 
   it("shows a real node, and keeps the token in the tab", async () => {

@@ -10,7 +10,7 @@ import { checkScreen } from "../support/screens.mjs";
 import { Site } from "../support/site.mjs";
 
 /** Without a node the tests are skipped, and nothing would stop it. */
-const site = process.env.CAUCUSD ? await Site.start() : {};
+const site = await Site.start();
 
 const set = (page, id, name, value) =>
   page

@@ -1,7 +1,5 @@
 // Pages of other sites: what they can do with and without --allow-origin, and
 // the conversation that a page shows in a frame, without <caucus-chat>.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
@@ -13,13 +11,12 @@ import { after, before, describe, it } from "node:test";
 import WebSocket from "ws";
 
 import { CaucusClient } from "../../../web/caucus.js";
-import { Caucusd } from "../support/caucusd.mjs";
+import { Node } from "../../process/lib/node.mjs";
 import { giveFile, LOADED, makePhoto } from "../support/files.mjs";
 import { launchBrowser, Person } from "../support/person.mjs";
 import { Site } from "../support/site.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
-const { CAUCUSD } = process.env;
 const SECRET = "a secret of 32 bytes or more, for tests";
 /** So short that the frame needs several tokens during the test. */
 const TOKEN_S = 20;
@@ -98,10 +95,7 @@ function hear(client, text) {
   );
 }
 
-describe("pages of other sites", {
-  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
-  timeout: LIMIT_MS,
-}, () => {
+describe("pages of other sites", { timeout: LIMIT_MS }, () => {
   let folder;
   let friend; // the site that `node` allows
   let stranger;
@@ -114,20 +108,23 @@ describe("pages of other sites", {
     const secret = join(folder, "secret");
     await writeFile(secret, SECRET, { mode: 0o600 });
     [friend, stranger] = [await Site.start(), await Site.start()];
-    node = await Caucusd.start(CAUCUSD, [
-      "--allow-origin",
-      friend.origin,
-      "--allow-origin",
-      `http://*.shop.localhost:${new URL(friend.origin).port}`,
-      "--jwt-issuer",
-      `issuer=shop,audience=chat,secret=${secret}`,
-    ]);
-    closed = await Caucusd.start(CAUCUSD);
+    node = await Node.start({
+      args: [
+        "--allow-origin",
+        friend.origin,
+        "--allow-origin",
+        `http://*.shop.localhost:${new URL(friend.origin).port}`,
+        "--jwt-issuer",
+        `issuer=shop,audience=chat,secret=${secret}`,
+      ],
+    });
+    closed = await Node.start();
     browser = await launchBrowser();
   });
   after(async () => {
     await browser?.close();
-    for (const each of [node, closed, friend, stranger]) await each?.stop();
+    for (const each of [node, closed]) await each?.remove();
+    for (const each of [friend, stranger]) await each?.stop();
     await rm(folder, { recursive: true, force: true });
   });
 

@@ -1,6 +1,4 @@
 // Groups and their members, with pages in Chromium and a real node.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";

@@ -1,8 +1,6 @@
 // docs/guides/embed.md exactly as printed there: its key, its back end, its event
 // feed, its webhooks and its stream in JavaScript, and its page in Chromium.
 // tests/process/clients/clients_test.mjs runs the Python files.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
@@ -14,18 +12,14 @@ import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 
 import { CaucusServer } from "../../../clients/javascript/server.js";
-import { Caucusd, freePort } from "../support/caucusd.mjs";
+import { Node, binary, freePort } from "../../process/lib/node.mjs";
 import { launchBrowser, Person } from "../support/person.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
-const { CAUCUSD } = process.env;
 const here = path => fileURLToPath(new URL(path, import.meta.url));
 const GUIDE = readFileSync(here("../../../docs/guides/embed.md"), "utf8");
 
-describe("docs/guides/embed.md", {
-  skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
-  timeout: LIMIT_MS,
-}, () => {
+describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
   const folder = mkdtempSync(join(tmpdir(), "caucus-guide-"));
   const programs = [];
   const secrets = {}; // the guide's environment variables
@@ -43,8 +37,8 @@ describe("docs/guides/embed.md", {
   function set(name) {
     const [, command] = new RegExp(`export ${name}=.*caucus (admin [^)]*)`).exec(GUIDE);
     secrets[name] = execFileSync(
-      join(dirname(CAUCUSD), "caucus"),
-      [...hereAndNow(command).split(" "), "--data", node.folder, "--url", `http://127.0.0.1:${node.port}`],
+      join(dirname(binary), "caucus"),
+      [...hereAndNow(command).split(" "), "--data", node.data, "--url", `http://127.0.0.1:${node.port}`],
       { encoding: "utf8" },
     ).trim();
   }
@@ -89,7 +83,7 @@ describe("docs/guides/embed.md", {
     port = await freePort();
     hookPort = await freePort();
     checkPort = await freePort();
-    node = await Caucusd.start(CAUCUSD, ["--allow-origin", `http://localhost:${port}`, "--webhook-private"]);
+    node = await Node.start({ args: ["--allow-origin", `http://localhost:${port}`, "--webhook-private"] });
     browser = await launchBrowser();
     mkdirSync(join(folder, "node_modules"));
     symlinkSync(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
@@ -99,7 +93,7 @@ describe("docs/guides/embed.md", {
   after(async () => {
     for (const program of programs) program.kill();
     await browser?.close();
-    await node?.stop();
+    await node?.remove();
     rmSync(folder, { recursive: true });
   });
 

@@ -218,7 +218,7 @@ withClub("the page's languages", [], club => {
     await ben.write("Hallo");
     await page.getByTitle("Wartet auf das Senden").waitFor();
     await page.goto("about:blank");
-    await club.node.start();
+    await club.node.up();
     await club.ask("ann", "conv.mute", { conv, user: "ben", until: Date.now() + 3_600_000 });
     await page.goto(`${club.node.url}#/c/${conv}`);
     await page.getByText("Nicht gesendet. Du hast in dieser Gruppe ein Timeout.").waitFor();

@@ -1,6 +1,4 @@
 // The list of one's own logins, with pages in Chromium and a real node.
-//
-// CAUCUSD is the path of the program.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -65,7 +63,7 @@ withNode("the user's own logins", scene => {
     const { page } = olga;
     await olga.createAccount("Olga");
     await olga.connected();
-    const old = aged({ data: scene.node.folder }, await olga.storedToken(), 92 * 3600);
+    const old = aged(scene.node, await olga.storedToken(), 92 * 3600);
     async function returnTo(tab) {
       await olga.storedToken(old);
       await page.goto(`${scene.node.url}admin?${tab}#${tab}`);

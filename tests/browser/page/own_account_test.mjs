@@ -1,6 +1,4 @@
 // The user's own account, with pages in Chromium and a real node.
-//
-// CAUCUSD is the path of the program.
 
 import { it } from "node:test";
 
@@ -53,7 +51,7 @@ withNode("the user's own account", scene => {
     const arrive = (name, hash = "") => Person.arrive(scene.browser, scene.node.url + hash, name);
     const ids = ["Bob", "bob", "dora@shop.example", "_a|b+c=d~"];
     for (const id of ids) {
-      const { text } = await caucus("admin", "invite", id, "--data", scene.node.folder);
+      const { text } = await caucus("admin", "invite", id, "--data", scene.node.data);
       const invited = await arrive(id, `#activation=${text.trim()}`);
       await invited.logIn(`the password of ${id}`);
       await invited.leave();

@@ -4,11 +4,11 @@
 
 import { after, before, describe, it } from "node:test";
 
-import { Caucusd } from "../support/caucusd.mjs";
+import { Node } from "../../process/lib/node.mjs";
 import { GroupScene } from "../support/group_scene.mjs";
 import { launchBrowser, PHONE } from "../support/person.mjs";
 
-const { CAUCUSD, CAUCUS_SCREENSHOTS } = process.env;
+const { CAUCUS_SCREENSHOTS } = process.env;
 const LIMIT_MS = 600_000;
 const ON_PHONE = { viewport: PHONE, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
 const DARK = { colorScheme: "dark" };
@@ -93,17 +93,17 @@ async function lookAtDirect(anna, picture) {
 }
 
 describe("pictures", {
-  skip: CAUCUSD && CAUCUS_SCREENSHOTS === "1" ? false : "set CAUCUS_SCREENSHOTS=1 and CAUCUSD",
+  skip: CAUCUS_SCREENSHOTS === "1" ? false : "set CAUCUS_SCREENSHOTS=1",
   timeout: LIMIT_MS,
 }, () => {
   before(async () => {
-    node = await Caucusd.start(CAUCUSD);
+    node = await Node.start();
     browser = await launchBrowser();
     await prepareClub();
   });
   after(async () => {
     await browser?.close();
-    await node?.stop();
+    await node?.remove();
   });
 
   it("of the login", async () => {

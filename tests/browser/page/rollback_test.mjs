@@ -10,7 +10,7 @@ withClub("after a rollback", [], club => {
   it("the page reloads, and a saved edit does not reach the message that has its seq", async () => {
     const { node } = club;
     const conv = await club.group("ben", "Team", ["ann"]);
-    const rollBack = await snapshot(node, node.folder, () => node.start());
+    const rollBack = await snapshot(node);
     const ben = await club.visit("ben", `#/c/${conv}`);
     const { page } = ben;
     await ben.write("lost!"); // as long as its successor, whose row must be drawn anew

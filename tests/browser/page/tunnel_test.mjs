@@ -49,7 +49,7 @@ withClub("the page in a tunnel", [], club => {
     await checkScreen(second, "tunnel");
 
     club.sent = [];
-    await club.node.start();
+    await club.node.up();
     for (const tab of [second, page]) await tab.evaluate(() => dispatchEvent(new Event("online")));
     await ann.message("The view").locator(LOADED).waitFor();
     await waitUntilStored(page, "draftKey", false);

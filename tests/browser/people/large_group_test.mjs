@@ -23,7 +23,7 @@ withClub("a large group", [], club => {
     }
 
     await ann.openGroup();
-    const ben = await Client.open({ ws: `ws://127.0.0.1:${club.node.port}/ws` }, club.sessions.ben);
+    const ben = await Client.open(club.node, club.sessions.ben);
     await ben.ask("presence.set", { status: "busy" });
     await ann.member("ben").getByText("Do not disturb").waitFor();
     await ben.close();

@@ -95,7 +95,7 @@ withNode(
     it("a restricted user sees no forbidden button, and reads why a check has refused", {
       timeout: LIMIT_MS,
     }, async t => {
-      const node = { http: new URL(scene.node.url).origin, data: scene.node.folder };
+      const { node } = scene;
       const shop = backEnd(node, await addKey(node, "shop"));
       const club = await GroupScene.found(scene);
       await club.say("anna", "I promise");

@@ -17,7 +17,7 @@ const PATHS =
   String.raw`del C:\tmp\*.log on \\nas\team\_old, edit __init__.py` + " in src/*/a/*.js, count(*), sum(*), rm *.*";
 
 /** Without a node the tests are skipped, and nothing would stop it. */
-const site = process.env.CAUCUSD ? await Site.start() : {};
+const site = await Site.start();
 
 const rowAt = (view, seq) => view.locator(`.message[data-seq="${seq}"]`).first();
 

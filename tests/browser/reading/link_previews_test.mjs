@@ -86,5 +86,5 @@ withNode(
     });
   },
   [],
-  { ...sites.variables, LD_PRELOAD: sites.library },
+  sites.wrap,
 );

@@ -133,7 +133,7 @@ withNode("replies", scene => {
     await anna.message("Yes").locator(".quote").getByText("Friday?").waitFor();
     assert.ok(await page.locator(".reply-bar").isHidden());
     await page.goto("about:blank");
-    await scene.node.start();
+    await scene.node.up();
     await page.goto(club.linkTo());
     await button(anna.message("Friday?"), "1 reply").waitFor();
     await anna.seesExactly(["Friday?", "Yes"]);

@@ -18,18 +18,18 @@ import { checkScreen } from "../support/screens.mjs";
 import { Site } from "../support/site.mjs";
 
 const here = path => fileURLToPath(new URL(path, import.meta.url));
-const site = process.env.CAUCUSD && (await Site.start());
+const site = await Site.start();
 
 /** Returns the server that gets its questions, and `restart(env)`, which kills it first. */
 async function startAssistant(t, { base, node }, user = "assistant") {
   const model = createServer().listen(0, "127.0.0.1");
   await once(model, "listening");
-  const folder = join(node.folder, `example-${user}`);
+  const folder = join(node.data, `example-${user}`);
   await mkdir(join(folder, "node_modules"), { recursive: true });
   await copyFile(here("../../../examples/assistant/assistant.mjs"), join(folder, "assistant.mjs"));
   await symlink(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
   await symlink(here("../node_modules/ws"), join(folder, "node_modules/ws"));
-  const key = await addKey({ http: base, data: node.folder }, user);
+  const key = await addKey(node, user);
   const start = env =>
     spawn(process.execPath, ["assistant.mjs"], {
       cwd: folder,
@@ -94,7 +94,7 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
     await shows(page, "Try **Sen");
     await club.node.kill();
     first.write("cha** 🍵");
-    await club.node.start();
+    await club.node.up();
     await shows(page, "Try Sencha 🍵");
     first.response.end("data: [DONE]\n\n");
     await page.locator("[aria-live]", { hasText: "Try Sencha 🍵" }).waitFor();

@@ -4,12 +4,11 @@
 import { after, afterEach, before, describe } from "node:test";
 
 import { login, register } from "../../../clients/javascript/caucus.js";
-import { Caucusd } from "./caucusd.mjs";
+import { Node } from "../../process/lib/node.mjs";
 import { command } from "./over_http.mjs";
 import { launchBrowser, PASSWORD, Person } from "./person.mjs";
 import { LIMIT_MS, storeSessionOnce } from "./with_node.mjs";
 
-const { CAUCUSD } = process.env;
 /** Olga is the operator. */
 const NAMES = { olga: "Olga Berg", ann: "Ann Lee", ben: "Ben Ott", zola: "Émile Zola" };
 
@@ -21,7 +20,7 @@ class Club {
   #lastCid = 0;
 
   async begin(options) {
-    this.node = await Caucusd.start(CAUCUSD, options);
+    this.node = await Node.start({ args: options });
     this.base = this.node.url.slice(0, -1);
     this.browser = await launchBrowser();
     const [, setup] = (await this.node.setupLink()).split("=");
@@ -34,7 +33,7 @@ class Club {
 
   async end() {
     await this.browser?.close();
-    await this.node?.stop();
+    await this.node?.remove();
   }
 
   ask(user, op, fields) {
@@ -87,10 +86,7 @@ export function button(within, name) {
 /** Like `describe`, for `tests(club)`. `options`: flags of the node. */
 export function withClub(title, options, tests) {
   const club = new Club();
-  describe(title, {
-    skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
-    timeout: LIMIT_MS,
-  }, () => {
+  describe(title, { timeout: LIMIT_MS }, () => {
     before(() => club.begin(options));
     after(() => club.end());
     afterEach(() => club.closePages());

@@ -7,7 +7,7 @@ import { createServer as createTlsServer } from "node:https";
 
 import OidcProvider from "oidc-provider";
 
-import { freePort } from "./caucusd.mjs";
+import { freePort } from "../../process/lib/node.mjs";
 
 export class Provider {
   /** sub -> claims */

@@ -6,10 +6,9 @@ import { after, before, beforeEach, describe } from "node:test";
 
 import { Client } from "../../process/lib/client.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
-import { Caucusd } from "./caucusd.mjs";
+import { Node } from "../../process/lib/node.mjs";
 import { DESK, launchBrowser, PASSWORD, Person } from "./person.mjs";
 
-const { CAUCUSD } = process.env;
 /** The time limit of one test, for a machine that is busy or stalls. */
 export const LIMIT_MS = 600_000;
 
@@ -26,14 +25,14 @@ class Scene {
   browser;
   #round = 0;
 
-  async begin(flags, env) {
-    this.node = await Caucusd.start(CAUCUSD, flags, env);
+  async begin(args, wrap) {
+    this.node = await Node.start({ args, wrap });
     this.browser = await launchBrowser();
   }
 
   async end() {
     await this.browser?.close();
-    await this.node?.stop();
+    await this.node?.remove();
   }
 
   nextRound() {
@@ -57,7 +56,7 @@ class Scene {
     return Promise.all(
       sessions.map(async (session, i) => {
         // Before the first message, a user must create the conversation to see it.
-        const client = await Client.open({ ws: `ws://127.0.0.1:${this.node.port}/ws` }, session);
+        const client = await Client.open(this.node, session);
         const { conv } = await client.ask("conv.create", { kind: "direct", members: [sessions[1 - i].user] });
         await client.close();
         const person = await this.#arrive(session, `#/c/${encodeURIComponent(conv)}`, viewport);
@@ -98,13 +97,11 @@ class Scene {
   }
 }
 
-/** Like `describe`, for `tests(scene)` that need a browser, and a node with `flags` and `env`. */
-export function withNode(title, tests, flags, env) {
+/** Like `describe`, for `tests(scene)` that need a browser, and a node with `args` and `wrap` (see Node). */
+export function withNode(title, tests, args, wrap) {
   const scene = new Scene();
-  describe(title, {
-    skip: CAUCUSD ? false : "set CAUCUSD to the path of the binary",
-  }, () => {
-    before(() => scene.begin(flags, env));
+  describe(title, () => {
+    before(() => scene.begin(args, wrap));
     after(() => scene.end());
     beforeEach(() => scene.nextRound());
     tests(scene);

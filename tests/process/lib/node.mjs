@@ -136,6 +136,10 @@ export class Node {
   get http() {
     return `http://${this.host}:${this.port}`;
   }
+  /// The URL of the web client.
+  get url() {
+    return `${this.http}/`;
+  }
   get ws() {
     return `ws://${this.host}:${this.port}/ws`;
   }
@@ -221,6 +225,16 @@ export class Node {
   /// The text of /readyz.
   async readiness() {
     return (await fetch(`${this.http}/readyz`, { signal: AbortSignal.timeout(10000) })).text();
+  }
+
+  /// Waits until the node's output matches `pattern`, and returns the match.
+  prints(pattern) {
+    return until(`the node to print ${pattern}`, () => pattern.exec(this.#said));
+  }
+
+  /// Waits until the node logs the link that creates the first operator, and returns the link.
+  async setupLink() {
+    return (await this.prints(/http\S+#setup=[\w-]+/))[0];
   }
 
   /// Kills the node without a warning, like a crash.

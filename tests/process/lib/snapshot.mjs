@@ -2,15 +2,16 @@
 import { cpSync, renameSync, rmSync } from "node:fs";
 
 /// Copies the node's data directory. Returns a function that puts the copy back. Both
-/// restart the node with `start()`.
-export async function snapshot(node, data = node.data, start = () => node.up()) {
+/// restart the node.
+export async function snapshot(node) {
+  const { data } = node;
   await node.kill();
   cpSync(data, `${data}.copy`, { recursive: true });
-  await start();
+  await node.up();
   return async () => {
     await node.kill();
     rmSync(data, { recursive: true });
     renameSync(`${data}.copy`, data);
-    await start();
+    await node.up();
   };
 }

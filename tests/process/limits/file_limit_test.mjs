@@ -1,12 +1,11 @@
 // Clients may use up all sockets, but never the files that the store needs.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, readdirSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
-import { Node, binary, limited, tempDir } from "../lib/node.mjs";
+import { Node, binary, limited, run, tempDir } from "../lib/node.mjs";
 import { longMs, parallel, until, within } from "../lib/wait.mjs";
 
 const FILES = 700;
@@ -100,10 +99,7 @@ test("the soft limit is raised to the hard one", async () => {
 test("with too few files, a node refuses to start and says why", async () => {
   const data = tempDir();
   const [shell, ...line] = limited("-n 100", [binary, "--data", data]);
-  const child = spawn(shell, line);
-  let said = "";
-  child.stderr.on("data", bytes => (said += bytes));
-  const [code] = await within(longMs, "caucusd to end", once(child, "close"));
+  const { code, stderr: said } = await run(line, { program: shell });
   rmSync(data, { recursive: true, force: true });
   assert.equal(code, 2);
   assert.match(said, /open file limit \(ulimit -n\) is 100;/);
