@@ -22,7 +22,8 @@ namespace {
 
 std::uint64_t seed_value = 1;
 
-/// A login shell allows 1,024 open files, and floods need thousands.
+/// Raises the open file limit. A login shell allows 1,024, but the connection
+/// flood tests need thousands.
 void allow_many_files() {
   if (rlimit files{}; ::getrlimit(RLIMIT_NOFILE, &files) == 0) {
     files.rlim_cur = files.rlim_max;

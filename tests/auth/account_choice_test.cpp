@@ -1,5 +1,6 @@
-// Tries all combinations of a provider's claims, the options, and the id under
-// which Ida was imported.
+// Tests which account an SSO login gets. Tries all combinations of the
+// provider's claims, the options, and the id under which the user Ida was
+// imported.
 #include "auth/oidc/code_flow.hpp"
 
 #include <doctest/doctest.h>
@@ -12,7 +13,8 @@ using namespace caucus;
 using namespace caucus::auth::oidc;
 using texts = std::vector<std::string>;
 
-/// All ways to append one text of each list to `start`.
+/// Returns every string that consists of `start` followed by one item of each
+/// list.
 texts combine(const std::string& start, const std::vector<texts>& lists) {
   texts all{start};
   for (const auto& list : lists)
@@ -26,7 +28,8 @@ bool has(const std::string& text, const char* part) {
   return text.find(part) != text.npos;
 }
 
-/// Works on the texts, so that it shares no mistake with the code.
+/// Computes the expected result from the raw strings, so that it shares no bug
+/// with the code under test.
 struct expectation {
   std::string option;
   std::string claims;

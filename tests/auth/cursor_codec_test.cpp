@@ -1,4 +1,4 @@
-// Tests what the text of a `sync` cursor hides, and who accepts it.
+// Tests what an encoded `sync` cursor hides, and when it is accepted.
 #include "auth/cursor_codec.hpp"
 #include "support/bytes.hpp"
 #include "support/encoding/base64.hpp"
@@ -88,7 +88,8 @@ TEST_CASE_FIXTURE(node, "plain cursors work until the upgrade's deadline") {
   const auto plain = codec.to_text(cursor);
   CHECK(plain == cursor.to_text(codec.user, codec.cluster));
   CHECK(parse(plain) == errc::none);
-  CHECK(parse(text) == errc::none); // another node knew of the upgrade first
+  // An encrypted cursor may come from a node that saw the upgrade first.
+  CHECK(parse(text) == errc::none);
   codec.version = version_1_1;
   codec.plain_end_ms = 1;
   CHECK(parse(plain) == errc::none);

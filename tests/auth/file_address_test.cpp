@@ -1,4 +1,4 @@
-// Tests the signed addresses of files.
+// Tests signed file URLs.
 #include "auth/signed_codes.hpp"
 
 #include <doctest/doctest.h>

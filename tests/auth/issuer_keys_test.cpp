@@ -19,7 +19,7 @@ std::string base64url(std::string_view bytes) {
   sodium_bin2base64(out.data(), out.size(),
                     reinterpret_cast<const unsigned char*>(bytes.data()),
                     bytes.size(), sodium_base64_VARIANT_URLSAFE_NO_PADDING);
-  out.pop_back(); // the final zero
+  out.pop_back(); // the terminating NUL
   return out;
 }
 

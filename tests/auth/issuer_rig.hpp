@@ -69,7 +69,8 @@ struct token_text {
       jwt_add_header(raw, "kid", kid);
     if (critical != nullptr)
       jwt_add_headers_json(raw, critical);
-    const bool keyed = algorithm != JWT_ALG_NONE; // libjwt demands it
+    // With `none`, libjwt accepts no key.
+    const bool keyed = algorithm != JWT_ALG_NONE;
     REQUIRE(jwt_set_alg(raw, algorithm,
                         keyed
                           ? reinterpret_cast<const unsigned char*>(key.data())

@@ -183,7 +183,7 @@ TEST_CASE("internal and external tokens are verified by their own rules") {
   CHECK(authority.verify(ours, now, out) == errc::none);
   CHECK(out.token.issuer == 0);
   CHECK(authority.verify(ours, now + 1000, out) == errc::token_expired);
-  // Only this cluster makes tokens for operators.
+  // Only this cluster can issue operator tokens.
   token_text admin;
   admin.claims
     = R"({"iss":"idp","role":"admin","aud":"chat","exp":1800000060})";

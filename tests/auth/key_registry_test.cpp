@@ -1,4 +1,5 @@
-// Tests service keys on one node: who is let in, and what is noted.
+// Tests API keys on one node: which are accepted, and how their use is
+// recorded.
 #include "auth/key_registry.hpp"
 #include "auth/token.hpp"
 

@@ -1,4 +1,4 @@
-// Tests what a new key of tokens ends, and what it keeps.
+// Tests what a signing key rotation invalidates, and what stays valid.
 #include "auth/key_ring.hpp"
 #include "auth/token.hpp"
 #include "model/limits/accounts.hpp"

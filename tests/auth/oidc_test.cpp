@@ -1,4 +1,5 @@
-// Tests what a real provider cannot show: answers that a node must refuse.
+// Tests invalid OIDC responses that a node must reject, and that a real
+// provider would not produce.
 #include "auth/oidc/code_flow.hpp"
 #include "tests/auth/issuer_rig.hpp"
 
@@ -20,7 +21,8 @@ struct with_provider {
   std::vector<auth::issuer_key> keys{
     {"", auth::signature_kind::es256, rig::ec().pem(false)}};
 
-  /// Checks a good ID token, in whose claims `after` has replaced `before`.
+  /// Verifies an otherwise valid ID token, with `before` replaced by `after` in
+  /// its claims.
   expected<person, id_token_error> check(const std::string& before = "",
                                          const std::string& after = "") const {
     auto claims = R"({"iss":"https://id.example","sub":"7","aud":"chat",)"

@@ -1,4 +1,4 @@
-// Tests the hashes of passwords.
+// Tests password hashing.
 #include "auth/password.hpp"
 
 #include <doctest/doctest.h>
@@ -55,7 +55,7 @@ TEST_CASE("a string in another format is not accepted as a hash") {
   CHECK_FALSE(is_password_hash(hash + " "));
   CHECK_FALSE(is_password_hash(hash.substr(0, hash.rfind('$'))));
   CHECK_FALSE(is_password_hash(hash + std::string(128, 'A')));
-  hash.replace(0, 9, "$argon2i"); // an older kind
+  hash.replace(0, 9, "$argon2i"); // an older Argon2 variant
   CHECK_FALSE(is_password_hash(hash));
 }
 
@@ -67,7 +67,8 @@ TEST_CASE("accented letters match in both Unicode forms") {
   CHECK(verify_password(hash_password(composed), decomposed));
   CHECK(verify_password(hash_password(decomposed), composed));
   CHECK_FALSE(verify_password(hash_password(composed), "cafe noir"));
-  CHECK(normalise("\uff21\u3000\ufb01") == "A fi"); // from other keyboards
+  // Full-width characters and ligatures.
+  CHECK(normalise("\uff21\u3000\ufb01") == "A fi");
   CHECK(normalise("\xff\xfe bytes") == "\xff\xfe bytes");
   CHECK(normalise("").empty());
 }
@@ -122,7 +123,8 @@ TEST_CASE(
   "checking the password of an unknown user takes as long as of a known one") {
   REQUIRE(initialise());
   const auto hash = hash_password("correct horse");
-  // CPU time, so that other programs on this machine do not count.
+  // Measure CPU time, so that other processes on this machine do not affect the
+  // result.
   const auto shortest = [](const std::string& hash) {
     auto least = std::numeric_limits<std::clock_t>::max();
     for (int i = 0; i < 5; ++i) {

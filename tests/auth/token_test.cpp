@@ -1,4 +1,4 @@
-// Tests the cluster's tokens and its secret.
+// Tests the cluster's tokens and their signing key.
 #include "auth/password.hpp"
 #include "auth/token.hpp"
 #include "tests/fixtures/temp_dir.hpp"
@@ -27,7 +27,8 @@ TEST_CASE("decryption needs the same secret and an intact ciphertext") {
   const auto box = ours.encrypt("the key");
   CHECK(box.find("the key") == box.npos);
   CHECK(box == ours.encrypt("the key"));
-  CHECK(box.substr(0, 24) != ours.encrypt("the kez").substr(0, 24)); // nonces
+  // Different plaintexts get different nonces.
+  CHECK(box.substr(0, 24) != ours.encrypt("the kez").substr(0, 24));
   CHECK(ours.decrypt(box).value() == "the key");
   CHECK_FALSE(theirs.decrypt(box).has_value());
   for (std::size_t size = 0; size < box.size(); ++size)
@@ -222,7 +223,7 @@ TEST_CASE(
   claims who;
   CHECK(authority.verify(activation, now, who) == errc::bad_token);
   CHECK(authority.verify_admin(activation, now) == errc::forbidden);
-  // And no other token works as an activation link.
+  // A login token does not work as an activation link.
   const auto session = authority.issue({alice, now + 5000}, now);
   CHECK(authority.verify_activation(session, alice, now) == errc::bad_token);
   CHECK(authority.verify_activation({}, alice, now) == errc::bad_token);

@@ -1,4 +1,4 @@
-// Tests the numbers behind the curves of the admin page.
+// Tests the time series behind the charts of the admin page.
 #include "cluster/activity/activity_history.hpp"
 #include "cluster/activity/activity_meter.hpp"
 

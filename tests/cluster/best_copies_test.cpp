@@ -1,4 +1,4 @@
-// Tests which copies of the stores are read by a backup.
+// Tests which replica of each shard a backup uses.
 #include "cluster/best_copies.hpp"
 #include "model/limits.hpp"
 
@@ -41,7 +41,8 @@ TEST_CASE(
 }
 
 TEST_CASE("with the leader's copy, no acknowledged command is missing") {
-  // By now, another copy may have applied more than the leader's.
+  // A follower that was copied later may have applied more entries than the
+  // leader.
   const auto best = best_copies({{of(0, 5, 3, true)}, {of(0, 6, 3)}});
   CHECK(best[0].from == 1);
   CHECK(best[0].current);

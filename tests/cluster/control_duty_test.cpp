@@ -165,7 +165,7 @@ TEST_CASE(
 TEST_CASE("a node that may have the only copy of a shard cannot be removed") {
   auto map = placed_on_both();
   map.nodes.push_back({node_id{2}, node_state::active, "c:1", "http://c", 1});
-  // Shard 3 still moves from node 0 to the two others.
+  // Shard 3 is still moving from node 0 to the two other nodes.
   for (auto& row : map.placement)
     row.nodes = {node_id{1}, node_id{2}};
   operator_facts facts{map, node_id{0}};

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::uint64_t min_free = 1000;
 
-/// A disk that is checked as often as the disk guard does.
+/// A disk that is sampled at the same interval as by the disk guard.
 struct disk {
   /// Repeats the same measurement for the given time.
   void watch(std::chrono::milliseconds time, std::chrono::milliseconds oldest) {
@@ -112,12 +112,14 @@ TEST_CASE("a node transfers leadership of a few groups at a time") {
   while (slots.enter(shard_id{begun}, 1))
     ++begun;
   CHECK(begun == limits::leadership_transfers_max);
-  CHECK_FALSE(slots.enter(shard_id{0}, 1)); // this group is being handed over
+  // This group's transfer is already in progress.
+  CHECK_FALSE(slots.enter(shard_id{0}, 1));
   CHECK(slots.leave(shard_id{0}));
   CHECK_FALSE(slots.leave(shard_id{0}));
   CHECK(slots.enter(shard_id{50}, 2));
   CHECK_FALSE(slots.enter(shard_id{51}, 2));
-  // If a successor never takes over, its slot becomes free after a while.
+  // If a leadership transfer never completes, its slot is freed after a
+  // timeout.
   const auto at
     = 1
       + std::chrono::milliseconds{limits::leadership_transfer_timeout}.count();

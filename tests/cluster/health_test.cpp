@@ -1,4 +1,4 @@
-// Behaviour of cluster/health/.
+// Tests cluster/health/.
 #include "cluster/health/health.hpp"
 #include "cluster/health/readiness.hpp"
 #include "cluster/health/stop_rules.hpp"
@@ -169,7 +169,7 @@ TEST_CASE_FIXTURE(
   CHECK(find_stop_obstacles(groups, one) == phrases{"node 3 is catching up"});
   CHECK(find_stop_obstacles(groups, std::nullopt).size() == 1);
   CHECK(find_stop_obstacles(groups, three).empty());
-  CHECK(find_stop_obstacles(groups, four).empty()); // no voter here
+  CHECK(find_stop_obstacles(groups, four).empty()); // node four is not a voter
 }
 
 TEST_CASE("a group with no leader or fewer than three voters forbids a stop") {
@@ -192,7 +192,8 @@ TEST_CASE(
         == "no leader for 11 of 64 shards");
   CHECK(evaluate_readiness({3, 2, 0}).is_ready); // during elections
   CHECK(evaluate_readiness({6, 3, 30}).is_ready);
-  CHECK(evaluate_readiness({7, 3, 64}).is_ready); // the others had no replicas
+  // The unreachable nodes had no replicas.
+  CHECK(evaluate_readiness({7, 3, 64}).is_ready);
   CHECK_FALSE(evaluate_readiness({6, 2, 11}).is_ready);
   CHECK_FALSE(evaluate_readiness({2, 1, 0}).is_ready);
 }

@@ -1,4 +1,4 @@
-// Tests which answers to join requests are remembered.
+// Tests which responses to join requests are cached.
 #include "cluster/join_cache.hpp"
 
 #include <doctest/doctest.h>
@@ -41,9 +41,9 @@ TEST_CASE("temporary refusals are not remembered") {
     memory.keep(11, node_id{3}, {.error = why});
     CHECK_FALSE(memory.find(11, node_id{3}));
   }
-  memory.keep(
-    0, node_id{3},
-    {.fresh = true, .content = admission_result{node_id{3}}}); // no attempt
+  // Attempt id 0 means none, so the result is not cached.
+  memory.keep(0, node_id{3},
+              {.fresh = true, .content = admission_result{node_id{3}}});
   CHECK_FALSE(memory.find(0, node_id{3}));
 }
 

@@ -1,4 +1,5 @@
-// Tests when service keys may be added and removed, and their last use.
+// Tests when API keys may be added and removed, and how their last use is
+// recorded.
 #include "cluster/control_duty.hpp"
 #include "cluster/key_rules.hpp"
 #include "model/limits.hpp"

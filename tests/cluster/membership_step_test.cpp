@@ -1,4 +1,5 @@
-// Tests the steps from a group's members to the wanted ones.
+// Tests the steps that take a Raft group from its current members to the
+// planned ones.
 #include "cluster/membership_step.hpp"
 #include "tests/fixtures/simulator/toy_cluster.hpp"
 

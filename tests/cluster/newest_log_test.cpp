@@ -1,4 +1,4 @@
-// Behaviour of cluster/newest_log.hpp.
+// Tests cluster/newest_log.hpp.
 #include "cluster/newest_log.hpp"
 
 #include <doctest/doctest.h>
@@ -13,7 +13,7 @@ using namespace caucus;
 
 namespace {
 
-/// `terms`: of all entries, from index 1 on.
+/// `terms` has the term of every entry, starting at index 1.
 cluster::log_tail make_log(const std::vector<std::uint64_t>& terms,
                            std::size_t applied) {
   cluster::log_tail tail{log_index{applied},

@@ -31,7 +31,7 @@ struct toy {
     map.nodes.at(node).state = state;
   }
 
-  /// Returns how many replicas have moved.
+  /// Plans and applies a placement. Returns how many replicas have moved.
   std::size_t plan() {
     std::size_t moved = 0;
     for (const auto& row : plan_placement(map, facts)) {
@@ -100,7 +100,8 @@ TEST_CASE("each group has one replica per node, up to three") {
     now.plan();
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       CHECK(now.replicas(shard_id{i}) == std::min<std::size_t>(count, 3));
-    // Not every active node may lead the rows that a draining node still holds.
+    // Finish all drains first: while a draining node still holds replicas,
+    // leaders cannot be spread evenly.
     for (const auto& row : now.map.nodes)
       if (row.state == node_state::draining)
         now.facts.emptied.insert(row.node);
@@ -251,7 +252,8 @@ TEST_CASE("any history of nodes ends in an even placement") {
       now.plan();
       CHECK(plan_placement(now.map, now.facts).empty());
     }
-    // Not every active node may lead the rows that a draining node still holds.
+    // Finish all drains first: while a draining node still holds replicas,
+    // leaders cannot be spread evenly.
     for (const auto& row : now.map.nodes)
       if (row.state == node_state::draining)
         now.facts.emptied.insert(row.node);

@@ -1,4 +1,5 @@
-// Tests that rollbacks are detected, and that nothing else looks like one.
+// Tests that a rolled-back disk is detected, and that there are no false
+// positives.
 #include "cluster/rollback/disk_stamp.hpp"
 #include "cluster/rollback/rollback_detector.hpp"
 #include "model/limits.hpp"
@@ -49,7 +50,8 @@ struct machine {
     start(cached);
   }
 
-  /// Syncs the log, and returns what the next batch says.
+  /// Writes and syncs the log. Returns the disk history that the next link
+  /// batch would carry.
   disk_history write(std::uint64_t count = 10) {
     synced = cached.sequence += count;
     durable = cached;
@@ -142,7 +144,7 @@ TEST_CASE("crashes, power cuts, new disks and late messages are no rollback") {
     std::array<machine, 4> machines{machine{0}, machine{1}, machine{2},
                                     machine{3}};
     std::vector<disk_report>
-      sent; // each may arrive at any time, and repeatedly
+      sent; // each report may arrive at any time, and repeatedly
     for (int step = 0; step < 3000; ++step) {
       auto& one = machines[random() % machines.size()];
       sent.push_back(one.detector->report());
@@ -188,7 +190,7 @@ TEST_CASE("a disk stamp survives any number of power cuts") {
   for (std::size_t i = 0; i < limits::disk_runs_max + 3; ++i) {
     if (i % 2 == 0)
       single.write();
-    single.save(); // is not synced
+    single.save(); // this write is not synced
     stamps.push_back(make_stamp(*single.detector));
     single.start(single.durable);
   }

@@ -1,4 +1,5 @@
-// Tests the cluster map, the pace of moves, and how clients leave a node.
+// Tests the cluster map, the pace of rebalancing, and how clients leave a
+// draining node.
 #include "cluster/client_drain.hpp"
 #include "cluster/leader_balance.hpp"
 #include "cluster/map_rules.hpp"
@@ -101,7 +102,7 @@ TEST_CASE("stuck groups do not starve a group that always asks last") {
   for (mono_ms now = 0; now < 4 * ms(limits::move_patience) && !slots.has(last);
        now += ms(limits::rebalancer_tick))
     for (std::uint16_t group = 1; group <= last.value(); ++group)
-      if (group != 5 || now == 0) // this one stops asking
+      if (group != 5 || now == 0) // group 5 requests a slot only once
         (void)slots.enter(shard_id{group}, 0, now);
   CHECK(slots.has(last));
 }
@@ -135,7 +136,8 @@ TEST_CASE("leadership moves in several steps if there is no direct one") {
   const node_id a{1};
   const node_id b{2};
   const node_id c{3};
-  // `a` leads three rows, which it shares with `b`. `b` shares one with `c`.
+  // `a` leads three groups, which it shares with `b`. `b` shares one group with
+  // `c`.
   std::vector<std::vector<node_id>> rows{{a, b}, {a, b}, {a, b}, {b, c}};
   std::vector<std::vector<node_id>*> view;
   for (auto& row : rows)

@@ -12,7 +12,8 @@ using namespace caucus::cluster;
 
 namespace {
 
-/// Also checks that both ends come to the same result.
+/// Returns why two nodes cannot link. Also checks that both nodes come to the
+/// same result.
 std::string refusal_between(program_format one, program_format other,
                             cluster_format heard_by_other = {}) {
   const link_end a{node_id{0}, one, {}};
@@ -80,7 +81,8 @@ TEST_CASE_FIXTURE(three_nodes,
 TEST_CASE_FIXTURE(
   three_nodes, "an unresponsive node blocks the upgrade until it is removed") {
   programs.erase(node_id{2});
-  CHECK(verdict().code == errc::unavailable); // its report is on the way
+  // Node 2 has not reported its version yet.
+  CHECK(verdict().code == errc::unavailable);
   down.insert(node_id{2});
   CHECK(verdict().code == errc::conflict);
   map.nodes[2].state = node_state::removed;

@@ -1,6 +1,7 @@
-// Turns any bytes into commands for one group, four bytes for each. No
-// assertion of the state machine may fail. Two replicas must agree, although
-// one has no cache and the other applies everything in one batch.
+// Turns arbitrary bytes into Raft commands for one group, four bytes per
+// command. No assertion of the state machine may fail. Two replicas must end up
+// equal, although one has no cache and the other applies everything in one
+// batch.
 #include "support/invariant.hpp"
 #include "tests/fixtures/map_rows.hpp"
 
@@ -17,7 +18,7 @@ user_id user_of(unsigned byte) {
   return user_id{"user" + std::to_string(byte % 4)};
 }
 
-/// Sets those of the common fields that `Command` has.
+/// Builds a `Command` from four bytes, setting whichever common fields it has.
 template <class Command>
 command make(const std::uint8_t* bytes, std::uint64_t index) {
   Command made{};

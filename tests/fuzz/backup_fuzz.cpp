@@ -1,4 +1,5 @@
-// Treats any bytes as a sealed object of a backup, and as its content.
+// Treats arbitrary bytes as an encrypted backup object, and as the plaintext of
+// one.
 #include "storage/backup/cipher.hpp"
 #include "storage/backup/format.hpp"
 #include "support/codec.hpp"

@@ -1,5 +1,5 @@
-// Treats any bytes as CBOR. Our reader and nlohmann/json must accept the same
-// bytes and read the same values. docs/internals/decisions/0047 lists the
+// Treats arbitrary bytes as CBOR. Our reader and nlohmann/json must accept the
+// same bytes and read the same values. docs/internals/decisions/0047 lists the
 // exceptions.
 #include "support/encoding/cbor.hpp"
 #include "tests/fuzz/json_events.hpp"
@@ -11,10 +11,12 @@ namespace {
 using namespace caucus::fuzz;
 using namespace caucus;
 
-/// nlohmann/json calls itself for each level, so more could overflow the stack.
+/// nlohmann/json recurses for each nesting level, so a longer input could
+/// overflow the stack.
 constexpr std::size_t compared_bytes_max = 1024;
 
-/// We read `undefined` as null. nlohmann/json stops there, so it gets a null.
+/// Our reader treats `undefined` as null, but nlohmann/json rejects it. So
+/// replace each `undefined` with null and retry.
 reference read_reference(std::string bytes) {
   for (;;) {
     reference theirs{bytes, nlohmann::json::input_format_t::cbor};

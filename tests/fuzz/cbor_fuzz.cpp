@@ -1,5 +1,5 @@
-// Treats any bytes as CBOR from a client. If the decoder accepts them, the
-// result must be valid JSON and survive a round trip through CBOR.
+// Treats arbitrary bytes as CBOR from a client. If the decoder accepts them,
+// the result must be valid JSON and survive a round trip through CBOR.
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/cbor.hpp"

@@ -1,5 +1,6 @@
-// Treats any bytes as a check's answer. A replacement goes into frames as it
-// is, so it must be valid JSON within the limit.
+// Treats arbitrary bytes as a moderation webhook's response. A replacement body
+// is copied into frames verbatim, so it must be valid JSON within the size
+// limit.
 #include "model/limits.hpp"
 #include "net/protocol/check_codec.hpp"
 #include "support/encoding/json_reader.hpp"

@@ -1,5 +1,6 @@
-// Treats any bytes as a cursor of `sync`, and as the fields of one whose
-// checksum is right: a client can compute that. Also parses them as a stamp.
+// Treats arbitrary bytes as a `sync` cursor, and as the fields of a cursor with
+// a valid checksum, which a client can compute. Also parses them as a disk
+// stamp.
 #include "auth/cursor_codec.hpp"
 #include "cluster/rollback/disk_stamp.hpp"
 #include "model/conversations/sync_cursor.hpp"

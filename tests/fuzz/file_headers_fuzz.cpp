@@ -1,5 +1,5 @@
-// Treats any bytes as a header of an upload or a download, and as a file's
-// name.
+// Treats arbitrary bytes as a header of an upload or a download, and as a
+// file's name.
 #include "net/transfer/file_headers.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Treats any bytes as a frame. The decoder must not crash and must always give
-// a result. A broken command must keep its `rid`.
+// Treats arbitrary bytes as a frame. The decoder must not crash and must always
+// give a result. A broken command must keep its `rid`.
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/json_reader.hpp"

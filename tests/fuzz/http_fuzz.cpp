@@ -1,6 +1,6 @@
-// Treats any bytes as the target and body of an HTTP request. If the request is
-// accepted as a command, the frame codec must be able to handle it. The router
-// must answer every request once.
+// Treats arbitrary bytes as the target and body of an HTTP request. If the
+// request is accepted as a command, the frame codec must be able to handle it.
+// The router must answer every request once.
 #include "model/limits.hpp"
 #include "net/admission/client_address.hpp"
 #include "net/http/http_call.hpp"
@@ -37,7 +37,7 @@ void ask(http_method method, std::string_view target, std::string_view body) {
       for (const auto& one : decode_frame(text))
         if (const auto* bad = std::get_if<frame::bad_command>(&one);
             bad != nullptr && bad->whole_frame)
-          std::abort(); // nobody would get an answer
+          std::abort(); // the request would never get a response
   static test::fake_service service;
   static const http_router router{service, test::fake_files()};
   int answers = 0;

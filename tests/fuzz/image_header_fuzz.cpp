@@ -1,5 +1,5 @@
-// Treats any bytes as an image. A download checks only the start of a file, so
-// later bytes must never change the result.
+// Treats arbitrary bytes as an image. A download checks only the start of a
+// file, so later bytes must never change the result.
 #include "support/image_header.hpp"
 
 #include <cstdlib>

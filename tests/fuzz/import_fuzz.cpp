@@ -1,6 +1,7 @@
-// Imports any bytes as an export of Mattermost, as the files of an export of
-// Slack with a form feed between them, and as a Redis whose keys all have its
-// lines. The node must accept each command, and the numbers must add up.
+// Imports arbitrary bytes in three ways: as a Mattermost export, as the files
+// of a Slack export separated by form feeds, and as a Redis database in which
+// every key holds the input's lines. The node must accept each command, and the
+// import's counts must add up.
 #include "apps/caucus/export/caucus_import.hpp"
 #include "tests/fixtures/cli/fake_import_node.hpp"
 
@@ -23,7 +24,8 @@ void import_twice(Open open) {
         || !first.messages.adds_up() || !again.messages.adds_up()
         || again.messages.added > 0 || first.to_text().empty())
       std::abort();
-  } catch (const std::runtime_error&) { // no export: the user gets an error
+    // An invalid export is reported to the user.
+  } catch (const std::runtime_error&) {
   }
 }
 
@@ -37,8 +39,9 @@ file_source split_files(const std::string& text) {
   return caucus::test::files_of(std::move(files));
 }
 
-/// The first line is each field of a hash, the second the only member of each
-/// set, and the others are messages.
+/// Simulates Redis. The input's first line is the value of every hash field,
+/// the second is the only member of every set, and the other lines are
+/// messages.
 redis_answer answer_as_redis(const std::string& text,
                              const std::vector<std::string>& command) {
   constexpr std::size_t messages_max = 100; // less than a page
@@ -61,8 +64,8 @@ redis_answer answer_as_redis(const std::string& text,
   return answer;
 }
 
-/// As an export of Caucus. Only the node checks its fields, so here a command
-/// must merely be JSON.
+/// Imports the bytes as a Caucus export. Only a real node validates the fields,
+/// so here each command only has to be valid JSON.
 void import_as_own(const std::string& text) {
   std::map<std::string, std::string> files{
     {"export.json", R"({"format":"caucus","version":1})"}};
@@ -84,7 +87,8 @@ void import_as_own(const std::string& text) {
     if (!summary.users.adds_up() || !summary.rooms.adds_up()
         || !summary.messages.adds_up())
       std::abort();
-  } catch (const std::runtime_error&) { // no export: the user gets an error
+    // An invalid export is reported to the user.
+  } catch (const std::runtime_error&) {
   }
 }
 

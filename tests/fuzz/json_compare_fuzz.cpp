@@ -1,6 +1,6 @@
-// Treats any bytes as JSON. Our reader and nlohmann/json must accept the same
-// texts and read the same values, and nlohmann/json must read what we write.
-// docs/internals/decisions/0047 lists the exceptions.
+// Treats arbitrary bytes as JSON. Our reader and nlohmann/json must accept the
+// same texts and read the same values, and nlohmann/json must read what we
+// write. docs/internals/decisions/0047 lists the exceptions.
 #include "support/encoding/cbor.hpp"
 #include "support/encoding/json_writer.hpp"
 #include "tests/fuzz/json_events.hpp"
@@ -11,7 +11,8 @@ using namespace caucus::fuzz;
 using namespace caucus;
 using format = nlohmann::json::input_format_t;
 
-/// nlohmann/json skips a byte order mark, and takes a null byte for the end.
+/// nlohmann/json skips a byte order mark, and treats a null byte as the end of
+/// the input.
 bool is_only_for_reference(std::string_view text) {
   return text.starts_with("\xEF\xBB\xBF") || text.find('\0') != text.npos;
 }

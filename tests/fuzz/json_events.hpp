@@ -1,6 +1,6 @@
-// Lists what a reader finds in a text, so that our readers can be compared with
-// nlohmann/json (docs/internals/decisions/0047). Unlike a tree, a list keeps
-// equal keys and their order.
+// Records a parser's output as a list of events, so that our readers can be
+// compared with nlohmann/json (docs/internals/decisions/0047). Unlike a tree, a
+// list preserves duplicate keys and their order.
 #pragma once
 
 #include "model/limits/clients.hpp"
@@ -32,7 +32,7 @@ struct event {
 
 using events = std::vector<event>;
 
-/// Ends the program unless `holds`, and prints the rule and the input.
+/// If `holds` is false, prints the rule and the input, and aborts.
 inline void require(bool holds, const char* rule, std::string_view input) {
   if (holds)
     return;
@@ -41,7 +41,8 @@ inline void require(bool holds, const char* rule, std::string_view input) {
   std::abort();
 }
 
-/// What nlohmann/json reads. The public functions are its SAX interface.
+/// Records the events that nlohmann/json reads. The public functions are its
+/// SAX interface.
 class reference {
 public:
   using json = nlohmann::json;
@@ -127,7 +128,8 @@ inline void add_events(json_value value, events& found) {
   found.push_back({']'});
 }
 
-/// What our reader finds in `json`, which `json_fault` has accepted.
+/// Returns the events that our reader finds in `json`, which must have passed
+/// `json_fault`.
 inline events read_events(std::string_view json) {
   events found;
   add_events(json_root(json), found);

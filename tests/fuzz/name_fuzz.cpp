@@ -1,5 +1,6 @@
-// Treats any bytes as a person's name. The display name must keep the rule, and
-// the directory must find it. Also treats them as a file's name and type.
+// Treats arbitrary bytes as a user's name. The resulting display name must be
+// valid, and a directory search must find it. Also treats the bytes as a file
+// name and a media type.
 #include "model/accounts/display_name.hpp"
 #include "model/limits.hpp"
 #include "model/limits/files.hpp"

@@ -1,5 +1,6 @@
-// Treats any bytes as an answer of an OpenID provider, or as `--oidc`. None may
-// crash the node, count as an ID token, or lead to a malformed user id.
+// Treats arbitrary bytes as an OpenID provider's response, or as `--oidc`. No
+// input may crash the node, pass as an ID token, or produce a malformed user
+// id.
 #include "auth/oidc/code_flow.hpp"
 
 #include <cstddef>

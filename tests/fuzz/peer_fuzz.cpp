@@ -1,6 +1,6 @@
-// Treats any bytes as input from other nodes: a discovery datagram (anybody on
-// the network can send one), a message between replicas, or a cluster map.
-// Input that can be decoded must survive a round trip.
+// Treats arbitrary bytes as input from other nodes: a discovery datagram
+// (anybody on the network can send one), a message between replicas, or a
+// cluster map. Input that can be decoded must survive a round trip.
 #include "cluster/raft/message.hpp"
 #include "cluster/raft/raft_peer.hpp"
 #include "model/cluster/cluster.hpp"
@@ -23,7 +23,8 @@ void read_note(std::string_view bytes) {
     std::abort();
 }
 
-/// Encoding drops unused bits, so we compare the second and third form.
+/// Encoding drops unused bits, so compare the first re-encoding with the
+/// second, not with the input.
 void read_message(std::string_view bytes) {
   const auto message = replication::decode_message(bytes);
   if (!message)

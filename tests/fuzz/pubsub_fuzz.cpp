@@ -1,5 +1,5 @@
-// Treats any bytes as the messages of a faulty peer about subscriptions. They
-// must not crash a node, nor make it send to nodes that it does not know.
+// Treats arbitrary bytes as subscription messages from a faulty peer. They must
+// not crash a node, nor make it send to unknown nodes.
 #include "cluster/pubsub/pubsub_node.hpp"
 #include "support/codec.hpp"
 

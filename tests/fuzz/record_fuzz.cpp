@@ -1,4 +1,4 @@
-// Treats any bytes as a row, a key or a command of the log. Whatever can be
+// Treats arbitrary bytes as a row, a key or a Raft command. Whatever can be
 // decoded must survive a round trip.
 #include "model/log/command.hpp"
 #include "storage/format/checksum.hpp"
@@ -16,7 +16,8 @@ using namespace caucus::storage;
 
 namespace {
 
-/// Encoding drops unknown fields, so we compare the second and third form.
+/// Encoding drops unknown fields, so compare the first re-encoding with the
+/// second, not with the input.
 template <class Row>
 void read_row(std::string_view value) {
   Row row;

@@ -1,5 +1,5 @@
-// Treats any bytes as a file's name and as the text of a search. A text must
-// find itself, and no term may have a character that means something to FTS5.
+// Treats arbitrary bytes as a file name and as a search query. A text must
+// match itself, and no index term may contain FTS5 syntax characters.
 #include "model/limits/search.hpp"
 #include "storage/search/pattern.hpp"
 

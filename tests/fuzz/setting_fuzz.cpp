@@ -1,5 +1,6 @@
-// Gives any bytes to each setting: a text, and a file after each zero byte.
-// Every node must be able to read the canonical text of an accepted value.
+// Passes arbitrary bytes to each setting: first the value, then the content of
+// a file after each zero byte. Every node must be able to parse the canonical
+// form of an accepted value.
 #include "apps/caucusd/settings/setting_table.hpp"
 #include "support/text.hpp"
 

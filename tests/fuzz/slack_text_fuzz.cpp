@@ -1,5 +1,5 @@
-// Treats any bytes as a message in Slack's format, and as a post to a hook. The
-// text must be UTF-8.
+// Treats arbitrary bytes as a message in Slack's format, and as a post to an
+// incoming webhook. The resulting text must be valid UTF-8.
 #include "model/conversations/mentions.hpp"
 #include "net/http/hook_payload.hpp"
 #include "net/slack/slack_text.hpp"

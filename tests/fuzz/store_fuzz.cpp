@@ -1,4 +1,4 @@
-// Treats any bytes as the address of a store, and as an answer of an S3 server.
+// Treats arbitrary bytes as a file store URL, and as an S3 server's response.
 #include "storage/files/s3_answer.hpp"
 #include "storage/files/store_url.hpp"
 

@@ -1,5 +1,5 @@
-// Treats any bytes as a token, a set of JWK keys or an issuer's options. None
-// may crash the node or count as a valid token.
+// Treats arbitrary bytes as a token, a set of JWK keys or an issuer's options.
+// None may crash the node or count as a valid token.
 #include "auth/issuer.hpp"
 
 #include <cstddef>

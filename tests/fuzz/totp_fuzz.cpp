@@ -1,4 +1,4 @@
-// Treats any bytes as an app's secret, as a code, and as a recovery code.
+// Treats arbitrary bytes as a TOTP secret, a one-time code and a recovery code.
 #include "auth/totp.hpp"
 
 #include <cstdlib>

@@ -1,5 +1,6 @@
-// Treats any bytes as a `Content-Type`, a line break and a page. The texts of a
-// card go into frames and onto screens, so they must be short, valid lines.
+// Treats arbitrary bytes as a `Content-Type`, a line break and a web page. A
+// link preview's strings are sent to clients and displayed, so each must be one
+// short, valid line.
 #include "model/limits/link_previews.hpp"
 #include "net/outbound/sender.hpp"
 #include "net/outbound/web_page.hpp"

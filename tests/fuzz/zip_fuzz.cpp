@@ -1,4 +1,5 @@
-// Treats any bytes as a zip archive. Its files must stay within the limit.
+// Treats arbitrary bytes as a zip archive. Its files must stay within the
+// limit.
 #include "apps/caucus/import/chat_export.hpp"
 #include "model/limits/imports.hpp"
 
@@ -23,7 +24,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     const auto files = cli::open_zip(path);
     for (std::size_t file = 0; file < files.names.size(); ++file)
       bytes += files.read(file).size();
-  } catch (const std::runtime_error&) { // the user gets an error
+    // An invalid archive is reported to the user.
+  } catch (const std::runtime_error&) {
   }
   if (bytes
       > size * limits::archive_expansion_max + limits::archive_extra_bytes_max)

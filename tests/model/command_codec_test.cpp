@@ -1,4 +1,4 @@
-// Tests how commands are written to the log.
+// Tests the encoding of Raft commands.
 #include "model/log/command.hpp"
 
 #include <doctest/doctest.h>
@@ -8,7 +8,7 @@
 #include <vector>
 
 namespace caucus::test {
-std::uint64_t seed(); // tests/main.cpp
+std::uint64_t seed(); // defined in tests/main.cpp
 } // namespace caucus::test
 
 namespace command_codec_test {
@@ -171,8 +171,8 @@ TEST_CASE("the encoding of a command never changes") {
         == std::string_view{"\x05\x0a\x03g:1\x01"
                             "a\x02\x01\0\0",
                             12});
-  // Fails too if a struct's fields change their order. After adding a field at
-  // the end, put the new number here.
+  // This also fails if a struct's fields are reordered. After appending a
+  // field, update the hash.
   CHECK(stable_hash(batch_of(one_of_each())) == 0xba8c3e777c835202);
 }
 

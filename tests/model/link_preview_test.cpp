@@ -1,4 +1,4 @@
-// Tests which texts may have the card of a link.
+// Tests which message texts may carry a link preview.
 #include "model/conversations/link_preview.hpp"
 
 #include <doctest/doctest.h>

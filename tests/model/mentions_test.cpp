@@ -1,4 +1,4 @@
-// The names after an @ in a text.
+// Tests how @mentions are extracted from a text.
 #include "model/conversations/mentions.hpp"
 #include "model/limits/commands.hpp"
 #include "model/limits/mentions.hpp"

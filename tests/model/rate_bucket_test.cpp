@@ -56,7 +56,7 @@ TEST_CASE(
   CHECK(bucket.take(limit, 1h, 150) == 0);
   CHECK(taken(bucket, limit, 1h) == 50);
   CHECK(bucket.take(limit, 2h, 500) == 0);
-  CHECK(bucket.take(limit, 2h) == 3010); // it owes 300
+  CHECK(bucket.take(limit, 2h) == 3010); // the bucket is overdrawn by 300
   CHECK(bucket.take(limit, 2h + 3010ms, 500) == 0);
 }
 

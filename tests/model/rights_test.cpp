@@ -1,4 +1,4 @@
-// Tests how defaults and overrides decide about a named right.
+// Tests how defaults and overrides determine a permission.
 #include "model/rights/user_rights.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Tests how the cursor of `sync` moves, and which texts it refuses.
+// Tests how a `sync` cursor advances, and which cursor strings are rejected.
 #include "model/conversations/sync_cursor.hpp"
 
 #include <doctest/doctest.h>

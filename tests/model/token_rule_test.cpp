@@ -17,7 +17,8 @@ TEST_CASE("a token is valid only in its own epoch") {
   const token_rule rule{3, 100, {}};
   CHECK(rule.allows({1, 3, 50, 0}));
   CHECK_FALSE(rule.allows({1, 2, 500, 0}));
-  CHECK_FALSE(rule.allows({1, 4, 500, 0})); // from a store that was lost
+  // A later epoch can come only from data that was lost.
+  CHECK_FALSE(rule.allows({1, 4, 500, 0}));
 }
 
 TEST_CASE(

@@ -1,5 +1,4 @@
-// Searches for a seed at which the simulator detects a fault that we have put
-// in on purpose.
+// Searches for a seed at which the simulator detects an injected bug.
 #pragma once
 
 #include "cluster/raft/mutants.hpp"
@@ -14,13 +13,13 @@ namespace caucus::test {
 struct fault_to_find {
   const char* name;
   scenario where;
-  /// How many seeds, counted from 1, are enough to detect the fault.
+  /// How many seeds, counted from 1, are enough to detect the bug.
   std::uint64_t seeds;
   replication::mutant mutant = replication::mutant::none;
   sim_mistake mistake = sim_mistake::none;
 };
 
-/// Whether the simulator detects the fault at this seed.
+/// Whether the simulator detects the bug at this seed.
 inline bool shows(const fault_to_find& fault, std::uint64_t seed) {
   auto options = options_of(fault.where);
   options.disk.mistake = fault.mistake;
@@ -30,7 +29,7 @@ inline bool shows(const fault_to_find& fault, std::uint64_t seed) {
   return !sim.failure().empty();
 }
 
-/// The first seed at which the simulator detects the fault.
+/// Returns the first seed at which the simulator detects the bug.
 inline std::optional<std::uint64_t> hunt(const fault_to_find& fault) {
   return first_bad_seed(
     1, fault.seeds, child_errors::dropped,

@@ -1,7 +1,7 @@
-// The simulator, or a script in scripts_test.cpp, must detect every fault that
-// we put in on purpose. If the simulation changes, a seed may no longer detect
-// its fault. So we try more seeds than needed today; the test prints the first
-// good one.
+// Mutation tests: the simulator, or a script in scripts_test.cpp, must detect
+// every injected bug. After a change to the simulation, a seed may no longer
+// detect its bug, so the tests allow more seeds than are needed today. They
+// print the first seed that detects each bug.
 #include "tests/mutants/hunt.hpp"
 
 #include <doctest/doctest.h>
@@ -49,7 +49,8 @@ constexpr std::array common_faults{
                 sim_mistake::compacts_too_much},
 };
 
-/// These take minutes with sanitizers. Run them with ./dev check sim.
+/// Finding these bugs takes minutes with sanitizers. Run them with ./dev check
+/// sim.
 constexpr std::array rare_faults{
   fault_to_find{"G2", scenario::frantic, 2000, mutant::g2_pre_vote_term},
   fault_to_find{"G4", scenario::unordered, 10'000, mutant::g4_stale_rejections},

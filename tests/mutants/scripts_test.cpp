@@ -1,5 +1,5 @@
-// Random runs hardly ever detect these faults, so each has a script that leads
-// to it. The script runs twice: without the fault and with it.
+// Random simulations rarely detect these injected bugs, so each has a scripted
+// scenario. Each script runs twice: without the bug and with it.
 #include "cluster/raft/message.hpp"
 #include "model/limits.hpp"
 #include "tests/mutants/hunt.hpp"
@@ -55,9 +55,10 @@ void cut_both_ways(sim_raft& sim, std::size_t one, std::size_t other) {
   sim.cut(other, one);
 }
 
-/// Ongaro's erratum of 2015. The old leader makes the standby a voter, and only
-/// the standby learns this. The next leader removes the old one, and only one
-/// other learns this. Then both leaders believe that they have a majority.
+/// Reproduces Ongaro's 2015 membership change bug. The old leader promotes the
+/// standby to a voter, and only the standby receives that entry. The next
+/// leader removes the old leader, and only one other server receives that
+/// entry. Then both leaders have a quorum in their own configuration.
 bool two_changes_at_once(std::uint64_t seed) {
   sim_raft sim{seed, {.voters = 4, .others = 1}};
   people who;
@@ -76,7 +77,7 @@ bool two_changes_at_once(std::uint64_t seed) {
       }))
     return false;
   const auto next = sim.leader().value();
-  sim.run(1000); // it hears from the other two voters
+  sim.run(1000); // the new leader reaches the other two voters
   std::size_t away = 0;
   while (away == *old || away == next)
     ++away;
@@ -89,11 +90,13 @@ bool two_changes_at_once(std::uint64_t seed) {
     if (i != *old && i != away)
       sim.crash(i);
   sim.heal();
-  sim.run(15'000); // the old leader, the standby and the absent one
+  // Only the old leader, the standby and the voter `away` are running.
+  sim.run(15'000);
   return !sim.failure().empty();
 }
 
-/// A leader of two voters demotes the other one, and forgets this in a crash.
+/// The leader of two voters demotes the other voter, then crashes and loses
+/// that entry.
 bool demotion_forgotten(std::uint64_t seed) {
   sim_raft sim{seed, {.voters = 2}};
   const auto leader = sim.elect();
@@ -139,9 +142,9 @@ struct follower {
   }
 };
 
-/// It gets two changes before it applies the first, which adds voter 3. The
-/// next leader cuts the second one. Has it forgotten voter 3 when it asks for
-/// votes?
+/// The follower receives two membership changes before it applies the first,
+/// which adds voter 3. The next leader truncates the second change. Returns
+/// whether the follower omits voter 3 when it requests votes.
 bool committed_change_undone(std::uint64_t /*seed*/) {
   follower it;
   people who{
@@ -162,7 +165,8 @@ bool committed_change_undone(std::uint64_t /*seed*/) {
     [](const auto& one) { return one.to == replica_id{3}; });
 }
 
-/// The leader of term 5 stops, so this voter is alone.
+/// The leader of term 5 gives up its vote, which makes this follower the only
+/// voter.
 void leave_alone(follower& it) {
   replication::message append;
   append.term = log_term{5};
@@ -174,7 +178,8 @@ void leave_alone(follower& it) {
   it.peer.persisted(log_index{2}, log_term{5}, ++it.now);
 }
 
-/// Does this server also lead in term 5, after its election timeout?
+/// Returns whether the follower becomes a second leader of term 5 after its
+/// election timeout.
 bool second_leader(std::uint64_t /*seed*/) {
   follower it;
   leave_alone(it);
@@ -186,7 +191,8 @@ bool second_leader(std::uint64_t /*seed*/) {
          || it.peer.current_term() == log_term{5};
 }
 
-/// Does it lead in term 5 if it is told to start an election at once?
+/// Returns whether the follower becomes a second leader of term 5 after a
+/// `timeout_now` message.
 bool second_leader_at_once(std::uint64_t /*seed*/) {
   follower it;
   leave_alone(it);
@@ -200,7 +206,8 @@ bool second_leader_at_once(std::uint64_t /*seed*/) {
          && it.peer.current_term() == log_term{5};
 }
 
-/// It leads in term 6. Does it still vote for another server in that term?
+/// Makes the follower the leader of term 6. Returns whether it still votes for
+/// another server in that term.
 bool leader_votes(std::uint64_t /*seed*/) {
   follower it;
   leave_alone(it);
@@ -222,7 +229,8 @@ bool leader_votes(std::uint64_t /*seed*/) {
                      });
 }
 
-/// A late answer to a pre-vote must not change a server that no longer asks.
+/// A late pre-vote response must not affect a server that is no longer a
+/// candidate.
 bool moved_by_pre_vote(std::uint64_t /*seed*/) {
   follower it;
   replication::message result;
@@ -233,7 +241,8 @@ bool moved_by_pre_vote(std::uint64_t /*seed*/) {
   return it.peer.current_term() != log_term{5};
 }
 
-/// A late message from the leader of term 4. Does this server confirm anything?
+/// Returns whether the follower acknowledges a late message from the leader of
+/// term 4.
 bool takes_from_the_past(std::uint64_t /*seed*/) {
   follower it;
   replication::message append;

@@ -24,8 +24,8 @@ scenario scenario_of(std::uint64_t seed) {
   return static_cast<scenario>(seed % scenario_names.size());
 }
 
-/// Runs one seed, for replication, subscriptions and founding. Returns true and
-/// prints the violation if it fails.
+/// Runs the Raft, pub/sub and bootstrap simulations with one seed. On failure,
+/// prints the violation and returns true.
 bool fails(std::uint64_t seed) {
   const auto where = scenario_of(seed);
   sim_raft sim{seed, options_of(where)};

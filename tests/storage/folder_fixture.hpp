@@ -1,4 +1,4 @@
-// A data folder that tests can open, close and damage.
+// A data directory that tests can open, close and corrupt.
 #pragma once
 
 #include "storage/rocks/database.hpp"
@@ -23,7 +23,7 @@ struct folder {
 
   std::unique_ptr<database> open_good() const { return open().value(); }
 
-  /// `reason` is a part of the text.
+  /// Checks that opening fails with an error that contains `reason`.
   void refuses(const std::string& reason) const {
     auto opened = open();
     CHECK_FALSE(opened);

@@ -1,5 +1,5 @@
-// Tests the generic codec: what it writes comes back, also when the reader is
-// an older or a newer program, and wrong bytes are refused.
+// Tests the generic codec: values survive a round trip, also between older and
+// newer releases, and invalid bytes are rejected.
 #include "support/codec.hpp"
 
 #include <doctest/doctest.h>
@@ -92,7 +92,7 @@ std::optional<T> read(std::string_view bytes) {
   return result;
 }
 
-// The same row in two versions of the program.
+// The same row in two releases.
 struct row_1 {
   std::string name{};
 };

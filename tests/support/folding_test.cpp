@@ -1,4 +1,4 @@
-// Behaviour of support/folding.hpp.
+// Tests support/folding.hpp.
 #include "support/folding.hpp"
 
 #include <doctest/doctest.h>

@@ -53,7 +53,7 @@ TEST_CASE_FIXTURE(fixture, "open registration accepts any new user") {
   REQUIRE(made.size() == 1);
   CHECK(made[0].issuer == 0);
   CHECK(auth::verify_password(made[0].password_hash, "correct horse"));
-  outcome = errc::user_exists; // somebody else was faster
+  outcome = errc::user_exists; // a concurrent registration took the name
   CHECK(enroll(accounts, "carol").error == errc::user_exists);
 }
 
@@ -111,7 +111,7 @@ TEST_CASE_FIXTURE(
   for (const char* password : {"correct horse", ""})
     CHECK(ask_account(accounts, login_account{{"carol", password}}).error
           == errc::bad_credentials);
-  // A token of this cluster does not work for her either.
+  // A token issued by this cluster does not work for Carol either.
   const auto ours = tokens->issue({user_id{"carol"}, now + 1000}, now);
   for (const auto& answer :
        {ask_account(accounts, refresh_token{ours}),

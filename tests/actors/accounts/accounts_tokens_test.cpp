@@ -1,4 +1,4 @@
-// Tests how tokens are renewed and ended.
+// Tests how tokens are renewed and revoked.
 #include "actors/accounts/accounts.hpp"
 #include "auth/password.hpp"
 #include "model/log/command.hpp"
@@ -13,7 +13,7 @@ namespace {
 
 constexpr auto password = "correct horse";
 
-/// Alice's row, as her shard stores it, and one of her sessions.
+/// Alice's user row, as her shard stores it, and one of her connections.
 struct fixture : connection_fixture {
   fixture() {
     REQUIRE(auth::initialise());
@@ -96,7 +96,7 @@ TEST_CASE_FIXTURE(fixture, "a logout revokes one token") {
   CHECK(end.hash == who.token.hash);
   CHECK(end.expires_ms == who.expires_ms);
   CHECK(end.now_ms == now);
-  CHECK_FALSE(out->closed); // it uses another token
+  CHECK_FALSE(out->closed); // the connection uses another token
 }
 
 TEST_CASE_FIXTURE(fixture,

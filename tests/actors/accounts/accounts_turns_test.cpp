@@ -13,7 +13,7 @@ namespace {
 
 constexpr auto right = "correct horse";
 
-/// Stores the hasher's jobs until the test lets it answer.
+/// Holds the password hasher's jobs until the test completes them.
 struct held_hashes {
   caf::local_actor* hasher = nullptr;
   std::vector<std::string> asked;
@@ -66,7 +66,7 @@ struct fixture : connection_fixture {
     held = {};
   }
 
-  /// Sends a request. Its answer is stored in `answers` under this name.
+  /// Sends a request. The response is stored in `answers` under `name`.
   template <class What>
   void begin(const std::string& name, What request) {
     test::request_account(accounts, request, [this, name](const auto& answer) {
@@ -81,12 +81,12 @@ struct fixture : connection_fixture {
     begin(name, login_account{who});
   }
 
-  /// Finishes the newest job of the hasher.
+  /// Completes the password hasher's newest job.
   void hashed(bool good) {
     REQUIRE_FALSE(held.checks.empty());
     auto done = std::move(held.checks.back());
     held.checks.pop_back();
-    held.hasher->context(nullptr); // the last turn has ended
+    held.hasher->context(nullptr); // the hasher is not running now
     done.deliver(good);
     run();
   }
@@ -119,7 +119,7 @@ struct fixture : connection_fixture {
 
 TEST_CASE_FIXTURE(fixture,
                   "password checks are served round-robin by IP address") {
-  // A customer's networks count as one address: the first 48 bits decide.
+  // IPv6 addresses with the same /48 prefix count as one client.
   std::uint64_t customer = 0x2001'0db8'0001'0000;
   for (const char* one : {"a1", "a2", "a3"})
     log_in(one, "ann", {++customer});

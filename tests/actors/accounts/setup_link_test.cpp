@@ -1,4 +1,5 @@
-// Tests the setup link when a node dies between its steps, or is overtaken.
+// Tests the setup link when a node crashes during setup, or a concurrent
+// request interferes.
 #include "actors/accounts/accounts.hpp"
 #include "auth/signed_codes.hpp"
 #include "model/log/command.hpp"
@@ -13,7 +14,7 @@ namespace setup_link_test {
 
 using namespace caucus;
 
-/// One actor plays the router, the controller and the hasher.
+/// One fake actor acts as the router, the controller and the password hasher.
 struct fixture : test::deterministic {
   fixture() {
     const auto cluster
@@ -75,7 +76,8 @@ struct fixture : test::deterministic {
   std::map<std::string, storage::credentials_row> logins;
   std::string state;
   int hashes = 0;
-  int writes_left = -1; // in the next `set_up`. All later ones are lost
+  // How many writes succeed in the next `set_up`. Later writes are lost.
+  int writes_left = -1;
 };
 
 TEST_CASE_FIXTURE(fixture, "a setup that made no account can be finished") {

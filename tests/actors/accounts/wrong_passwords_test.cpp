@@ -51,7 +51,8 @@ TEST_CASE("after guesses from many addresses, a new address gets one attempt") {
   wrong_passwords wrong;
   for (std::uint32_t i = 0; i < limits::wrong_passwords_crowd; ++i)
     wrong.add("ann", (1000 + i) << 16, 0);
-  CHECK(wrong.wait("ann", here, 0) == 0); // it may be the owner
+  // The new address may belong to the real user.
+  CHECK(wrong.wait("ann", here, 0) == 0);
   wrong.add("ann", here, 0);
   CHECK(wrong.wait("ann", here, 0) == 1000);
 }
@@ -62,7 +63,7 @@ TEST_CASE("the number of counted addresses is limited") {
     wrong.add("u" + std::to_string(i), here, 0);
   CHECK(wrong.size() == limits::wrong_passwords_max);
   wrong.add("ann", here, in_ms(limits::wrong_passwords_kept));
-  CHECK(wrong.size() == 2); // the others are forgotten
+  CHECK(wrong.size() == 2); // the other entries have expired
 }
 
 } // namespace wrong_passwords_test

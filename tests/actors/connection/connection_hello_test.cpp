@@ -1,4 +1,5 @@
-// Tests that an ended token opens no session and closes its open ones.
+// Tests that a revoked token cannot authenticate, and that its open connections
+// are closed.
 #include "actors/delivery/fanout/recent_revocations.hpp"
 #include "actors/services/event_frames.hpp"
 #include "model/limits.hpp"
@@ -20,7 +21,8 @@ struct fixture : connection_fixture {
     };
   }
 
-  /// A connection that waits for its hello, because its shard has no leader.
+  /// Returns a connection whose `hello` is pending, because the user's shard
+  /// has no leader.
   connection_actor knock() {
     shard_answers(errc::unavailable);
     auto conn = connect(out);
@@ -30,7 +32,7 @@ struct fixture : connection_fixture {
   }
 };
 
-/// A rule that ends all earlier tokens of the user.
+/// Returns a revocation of all earlier tokens of the user.
 revoke_sessions all_of(const char* user) {
   return {user_id{user}, {1, now, {}}};
 }
@@ -264,7 +266,8 @@ TEST_CASE_FIXTURE(
   const auto told = out->take().at(0);
   CHECK(has(told, R"("ok")"));
   CHECK(has(told, R"("status":"online")")); // the client must try again
-  CHECK(script.ups.empty());                // presence hears of nobody
+  // The user was not reported as online.
+  CHECK(script.ups.empty());
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -287,7 +290,8 @@ TEST_CASE_FIXTURE(fixture,
   REQUIRE(tries.size() == 1);
   tries.clear();
   advance(limits::command_retry_min);
-  // The retries use the second half of the wait: 25 moments with 12 each.
+  // Jitter spreads the retries over the second half of the delay: 25 distinct
+  // times with about 12 retries each.
   std::size_t crowd = 0;
   for (const auto& [when, count] : tries)
     crowd = std::max(crowd, count);

@@ -1,4 +1,4 @@
-// Tests sessions whose token is a service key.
+// Tests connections that authenticate with an API key.
 #include "auth/key_registry.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
@@ -28,7 +28,7 @@ struct fixture : connection_fixture {
             .expires_ms = now + 60'000};
   }
 
-  /// Says hello with a key, and returns the answer.
+  /// Sends `hello` with an API key, and returns the response.
   std::string greet(const connection_actor& conn, const std::string& text) {
     say(conn, R"({"op":"hello","rid":1,"token":")" + text + "\"}");
     const auto frames = out->take();

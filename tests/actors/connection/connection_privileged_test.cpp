@@ -46,7 +46,7 @@ struct fixture : connection_fixture {
     services->audit.sink = [](const std::string&) {};
   }
 
-  /// A connection of a user with this role.
+  /// Returns a connection of a user with this role.
   connection_actor enter_as(user_role is, const char* name = "shop") {
     role = is;
     return enter(name, out);
@@ -67,9 +67,9 @@ struct fixture : connection_fixture {
   }
 
   user_role role = user_role::member;
-  user_row other; // of every user for whom a service acts
+  user_row other; // returned for every user for whom a service acts
   errc user_error = errc::none;
-  std::vector<std::string> lines; // of the audit log
+  std::vector<std::string> lines; // the audit log
   std::vector<std::string> outcomes;
 };
 
@@ -111,7 +111,7 @@ TEST_CASE_FIXTURE(fixture, "an admin has owner permissions everywhere, but "
   REQUIRE(script.conv_calls.size() == 1);
   CHECK(script.conv_calls[0].privileged);
   CHECK(script.conv_calls[0].user == user_id{"shop"});
-  CHECK(script.ups.size() == 1); // a person, who appears online
+  CHECK(script.ups.size() == 1); // unlike a service, an admin appears online
 }
 
 TEST_CASE_FIXTURE(fixture, "a password hash must be one that the node can "
@@ -157,7 +157,8 @@ TEST_CASE_FIXTURE(fixture, "a service acts for a user who exists") {
   REQUIRE(script.conv_calls.size() == 2);
   CHECK(script.conv_calls[0].user == ann);
   CHECK_FALSE(script.conv_calls[0].privileged);
-  REQUIRE(script.user_calls.size() == 2); // the user may be disabled by now
+  // The user is read again, because they may have been disabled since.
+  REQUIRE(script.user_calls.size() == 2);
   CHECK(script.user_calls[0].user == ann);
   user_error = errc::user_not_found;
   CHECK(has(answer(conn, send_as("nobody", "g:1")), "user_not_found"));
@@ -235,7 +236,8 @@ TEST_CASE_FIXTURE(
   fixture, "a connection loses its permissions when the user loses the role") {
   auto conn = enter_as(user_role::service);
   role = user_role::member;
-  tell(relay, revoke_sessions{user_id{"shop"}, {}}); // still allows the token
+  // This revocation leaves the token valid.
+  tell(relay, revoke_sessions{user_id{"shop"}, {}});
   run();
   CHECK_FALSE(out->closed);
   CHECK(has(answer(conn, send_as("ann", "g:1")), "forbidden"));
@@ -365,7 +367,7 @@ struct with_tokens : fixture {
                   R"({"op":"user.token","rid":2,"user":"ann")" + ttl + "}");
   }
 
-  /// The claims of the token in an answer.
+  /// Returns the claims of the token in a response.
   auth::claims read(const std::string& answer) {
     constexpr std::string_view before = R"("token":")";
     const auto begin = answer.find(before);
@@ -400,7 +402,7 @@ TEST_CASE_FIXTURE(with_tokens, "no token is made if the user's shard refuses") {
 
 namespace {
 
-/// `conv.put` with this many members.
+/// Returns a `conv.put` command with this many members.
 std::string put(const std::string& conv, std::size_t members = 0) {
   std::string names;
   for (std::size_t i = 0; i < members; ++i)

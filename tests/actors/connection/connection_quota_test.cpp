@@ -1,4 +1,4 @@
-// Tests how much of a user's quota the commands cost.
+// Tests the rate-limit cost of commands and the daily write quota.
 #include "model/log/command.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
@@ -133,7 +133,8 @@ TEST_CASE_FIXTURE(
   };
   auto conn = enter("alice", out);
   CHECK(has(answer(conn, send(1)), R"("ok")"));
-  const auto refused = answer(conn, mark); // 26 of 20 are used
+  // 26 units are used, and the burst is 20.
+  const auto refused = answer(conn, mark);
   CHECK(has(refused, R"("retry_after_ms":700)"));
 }
 
@@ -167,7 +168,8 @@ TEST_CASE_FIXTURE(fixture, "a user over the daily limit can read and send "
   const auto refused = answer(other, send(1));
   CHECK(has(refused, R"("code":"quota_exceeded")"));
   CHECK(has(refused, R"("retry":false)"));
-  CHECK(has(refused, R"("retry_after_ms":57600000)")); // 16 h, from 08:00 on
+  // The quota resets in 16 h, because it is 08:00.
+  CHECK(has(refused, R"("retry_after_ms":57600000)"));
   CHECK(has(refused, "You have reached your daily write quota of 62 KiB. "
                      "You can write again in 16 h 1 min."));
   CHECK(has(answer(conn, R"({"op":"conv.create","rid":5,"kind":"group",)"

@@ -206,7 +206,8 @@ TEST_CASE_FIXTURE(connection_fixture,
   auto conn = enter("alice", out);
   say(conn, R"({"op":"presence.watch","users":["bob","bob","carol"]})");
   say(conn, R"({"op":"presence.watch","users":["dan"]})");
-  REQUIRE(script.user_calls.size() == 2); // requests for their rows
+  // Requests for the watched users' presence.
+  REQUIRE(script.user_calls.size() == 2);
   const auto& asked = get<frame::presence_watch>(script.user_calls[0].op);
   CHECK(asked.users.size() == 2);
   CHECK(told("bob") == 1);
@@ -251,7 +252,8 @@ TEST_CASE_FIXTURE(
   "the time of an answer does not reveal whether a conversation exists") {
   auto conn = enter("alice", out);
   constexpr auto max = limits::not_found_time;
-  // The time of the answer must not depend on the question or on the owner.
+  // The response time must not depend on the command, or on how long the shard
+  // took to reject it.
   for (const auto* text : {R"({"op":"conv.join","rid":3,"conv":"d:bob:cat"})",
                            R"({"op":"msg.history","rid":3,"conv":"g:1"})",
                            R"({"op":"presence.watch","rid":3,"conv":"g:1"})"})
@@ -312,7 +314,8 @@ TEST_CASE_FIXTURE(connection_fixture,
   script.on_conv_late = [&calls](auto to) { calls.push_back(std::move(to)); };
   const auto busy = enter("alice", out);
   const auto quiet = enter("bob", std::make_shared<fake_sink>());
-  *conn_services->calls_sent = limits::thread_calls_max; // of other connections
+  // Other connections have filled the thread's limit of calls in flight.
+  *conn_services->calls_sent = limits::thread_calls_max;
   const auto send
     = [this](const connection_actor& conn, const std::string& cid) {
         say(conn, R"({"op":"msg.send","rid":2,"conv":"g:1","body":{},"cid":")"
@@ -372,19 +375,19 @@ TEST_CASE_FIXTURE(
     crowd.push_back(
       enter(("u" + std::to_string(i)).c_str(), std::make_shared<fake_sink>()));
   constexpr auto read = R"({"op":"conv.info","conv":"g:1"})";
-  say(twin, read); // shares the slot of its user
+  say(twin, read); // connections of one user share a slot
   for (const auto& conn : crowd)
     say(conn, read);
   CHECK(calls.size() == slots + 1);
   say(crowd.back(), R"({"op":"msg.send","conv":"g:2","body":{},"cid":"1"})");
   CHECK(calls.size() == slots + 2);
-  tell(crowd[slots], socket_closed{}); // gives up its place
+  tell(crowd[slots], socket_closed{}); // leaves the admission queue
   run();
   calls[2].deliver(frame::reply{frame::done{}});
   run();
   CHECK(script.conv_calls.back().user.value()
         == "u" + std::to_string(slots + 1));
-  advance(2 * limits::admission_lease); // nobody else answers
+  advance(2 * limits::admission_lease); // no other call completes
   CHECK(calls.size() == 3 * slots + 1);
 }
 

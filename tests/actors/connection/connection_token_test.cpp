@@ -1,5 +1,5 @@
-// Tests that a session lasts as long as its token or a renewed one, and that
-// all connections of a user share their limits.
+// Tests that a connection stays open as long as its token, or a renewed token,
+// is valid, and that all connections of a user share their limits.
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
 namespace connection_token_test {

@@ -9,7 +9,8 @@ using namespace caucus::test;
 namespace {
 
 struct watching_groups : connection_fixture {
-  /// Returns how many batches arrive when a member of this group changes.
+  /// Returns how many presence batches arrive when a member of this group
+  /// changes status.
   std::size_t told(const char* conv) {
     fan_out broadcast;
     broadcast.users = std::make_shared<const std::vector<user_id>>();

@@ -1,4 +1,4 @@
-// Tests how far a client's socket may be read.
+// Tests when the node pauses reading from a client's socket.
 #include "actors/connection/read_throttle.hpp"
 
 #include <doctest/doctest.h>
@@ -18,7 +18,8 @@ TEST_CASE("a client that honours the retry delay is never paused") {
   read_throttle throttle;
   for (mono_ms now = 1000; now < 60'000; now += 800) {
     CHECK_FALSE(throttle.on_refusal(now, 1400, now));
-    CHECK_FALSE(throttle.on_refusal(now + 50, 600, now + 200)); // on its way
+    // This command was already in flight when the first was rejected.
+    CHECK_FALSE(throttle.on_refusal(now + 50, 600, now + 200));
   }
   CHECK(throttle.credit(0, false, 60'000) == limits::read_ahead_messages);
 }

@@ -10,7 +10,7 @@ using namespace caucus;
 
 namespace {
 
-/// Copies share whether there was an answer, like CAF's promises.
+/// A fake call. As with CAF's promises, all copies share the answered state.
 struct call {
   explicit call(int n) : number(n) {}
   [[nodiscard]] bool pending() const { return *open; }

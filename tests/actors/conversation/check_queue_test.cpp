@@ -1,11 +1,13 @@
-// Tests the order and the limits of messages that wait for a check.
+// Tests the order and the limits of messages that wait for a moderation
+// webhook.
 #include "actors/conversation/check_queue.hpp"
 
 #include <doctest/doctest.h>
 
 namespace caucus::check_queue_test {
 
-/// Each message follows the one before it. Its number is its caller and cid.
+/// Returns a queue in which each message follows the previous one. A message's
+/// number serves as both its caller and its `cid`.
 check_queue<std::size_t> queue_of(std::size_t count) {
   check_queue<std::size_t> queue;
   for (std::size_t i = 1; i <= count; ++i)

@@ -60,7 +60,8 @@ TEST_CASE_FIXTURE(with_people,
   created(direct("ann", "bob"));
   const auto memberships = disk->memberships(user_id{"ann"});
   REQUIRE(memberships.size() == 1);
-  CHECK(memberships.at(0).peer == user_id{"ann"}); // until a first message
+  // The peer is Ann herself until the first message is sent.
+  CHECK(memberships.at(0).peer == user_id{"ann"});
   CHECK(memberships.at(0).kind == conv_kind::direct);
   CHECK(memberships.at(0).since_ms == start_ms);
 }
@@ -73,7 +74,8 @@ TEST_CASE_FIXTURE(with_people, "both users share one direct conversation") {
   CHECK(names(*told[0].users) == std::vector<std::string>{"ann"});
   forget();
   *now_ms += 1000;
-  CHECK(created(direct("bob", "ann"))); // bob does not learn that ann was first
+  // Bob does not learn that Ann created the conversation first.
+  CHECK(created(direct("bob", "ann")));
   CHECK(!created(direct("bob", "ann")));
   told = events("conv.added");
   REQUIRE(told.size() == 1);
@@ -153,7 +155,7 @@ TEST_CASE("two users who create the same conversation at once both get it") {
     REQUIRE(node.answers->size() == 2);
     for (const auto& one : *node.answers)
       CHECK(get<frame::conv_created>(one.reply).created);
-    CHECK(node.events("conv.added").size() == 2); // one for each
+    CHECK(node.events("conv.added").size() == 2); // one for each user
     CHECK(node.disk->count(storage::data_table::user_conversation) == 2);
   }
 }

@@ -16,7 +16,7 @@ namespace {
 const conv_id room{"g:club"};
 using names_list = std::vector<std::string>;
 
-/// Ann owns the room and bob is a member. Cat and dan are other users.
+/// Ann owns the group and Bob is a member. Cat and Dan are not members.
 struct in_a_club : fake_node {
   in_a_club() {
     for (const auto* name : {"ann", "bob", "cat", "dan"})
@@ -153,7 +153,7 @@ TEST_CASE_FIXTURE(in_a_club, "the cached members are the rows on disk") {
     {"ann", frame::conv_roles{room, {cat}, member_role::owner}},
     {"cat", frame::conv_remove{room, {user_id{"ann"}, bob}}},
     {"cat", frame::conv_leave{room}},
-    {"shop", frame::conv_add{room, {cat}}}, // she becomes the owner
+    {"shop", frame::conv_add{room, {cat}}}, // Cat becomes the owner
   };
   for (const auto& [user, op] : steps) {
     CAPTURE(declaration_of(op).name);
@@ -182,7 +182,8 @@ TEST_CASE_FIXTURE(in_a_club, "an event matches the stored entry") {
   made("ann", frame::conv_update{room, "new", {}});
   made("ann", frame::conv_roles{room, {user_id{"bob"}}, member_role::admin});
   made("ann", frame::conv_remove{room, {user_id{"cat"}, user_id{"bob"}}});
-  auto stored = disk->entries(room); // before the deletion empties the reaction
+  // Read the entries before the deletion clears the reaction's entry.
+  auto stored = disk->entries(room);
   made("ann", frame::msg_delete{room, message_seq{1}});
   stored.push_back(disk->entries(room).back());
   REQUIRE(heard->back().content.outgoing.seq == stored.back().seq);
@@ -223,7 +224,7 @@ TEST_CASE_FIXTURE(
   const auto asked = disk->logged<add_people>();
   REQUIRE(asked.size() == 1);
   CHECK(asked[0].users == std::vector{user_id{"cat"}});
-  // The room is in cat's list before she gets the answer.
+  // The group is in Cat's conversation list before she gets the response.
   CHECK(disk->membership(user_id{"cat"}, room).value().version
         == message_seq{3});
   CHECK(made("cat", frame::conv_leave{room}).seq == message_seq{4});

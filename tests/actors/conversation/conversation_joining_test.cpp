@@ -1,5 +1,5 @@
-// Tests that strangers learn nothing about a conversation. They may only join
-// an open group whose id they know.
+// Tests that non-members learn nothing about a conversation. They may only join
+// a public group whose id they know.
 #include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
@@ -99,7 +99,7 @@ TEST_CASE_FIXTURE(
     CHECK(refusal("eve", named, everything(named)[i]) == none);
     CHECK(refusal("eve", pair, everything(pair)[i]) == none);
   }
-  CHECK(disk->log.size() == commands); // no answer waited for the log
+  CHECK(disk->log.size() == commands); // no request reached the Raft log
   CHECK(heard->empty());
 }
 
@@ -119,7 +119,7 @@ TEST_CASE_FIXTURE(
   CHECK(refusal("eve", tea, frame::conv_join{tea}) == "done");
   CHECK(refusal("eve", tea, frame::conv_info{tea}) == "done");
   CHECK(refusal("eve", named, frame::conv_join{named}) == "conv_not_found");
-  // Its members can still add people.
+  // The group's members can still add users.
   CHECK(refusal("bob", named, frame::conv_add{named, {user_id{"eve"}}})
         == "done");
   CHECK(refusal("eve", named, message(named, "c1")) == "done");
@@ -132,14 +132,15 @@ TEST_CASE_FIXTURE(
   for (const auto& op : {frame::op{frame::conv_info{pair}},
                          frame::op{frame::conv_members{pair, {}, 0}}})
     CHECK(refusal("bob", pair, op) == "conv_not_found");
-  CHECK(told("typing") == names_list{"ann"}); // only the one who types
+  // Only the typing user gets the event.
+  CHECK(told("typing") == names_list{"ann"});
   CHECK(heard->size() == 1);
   CHECK_FALSE(disk->membership(user_id{"bob"}, pair));
   forget();
   CHECK(refusal("ann", pair, message(pair, "c1")) == "done");
   CHECK(told("conv.added") == names_list{"bob"});
   CHECK(told("message") == names_list{"ann", "bob"});
-  CHECK((*heard)[0].users->size() == 1); // first the conversation's event
+  CHECK((*heard)[0].users->size() == 1); // `conv.added` is sent first
   forget();
   CHECK(refusal("bob", pair, message(pair, "c1")) == "done");
   CHECK(told("conv.added").empty());

@@ -62,7 +62,8 @@ TEST_CASE_FIXTURE(with_rooms,
   read("bob", room, 1);
   forget();
   CHECK(read("bob", room, 1) == errc::none);
-  CHECK(read("ann", room, 1) == errc::none); // sending moved it
+  // Sending already advanced Ann's read position.
+  CHECK(read("ann", room, 1) == errc::none);
   CHECK(disk->logged<advance_mark>().size() == 1);
   CHECK(heard->empty());
 }
@@ -149,7 +150,7 @@ TEST_CASE_FIXTURE(
   say(frame::typing_set{room, true}, true);
   CHECK(heard->empty());
   say(frame::mark_read{room, message_seq{1}}, true);
-  const auto told = events("mark"); // for the other devices
+  const auto told = events("mark"); // sent to Bob's other devices
   REQUIRE(told.size() == 1);
   CHECK(names(*told[0].users) == std::vector<std::string>{"bob"});
   CHECK(bob_as_seen_by("bob") == 1);

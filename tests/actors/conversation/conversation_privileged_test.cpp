@@ -1,4 +1,4 @@
-// Tests the conversation actor's side of what services and admins may do.
+// Tests how the conversation actor handles commands of services and admins.
 #include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
@@ -20,7 +20,7 @@ struct with_service : fake_node {
     disk->add_group(tea.value(), {"ann", "bob"});
   }
 
-  /// Sends a command with the rights of a service.
+  /// Sends a command with the permissions of a service.
   caf::expected<frame::reply> act(const conv_id& conv, frame::op op,
                                   const std::string& as = "shop") {
     conv_call call{conv, user_id{as}, session_id{1}, std::move(op)};
@@ -93,7 +93,7 @@ TEST_CASE_FIXTURE(with_service,
   const auto logged = disk->logged<create_conversation>();
   CHECK(logged.back().privileged);
   CHECK(logged.back().data == R"({"n":1})");
-  CHECK_FALSE(make({user_id{"cat"}})); // exists: changes nothing
+  CHECK_FALSE(make({user_id{"cat"}})); // the group exists, so nothing changes
   CHECK(disk->logged<create_conversation>().size() == logged.size());
 }
 

@@ -155,7 +155,7 @@ TEST_CASE_FIXTURE(
   const auto count = limits::conversation_pending_max + 10;
   for (std::size_t i = 0; i < count; ++i) {
     auto call = post_of("ann", "c" + std::to_string(i));
-    call.privileged = true; // others get only a share
+    call.privileged = true; // bypasses the per-caller quota
     tell(ann, std::to_string(i), call);
   }
   run();
@@ -237,7 +237,7 @@ TEST_CASE_FIXTURE(in_a_room,
     CHECK(error_of(ask_conv("ann", room, all)) == why);
   }
   script->error = errc::none;
-  script->hold = true; // a leader without a connection
+  script->hold = true; // like a leader that is cut off from its followers
   auto ann = new_client();
   tell(ann, "read", conv_call{room, user_id{"ann"}, session_id{1}, all});
   advance(limits::command_timeout);

@@ -1,4 +1,4 @@
-// Tests how a conversation gathers marks, and whom it tells.
+// Tests how a conversation batches read receipts, and who receives them.
 #include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
@@ -14,7 +14,7 @@ const conv_id room{"g:1"};
 struct with_readers : fake_node {
   static std::string name_of(std::size_t i) { return "u" + std::to_string(i); }
 
-  /// "u0" writes the first message.
+  /// Creates a group of `size` users, in which "u0" sends the first message.
   void make_room(std::size_t size) {
     name_list people;
     for (std::size_t i = 0; i < size; ++i)
@@ -63,8 +63,8 @@ TEST_CASE_FIXTURE(with_readers, "a single receipt is not delayed, and batched "
   for (const auto* user : {"u1", "u2", "u3"})
     read(user, 1);
   CHECK(answers->size() == 1);
-  REQUIRE(
-    ask_conv("u2", room, frame::conv_leave{room})); // spoils no other mark
+  // A member who leaves must not make the other receipts of the batch fail.
+  REQUIRE(ask_conv("u2", room, frame::conv_leave{room}));
   script->hold = true;
   advance(limits::mark_pause_max);
   CHECK(answers->size() == 1);

@@ -1,4 +1,4 @@
-// Tests the count of a conversation's open calls.
+// Tests the count of a conversation's calls in flight.
 #include "actors/conversation/open_calls.hpp"
 
 #include <doctest/doctest.h>
@@ -18,7 +18,7 @@ TEST_CASE("a call counts until it is answered or dropped, and ends only once") {
     CHECK(calls->size() == 2);
   }
   CHECK(calls->size() == 1);
-  calls.reset(); // the actor ends before `waiting` does
+  calls.reset(); // `waiting` outlives the actor's counter
 }
 
 } // namespace caucus::open_calls_test

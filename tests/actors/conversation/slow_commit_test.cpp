@@ -74,7 +74,8 @@ TEST_CASE_FIXTURE(
   say("c", message(room, "c3"));
   CHECK(seq_of(answer_to("c")) == message_seq{3});
   say("far", frame::mark_read{room, message_seq{99}});
-  CHECK(disk->logged<advance_mark>().empty()); // sending moved the mark to 3
+  // Sending already advanced the read position to 3.
+  CHECK(disk->logged<advance_mark>().empty());
   CHECK(disk->conversation_reads == 1);
 }
 
@@ -141,7 +142,7 @@ TEST_CASE_FIXTURE(
   for (std::size_t i = 0; i < limits::conversation_pending_max; ++i) {
     conv_call call{room, user_id{"ann"}, session_id{1},
                    message(room, "c" + std::to_string(i))};
-    call.privileged = true; // others get only a share
+    call.privileged = true; // bypasses the per-caller quota
     tell(client, std::to_string(i), call);
   }
   run();
@@ -164,7 +165,7 @@ TEST_CASE_FIXTURE(slow_node, "after an unknown outcome, all callers get an "
   CHECK(answer_to("held").error == errc::timeout);
   CHECK(answer_to("lost").error == errc::timeout);
   CHECK(disk->conversation_reads == 1);
-  commit(); // the first one was committed after all
+  commit(); // the first message was committed after all
   CHECK(events("message").empty());
   script->error = errc::none;
   script->hold = false;

@@ -1,4 +1,4 @@
-// Tests how callers share the workers for files.
+// Tests that callers get a fair share of the file worker pool.
 #include "actors/files/fair_pool.hpp"
 
 #include <doctest/doctest.h>

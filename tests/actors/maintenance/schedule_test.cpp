@@ -1,4 +1,4 @@
-// Tests the turns and the budget of background tasks.
+// Tests the round-robin scheduling and the budget of background tasks.
 #include "actors/maintenance/schedule.hpp"
 
 #include <doctest/doctest.h>
@@ -20,14 +20,15 @@ struct one_task {
   maintenance_schedule schedule{1};
 };
 
-/// Task 0 always has large steps in all shards. Task 1 has small ones at home.
+/// Task 0 always has large steps in all shards. Task 1 has small steps in the
+/// shard `home`.
 struct two_tasks {
   two_tasks() {
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       schedule.set_leading(shard_id{i}, true);
   }
 
-  /// Returns the commands of each task.
+  /// Simulates one second. Returns the number of commands that each task sent.
   std::array<std::size_t, 2> run_a_second(bool is_second_busy) {
     std::array<std::size_t, 2> sent{};
     for (const auto end = now + 1000; now < end; ++now)
@@ -46,7 +47,7 @@ struct two_tasks {
   }
 
   maintenance_schedule schedule{2};
-  std::set<shard_id> served; // by task 0
+  std::set<shard_id> served; // the shards that task 0 has worked on
   mono_ms now = 0;
 };
 

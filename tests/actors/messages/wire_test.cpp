@@ -102,7 +102,8 @@ TEST_CASE("a message that stays on its node can be neither written nor read") {
   CHECK_FALSE(
     encode_link_message(caf::make_message(find_users{{user_id{"ann"}}}), out));
 
-  // The fields of presence_query fit read_users and find_users.
+  // presence_query has the same fields as read_users and find_users, so only
+  // the type id has to change.
   auto bytes = bytes_of(caf::make_message(presence_query{{user_id{"ann"}}}));
   const auto set_type = [&bytes](caf::type_id_t type) {
     bytes[0] = static_cast<char>(type >> 8);
@@ -149,7 +150,8 @@ TEST_CASE("no flipped bit causes a huge allocation or a crash") {
       auto bad = good;
       for (int n = 0; n < 3; ++n)
         bad[rng() % bad.size()] = static_cast<char>(rng());
-      if (auto result = read(bad)) // a valid message, though another one
+      // The bytes may form a different valid message.
+      if (auto result = read(bad))
         CHECK(bytes_of(*result).size() <= 8 * bad.size() + 64);
     }
   }
@@ -157,7 +159,7 @@ TEST_CASE("no flipped bit causes a huge allocation or a crash") {
 
 TEST_CASE("a list that claims four billion users is refused immediately") {
   auto bytes = bytes_of(caf::make_message(presence_query{}));
-  bytes.pop_back(); // its size: zero
+  bytes.pop_back(); // removes the list's size, which is zero
   for (auto part : {0xff, 0xff, 0xff, 0xff, 0x0f})
     bytes.push_back(static_cast<char>(part));
   CHECK_FALSE(read(bytes));
@@ -165,7 +167,8 @@ TEST_CASE("a list that claims four billion users is refused immediately") {
 
 TEST_CASE("an unknown kind is refused") {
   auto bytes = bytes_of(caf::make_message(some_fan_out()));
-  auto& kind = bytes.at(bytes.find("frame") + 5); // of traffic
+  // The byte that encodes the traffic kind.
+  auto& kind = bytes.at(bytes.find("frame") + 5);
   REQUIRE(kind == 1);
   kind = 9;
   CHECK_FALSE(read(bytes));

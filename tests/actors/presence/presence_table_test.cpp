@@ -136,7 +136,8 @@ TEST_CASE("a user who is shown as online without sessions gets an actor that "
   table users;
   users.remember({ann, presence_status::away, 3}, presence_status::away);
   users.up(ann, session_id{1}, here, true);
-  users.down(ann, session_id{1}); // before a call made an actor
+  // Before any call has started a presence actor.
+  users.down(ann, session_id{1});
   users.settle(ann, 0);
   std::vector<std::string> gone;
   users.each_gone(9, [&](const auto& user) { gone.push_back(user.value()); });

@@ -17,7 +17,7 @@ struct with_friends : fake_node {
     disk->befriend("ann", "bob");
   }
 
-  /// The statuses of `about` that `reader` was told, oldest first.
+  /// Returns the statuses of `about` that `reader` has received, oldest first.
   std::vector<std::string> heard_by(const std::string& reader,
                                     const std::string& about) {
     std::vector<std::string> found;
@@ -37,13 +37,13 @@ struct with_friends : fake_node {
     return found;
   }
 
-  /// Tells the router whether a shard has a leader.
+  /// Notifies the router that a shard has or lacks a leader.
   void lead_only(shard_id which, bool yes) {
     tell(services->actors.router, leadership{which, yes, yes, log_term{1}});
     run();
   }
 
-  /// A session of Ann begins, or says whether it is active.
+  /// Opens a connection of Ann, or reports whether the connection is active.
   void set_active(std::uint64_t session, bool is_active) {
     tell(shard,
          session_up{
@@ -103,12 +103,13 @@ TEST_CASE_FIXTURE(with_friends,
   forget();
   *now_ms += 1000;
   down("ann", 1);
-  *now_ms += 7000; // last_seen has no linger
+  *now_ms += 7000; // last_seen must not include the grace period
   advance(3s);
   CHECK(heard_by("bob", "ann") == list{"offline"});
   const auto saved = disk->logged<set_last_seen>();
   REQUIRE(saved.size() == 2);
-  CHECK(saved[0].last_seen_ms == start_ms); // a crash may come any time
+  // Also stored on connect, because the node may crash at any time.
+  CHECK(saved[0].last_seen_ms == start_ms);
   CHECK(saved[1].last_seen_ms == start_ms + 1000);
   CHECK(system().registry().running() == with_ann - 1);
 }
@@ -133,7 +134,7 @@ TEST_CASE_FIXTURE(with_friends,
   CHECK(heard_by("bob", "ann") == list{"away"});
   CHECK(heard_by("ann", "ann") == list{"away"});
   forget();
-  up("ann", 2); // the new device learns it
+  up("ann", 2); // the new device receives the status
   CHECK(heard_by("ann", "ann") == list{"away"});
   CHECK(heard_by("bob", "ann").empty());
 }
@@ -142,7 +143,7 @@ TEST_CASE_FIXTURE(with_friends,
                   "a user is away soon after the last active session") {
   set_active(1, false);
   set_active(2, true);
-  set_active(2, false); // a glance at another window
+  set_active(2, false); // the user briefly switches to another window
   advance(limits::away_delay - 1s);
   set_active(2, true);
   advance(limits::away_delay);
@@ -246,7 +247,7 @@ TEST_CASE_FIXTURE(with_friends,
                   "a session that starts while the user goes offline is kept") {
   up("ann", 1);
   down("ann", 1);
-  script->hold = true; // leaving waits until the time is saved
+  script->hold = true; // going offline waits until last_seen is stored
   advance(3s);
   tell(replica, caf::tick_atom_v);
   tell(services->actors.router, session_up{user_id{"ann"}, session_id{2}, {}});
@@ -267,7 +268,8 @@ TEST_CASE_FIXTURE(with_friends,
   kill_presence("ann");
   advance(2s);
   choose("ann", presence_status::busy); // the new actor answers
-  // It cannot know whether the old one has announced `online`.
+  // The new actor announces `online` again, because the old actor may not have
+  // done so.
   CHECK(heard_by("bob", "ann") == list{"online", "busy"});
   down("ann", 1);
   advance(5s);
@@ -283,7 +285,8 @@ TEST_CASE_FIXTURE(with_friends, "a shard that is no longer led forgets its "
   lead(true);
   tell(shard, session_up{user_id{"ann"}, session_id{1}, {}, true});
   run();
-  CHECK(heard_by("bob", "ann") == list{"online"}); // ann was not on disk
+  // Ann was not stored as online.
+  CHECK(heard_by("bob", "ann") == list{"online"});
   CHECK(heard_by("bob", "eve").empty());
 }
 
@@ -304,7 +307,8 @@ TEST_CASE_FIXTURE(
   CHECK(told[0].users->size() == limits::presence_peers_max);
   CHECK(told[0].about.groups == std::vector{conv_id{"g:5"}});
   CHECK(told[0].is_expendable());
-  CHECK_FALSE(told[1].is_expendable()); // for her own sessions
+  // The event for Ann's own connections must not be dropped.
+  CHECK_FALSE(told[1].is_expendable());
 }
 
 TEST_CASE_FIXTURE(with_friends,
@@ -336,7 +340,7 @@ TEST_CASE_FIXTURE(
   CHECK(told[0].users->empty());
   CHECK(told[0].content.outgoing.frame->find("eve") != std::string::npos);
   CHECK(told[0].about.row.user == user_id{"eve"});
-  CHECK(names(*told[1].users) == list{"eve"}); // her own sessions
+  CHECK(names(*told[1].users) == list{"eve"}); // Eve's own connections
   forget();
   choose("eve", presence_status::invisible);
   for (const auto& one : events("presence")) {
@@ -406,7 +410,8 @@ TEST_CASE_FIXTURE(with_friends,
                   "a status chosen without a session applies to the next one") {
   choose("ann", presence_status::invisible);
   const auto told = events("presence");
-  REQUIRE(told.size() == 1); // for sessions that do not count as present
+  // Sent to the user's own connections that do not count for presence.
+  REQUIRE(told.size() == 1);
   CHECK(names(*told[0].users) == list{"ann"});
   CHECK(told[0].content.own == presence_status::invisible);
   up("ann", 1);
@@ -444,7 +449,7 @@ TEST_CASE_FIXTURE(
   up("ann", 1);
   forget();
   script->hold = true;
-  // A query would see `busy`.
+  // A query between the two changes would see `busy`.
   for (const auto status : {presence_status::busy, presence_status::online})
     tell(services->actors.router,
          user_call{user_id{"ann"}, session_id{1}, frame::presence_set{status}});
@@ -464,7 +469,8 @@ TEST_CASE_FIXTURE(with_friends,
   overload_for(5s);
   CHECK(heard_by("bob", "ann").empty());
   CHECK(heard_by("ann", "bob").empty());
-  CHECK(disk->logged<set_last_seen>().size() == 1); // a new leader would tell
+  // The status is stored, so a new leader would announce it.
+  CHECK(disk->logged<set_last_seen>().size() == 1);
   const auto with_bob = system().registry().running();
   SUBCASE("the overload ends") {
     advance(6s);

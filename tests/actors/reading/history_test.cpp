@@ -67,7 +67,7 @@ struct fixture {
   void say(std::uint64_t count, std::size_t bytes = 10) {
     fill.talk(tea, ann, head() + count, bytes);
   }
-  /// The new body is the seq of the edit.
+  /// Edits a message `times` times. Each new body contains the seq of its edit.
   void edit(std::uint64_t seq, std::uint64_t times = 1, std::size_t bytes = 0) {
     for (auto next = head() + 1; times > 0; --times, ++next)
       fill.put(shard_of(tea), edit_message{tea, ann, message_seq{seq},
@@ -93,7 +93,8 @@ struct fixture {
              delete_message{tea, ann, message_seq{seq}, next_id()});
   }
 
-  /// Call it last: apply has a cache of the row.
+  /// Writes the row directly. Call this last, because the state machine caches
+  /// the row.
   void set_first_seq(std::uint64_t seq) {
     auto row = store.conversation(tea).value();
     row.first_seq = message_seq{seq};
@@ -123,7 +124,7 @@ struct fixture {
   const storage::rocks_handles& rocks = disk.db->handles();
   caucus::test::state_filler fill{*disk.db};
   unix_ms ms = 1'000'000;
-  std::uint64_t rows_read = 0; // for the last page
+  std::uint64_t rows_read = 0; // while reading the last page
 };
 
 } // namespace
@@ -132,10 +133,12 @@ TEST_CASE_FIXTURE(fixture, "any number of edits adds one row to a page") {
   say(20);
   (void)read(newest(10));
   const auto without_edits = rows_read;
-  CHECK(without_edits == 12); // one more than the page, and the conversation
+  // 10 messages, one lookahead row and the conversation row.
+  CHECK(without_edits == 12);
   edit(20, 300);
   const auto page = read(newest(10));
-  CHECK(rows_read == without_edits + 1); // `first_seq`, because seqs are absent
+  // The gap in the seqs causes one extra read, of `first_seq`.
+  CHECK(rows_read == without_edits + 1);
   CHECK(seqs(page.messages)
         == seq_list{11, 12, 13, 14, 15, 16, 17, 18, 19, 20});
   CHECK(page.messages.back().as<message_entry>()->body == body_of(320));
@@ -306,7 +309,7 @@ TEST_CASE_FIXTURE(fixture, "sync and the unread count begin at first_seq") {
     CHECK(row.summary.unread == 2);
     CHECK_FALSE(is_former(row.summary.conv, message_seq{1}));
   }
-  set_first_seq(6); // nothing is left
+  set_first_seq(6); // no message is left
   CHECK(sync_row(1).range == range(6, 5));
   CHECK(sync_row(1).complete);
   const auto listed = load_summaries(store, {bob, {{.conv = tea}}}).at(0);

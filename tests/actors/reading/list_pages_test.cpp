@@ -1,4 +1,5 @@
-// Tests lists across shards with a real store, whose shards two nodes share.
+// Tests lists that span shards, with a real store whose shards are split
+// between two nodes.
 #include "actors/reading/lists/list_pages.hpp"
 #include "model/limits/directory.hpp"
 #include "tests/storage/store_fixture.hpp"
@@ -63,7 +64,7 @@ struct fixture {
     return found;
   }
 
-  /// The store's own count.
+  /// Returns the store's own `rows_read` counter.
   std::size_t rows_read() const {
     const auto text = db->counters();
     return std::stoul(text.substr(text.find(' ', text.rfind("rows_read"))));
@@ -71,7 +72,7 @@ struct fixture {
 
   std::unique_ptr<storage::database> db = test::open_in_memory();
   std::size_t users = 0;
-  std::uint32_t units = 0; // of the last page
+  std::uint32_t units = 0; // the rate-limit cost of the last page
 };
 
 } // namespace
@@ -102,7 +103,8 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(sorted_unique(found).size() == users);
 }
 
-// DIRECTORY_USERS=100000 meets the same bounds, but takes too long for CI.
+// The test also passes with DIRECTORY_USERS=100000, but then takes too long for
+// CI.
 TEST_CASE_FIXTURE(fixture,
                   "a search reads few rows, however many users match") {
   const auto* wanted = std::getenv("DIRECTORY_USERS");

@@ -109,7 +109,8 @@ TEST_CASE("the list ends where a node's full page ends") {
     shared, all,
     {{row("a1", limits::page_bytes_max - 1000), row("a2", 1000)},
      {row("b1"), row("b2")}});
-  CHECK(ids(merged) == list{"a1", "b1"}); // a3 may exist
+  // The list ends here, because node 1 may also have a3.
+  CHECK(ids(merged) == list{"a1", "b1"});
 }
 
 TEST_CASE("the whole list stays below the byte limit of one page") {
@@ -128,7 +129,8 @@ TEST_CASE("sync continues after the node whose page was full") {
   const auto shared = share_out(all, where);
   const auto merged = merge_sync(
     shared, all, {synced({"a1", "a2"}, true), synced({"b2", "b3"}, false)});
-  CHECK(ids(merged) == list{"a1", "a2", "b2"}); // a3 is unknown
+  // The page ends here, because a3 has not been read.
+  CHECK(ids(merged) == list{"a1", "a2", "b2"});
   CHECK(merged.more);
 }
 

@@ -102,7 +102,7 @@ TEST_CASE_FIXTURE(fixture,
     reader, read_history{ann, frame::msg_history{tea, {}, {}}})));
   const read_feed feed{{}, {{shard_of(tea), 0}}, 9};
   CHECK(refused(ask<feed_part>(reader, feed)));
-  floor.committed(shard_of(tea), log_index{99}); // it has caught up
+  floor.committed(shard_of(tea), log_index{99}); // the replica has caught up
   CHECK(ask<sync_rows>(reader, sync));
   CHECK(ask<feed_part>(reader, feed));
   floor.heard({shard_of(ann), log_index{99}});
@@ -225,7 +225,8 @@ TEST_CASE_FIXTURE(
     return got ? errc::none : to_errc(got.error());
   };
   CHECK(refusal(ann, conv_id{"g:9"}) == errc::conv_not_found);
-  CHECK(refusal(cat, tea) == errc::conv_not_found); // no hint that it exists
+  // A non-member does not learn that the group exists.
+  CHECK(refusal(cat, tea) == errc::conv_not_found);
   CHECK(refusal(cat, pair) == errc::conv_not_found);
   CHECK(refusal(ann, tea, message_seq{7}) == errc::none);
   CHECK(refusal(ann, tea, message_seq{8}) == errc::unavailable);
@@ -304,7 +305,7 @@ TEST_CASE_FIXTURE(fixture, "deleted messages do not count as unread") {
   CHECK(unread() == 3);
   erase(4);
   CHECK(unread() == 2);
-  erase(1); // it was read before
+  erase(1); // message 1 was already read
   CHECK(unread() == 2);
   erase(3);
   erase(5);

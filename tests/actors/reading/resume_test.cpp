@@ -1,5 +1,5 @@
-// Tests `sync` with a cursor on a simulated cluster. In the end, each client's
-// picture must equal the tables, whatever frames and leaders were lost.
+// Tests `sync` with a cursor on a simulated cluster. At the end, each client's
+// local state must equal the tables, whatever frames and leaders were lost.
 // CAUCUS_RESUME_SEEDS=500 runs more seeds.
 #include "actors/services/dropped_frames.hpp"
 #include "actors/services/messaging.hpp"
@@ -22,15 +22,15 @@ namespace resume_test {
 using namespace caucus;
 using namespace std::chrono_literals;
 
-/// What a client has of one conversation.
+/// A client's local copy of one conversation.
 struct picture {
   frame::conv_summary row{};
   std::map<message_seq, conv_entry> messages{};
   std::map<user_id, mark_pair> marks{};
 };
 
-/// Takes a frame only as a reason to sync, so all that it knows has come
-/// through the cursor.
+/// A client that uses frames only as a trigger to sync, so all of its state
+/// comes from `sync`.
 struct device {
   user_id user;
   std::map<conv_id, picture> known{};
@@ -75,7 +75,7 @@ struct world : test::chat_cluster {
     call("", conv_call{group, users[0], {}, request, {}, false, true});
   }
 
-  /// The answer goes to `answers`.
+  /// Sends a call to any router. The response is stored in `answers`.
   void call(const std::string& label, const auto& message) {
     caf::anon_send(system().spawn(test::client, any_router(), answers), label,
                    message);
@@ -86,7 +86,7 @@ struct world : test::chat_cluster {
                request.conv, user, {}, request, {}, below(4) == 0, privileged});
   }
 
-  /// The replica that has applied most.
+  /// Returns the tables of the replica that has applied the most entries.
   storage::state_store& tables(const conv_id& conv) {
     return std::ranges::max_element(disks, {},
                                     [&](const auto& disk) {
@@ -135,7 +135,7 @@ struct world : test::chat_cluster {
       for (const auto& entry : list)
         own.messages[entry.seq] = entry;
     if (row.marks_changed || row.range.size() > 0 || !row.changed)
-      own.marks = marks_in(conv.conv); // stands for `conv.members`
+      own.marks = marks_in(conv.conv); // simulates `conv.members`
   }
 
   std::map<user_id, mark_pair> marks_in(const conv_id& conv) {
@@ -161,7 +161,7 @@ struct world : test::chat_cluster {
     rows += page->conversations.size();
   }
 
-  /// A busy link drops half of the frames.
+  /// Delivers the frames, but drops half of them, as a congested link would.
   void deliver_frames() {
     dropped_frames busy_link;
     std::erase_if(*frames, [&](const fan_out& frame) {
@@ -173,7 +173,7 @@ struct world : test::chat_cluster {
           own.must_sync |= std::ranges::count(*frame.users, own.user) > 0;
   }
 
-  /// The syncs race with the commands that are under way.
+  /// Lets the clients sync while commands are still in flight.
   void run_clients() {
     deliver_frames();
     for (std::size_t i = 0; i < devices.size(); ++i)
@@ -188,7 +188,8 @@ struct world : test::chat_cluster {
         take(devices[std::stoul(answer.label)], answer);
   }
 
-  /// The node dies with the last frames of its conversations.
+  /// Crashes a node. The undelivered frames of the conversations that it leads
+  /// are lost.
   void crash(std::size_t node) {
     const auto& replicas = services[node]->actors.replicas;
     std::vector<bool> leads;
@@ -255,7 +256,7 @@ struct world : test::chat_cluster {
     for (const auto& own : devices)
       for (const auto& conv : groups)
         check(own, conv);
-    sync_all(); // not every mark is an event for every author
+    sync_all(); // needed because a read receipt is not sent to every author
     for (const auto& own : devices)
       for (const auto& [conv, seen] : own.known)
         if (tables(conv).member(conv, own.user)->last_sent != message_seq{})

@@ -1,4 +1,4 @@
-// Tests when an answer to `sync` is full.
+// Tests when a `sync` response is full.
 #include "actors/reading/user_lists.hpp"
 
 #include <doctest/doctest.h>

@@ -69,7 +69,8 @@ TEST_CASE_FIXTURE(fixture,
                   "new one with its id from its beginning") {
   talk(1, 5);
   fill.put(shard_of(conv(1)), delete_conversation{conv(1), ann, true});
-  fill.converse(conv(1), {ann, bob}); // 6 deleted it, and 7 created it
+  // Seq 6 deleted the conversation, and seq 7 created it again.
+  fill.converse(conv(1), {ann, bob});
   auto got = load({{conv(1), message_seq{3}}});
   REQUIRE(got.rows.size() == 1);
   CHECK(got.rows[0].messages.empty());

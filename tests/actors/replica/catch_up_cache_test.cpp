@@ -17,7 +17,8 @@ std::vector<log_entry> run(std::uint64_t from, std::uint64_t to) {
   return out;
 }
 
-/// Asks for the entries from `from` to `to`, like Raft. The log ends at 1000.
+/// Requests the entries from `from` to `to`, as Raft does. The log ends at
+/// 1000.
 std::vector<log_entry> ask(catch_up_cache& cache, std::uint64_t from,
                            std::uint64_t to, mono_ms now = 0) {
   return cache.range(log_index{from}, log_index{to}, log_index{1000}, now);
@@ -66,7 +67,7 @@ TEST_CASE("reading past the middle of a block requests the next block") {
   CHECK_FALSE(cache.next_read().has_value());
   CHECK(ask(cache, 60, 69).size() == 10);
   read(cache, 100);
-  CHECK(ask(cache, 101, 110).size() == 10); // it was read in advance
+  CHECK(ask(cache, 101, 110).size() == 10); // this block was read ahead
 }
 
 TEST_CASE("nothing is read ahead beyond the entries that are only on disk") {
@@ -113,7 +114,7 @@ TEST_CASE("the number of blocks is limited, and the least recently used one is "
   for (std::uint64_t i = 0; i <= limits::follower_reads_max; ++i) {
     ask(cache, 1 + 100 * i, 10 + 100 * i, static_cast<mono_ms>(i));
     if (i == 1)
-      ask(cache, 1, 10, 2); // uses the first piece again
+      ask(cache, 1, 10, 2); // uses the first block again
     read(cache, 10, static_cast<mono_ms>(i));
   }
   CHECK(cache.size() == limits::follower_reads_max);

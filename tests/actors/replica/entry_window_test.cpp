@@ -1,4 +1,4 @@
-// Tests the newest log entries in memory.
+// Tests the in-memory window of the newest Raft log entries.
 #include "actors/replica/entry_window.hpp"
 
 #include <doctest/doctest.h>

@@ -65,7 +65,7 @@ TEST_CASE(
 
 TEST_CASE("large entries are kept only up to the byte limit") {
   log_retention log{small()};
-  append(log, 1, 90, 128 * kib); // the limit is 8 of them
+  append(log, 1, 90, 128 * kib); // the byte limit fits 8 such entries
   const auto kept = 90 + 1 - first(log, 90);
   CHECK(kept >= 8);
   CHECK(kept <= 10);

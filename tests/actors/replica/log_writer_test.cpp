@@ -14,7 +14,7 @@ using caucus::test::shard_disk;
 
 namespace {
 
-/// Stores the tickets that have come back.
+/// A fake replica that records the tickets of completed writes.
 struct waiter_state {
   static inline const char* name = "waiter";
   explicit waiter_state(replica_actor::pointer) {}

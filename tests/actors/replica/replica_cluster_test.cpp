@@ -17,7 +17,8 @@ using caucus::test::replica_cluster;
 
 namespace {
 
-/// Proposes one user after the other without waiting. Stores the answers.
+/// A client that proposes one `create_user` after another without waiting, and
+/// records the responses.
 struct client_state {
   static inline const char* name = "client";
   client_state(outbox_worker_actor::pointer self,
@@ -136,7 +137,7 @@ TEST_CASE("killing leaders during writes loses no acknowledged command") {
       const auto crash_at = rng() % 20;
       for (unsigned i = 0; i < 20; ++i) {
         cluster.tell(from, caf::tick_atom_v);
-        if (i == crash_at) // from here on, it syncs nothing
+        if (i == crash_at) // from now on, the leader's disk syncs nothing
           *cluster.node(*leader).disk_hangs = true;
         if (rng() % 3 == 0)
           cluster.run_shuffled(rng);
@@ -207,7 +208,7 @@ TEST_CASE("a new replica is empty, keeps its id and starts no election") {
   CHECK(cluster.ask<replica_id>(cluster.replica(1), open) == id);
   cluster.advance(10s);
   CHECK(cluster.status(1).role == replication::role::follower);
-  CHECK(cluster.status(1).term == log_term{}); // it starts no election
+  CHECK(cluster.status(1).term == log_term{}); // no election has started
 }
 
 TEST_CASE("one replica grows to three, and the first one can be removed") {
@@ -225,7 +226,8 @@ TEST_CASE("one replica grows to three, and the first one can be removed") {
                             close_replica{cluster.shard, first, term});
   };
   CHECK_FALSE(close());
-  CHECK(cluster.last_error == errc::unavailable); // the group still needs it
+  // The group still needs this replica.
+  CHECK(cluster.last_error == errc::unavailable);
   const auto to = cluster.status(1).self;
   REQUIRE(cluster.ask_void(cluster.replica(0),
                            transfer_leader{replica_cluster::shard, to}));
@@ -237,7 +239,8 @@ TEST_CASE("one replica grows to three, and the first one can be removed") {
   cluster.advance(5s);
   CHECK_FALSE(cluster.ask_void(cluster.replica(0),
                                close_replica{cluster.shard, first, {}}));
-  CHECK(cluster.last_error == errc::conflict); // from a former leader
+  // The request looks like one from a former leader.
+  CHECK(cluster.last_error == errc::conflict);
   REQUIRE(close());
   CHECK(cluster.status(0).self == replica_id{});
   CHECK(cluster.node(0).disk.load(replica_cluster::shard).replica
@@ -245,7 +248,7 @@ TEST_CASE("one replica grows to three, and the first one can be removed") {
   CHECK_FALSE(cluster.has_user(0, 0));
   CHECK(
     cluster.ask<apply_result>(cluster.replica(1), replica_cluster::user(1)));
-  REQUIRE(cluster.join(0)); // again, as a new replica
+  REQUIRE(cluster.join(0)); // the node rejoins as a new replica
   cluster.advance(1s);
   CHECK(cluster.status(0).self != first);
   CHECK(everywhere(cluster, 1));
@@ -275,7 +278,8 @@ TEST_CASE(
   const auto after = cluster.status(to);
   CHECK(after.last.value() == before.value() + 2); // the barrier and the change
   CHECK(after.members.size() == 4);
-  CHECK(cluster.change(cluster.members())); // a repeated request: done already
+  // A repeated request succeeds without a new entry.
+  CHECK(cluster.change(cluster.members()));
   CHECK(cluster.status(to).last == after.last);
 }
 
@@ -289,7 +293,8 @@ TEST_CASE("invalid members are refused") {
   CHECK(cluster.last_error == errc::bad_request);
   CHECK_FALSE(cluster.change({}));
   CHECK(cluster.last_error == errc::bad_request);
-  CHECK_FALSE(cluster.change({cluster.members().front()})); // two changes
+  // This would remove two members at once.
+  CHECK_FALSE(cluster.change({cluster.members().front()}));
   CHECK(cluster.last_error == errc::unavailable);
   CHECK(cluster.members().size() == 3);
 }
@@ -355,14 +360,15 @@ TEST_CASE("a leader with a hanging disk transfers leadership immediately") {
   auto from = cluster.spawn<client>(
     std::make_shared<replica_actor>(cluster.replica(*old)));
   *cluster.node(*old).disk_hangs = true;
-  cluster.tell(from, caf::tick_atom_v); // only the leader does not have it
+  // The entry reaches every disk except the leader's.
+  cluster.tell(from, caf::tick_atom_v);
   cluster.advance(500ms);
   CHECK(cluster.state<client>(from).acknowledged.empty());
   const auto next = hand_over(cluster, *old);
   cluster.advance(100ms);
   CHECK(cluster.leader(0s) == next);
   CHECK(cluster.state<client>(from).failures == std::set<errc>{errc::timeout});
-  CHECK(cluster.has_user(next, 0)); // a retry finds it
+  CHECK(cluster.has_user(next, 0)); // a retry would find the user
   CHECK(
     cluster.ask<apply_result>(cluster.replica(next), replica_cluster::user(1)));
   cluster.kill(from);
@@ -384,7 +390,8 @@ TEST_CASE("a leader without free space refuses writes, and its successor "
   cluster.advance(100ms);
   CHECK(ask(next, 1));
   cluster.advance(1s);
-  CHECK(everywhere(cluster, 1)); // it still follows the new leader
+  // The old leader still replicates as a follower.
+  CHECK(everywhere(cluster, 1));
   CHECK_FALSE(everywhere(cluster, 0));
 }
 
@@ -401,11 +408,13 @@ TEST_CASE("if no node has free space, clients are refused without retries") {
   };
   for (std::size_t i = 0; i < 3; ++i)
     cluster.node(i).services->status.room = disk_room::low;
-  CHECK(refused(0) == errc::unavailable); // a successor may have room
+  // Retryable, because the next leader may have free space.
+  CHECK(refused(0) == errc::unavailable);
   cluster.advance(limits::leadership_transfer_timeout);
   CHECK(refused(1) == errc::overloaded);
   CHECK(cluster.ask<apply_result>(cluster.replica(*leader), read_barrier{}));
-  // With some space left, users can still end tokens and become invisible.
+  // While some space is left, users can still revoke tokens and become
+  // invisible.
   for (const command& small : {command{end_all_tokens{user_id{"u"}}},
                                command{set_password{user_id{"u"}}},
                                command{choose_status{user_id{"u"}}}})
@@ -435,7 +444,7 @@ TEST_CASE(
   cluster.advance(10s);
   CHECK(cluster.leader(0s) == *leader);
   CHECK(cluster.status(poor).last == before.last);
-  CHECK(cluster.status(poor).term == before.term); // it starts no election
+  CHECK(cluster.status(poor).term == before.term); // no election has started
   room = disk_room::enough;
   cluster.advance(3s);
   CHECK(cluster.leader(0s) == *leader);
@@ -472,7 +481,8 @@ TEST_CASE("a leader with free space respects the disk reserve of its quorum") {
   first.status.room = second.status.room = disk_room::low;
   auto& known = cluster.node(*leader).services->status.low_disks;
   known.put(first.actors.node, true);
-  CHECK(commit(replica_cluster::user(0))); // it has yet to hear of the second
+  // The second follower's low disk has not been reported to the leader yet.
+  CHECK(commit(replica_cluster::user(0)));
   known.put(second.actors.node, true);
   CHECK_FALSE(commit(replica_cluster::user(1)));
   CHECK(commit(

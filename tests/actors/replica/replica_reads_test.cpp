@@ -39,7 +39,7 @@ TEST_CASE(
   auto& services = cluster.node(away).services;
   cluster.stop(away);
   services->status.reads.gone(
-    replica_cluster::shard); // the node loses its memory
+    replica_cluster::shard); // a restart loses the in-memory read floor
   cluster.cut(away, true);
   cluster.start(away);
   cluster.advance(5s);

@@ -18,8 +18,8 @@ create_user user(std::size_t n, std::string hash = "hash") {
   return {user_in(shard, n), "name", std::move(hash), 1};
 }
 
-/// Writes entries directly to the log. A node that crashes between the sync and
-/// the apply leaves such a log.
+/// Writes entries directly to the Raft log, like a node that crashes after
+/// syncing entries but before applying them.
 void write_unapplied(test::shard_disk& disk, std::uint64_t count) {
   const auto found = disk.load(shard);
   auto index = found.entries.back().index.value();
@@ -104,7 +104,7 @@ TEST_CASE_FIXTURE(replica_node, "many entries cause a snapshot and a "
   CHECK(found.entries.front().index.value()
         == found.snapshot->index.value() - limits::log_trailing_entries_alone
              + 1);
-  // The snapshot is noted before the entries that it replaces are deleted.
+  // The snapshot is recorded before the entries that it replaces are deleted.
   std::vector<std::string> order;
   for (const auto& one : disk.log->written) {
     if (one.snapshot)

@@ -1,4 +1,5 @@
-// Tests snapshots between nodes, for replicas that lack deleted entries.
+// Tests snapshot transfers to replicas that need entries which were already
+// compacted.
 #include "tests/fixtures/cluster/replica_cluster.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Tests how a node fetches the tables of another one.
+// Tests how a node fetches a shard's snapshot from another node.
 #include "actors/replica/snapshot_transfer.hpp"
 #include "actors/services/services.hpp"
 #include "model/limits.hpp"
@@ -45,7 +45,8 @@ struct fixture : caucus::test::deterministic {
 
   ~fixture() { services->actors.clear(); }
 
-  /// The answer of the other node's source, or what a test makes of it.
+  /// Returns the response of the other node's snapshot source, or a failure
+  /// that the test injects.
   caf::message answer(const snapshot_chunk_request& request) {
     if (broken && broken())
       return caf::make_message(caf::make_error(errc::timeout));
@@ -117,7 +118,7 @@ TEST_CASE_FIXTURE(fixture,
   const auto meta = offer();
   const auto heard = pull(meta);
   CHECK_FALSE(*heard);
-  CHECK(requests() == 1); // the next one is not due
+  CHECK(requests() == 1); // the next request is not due yet
   advance(100ms);
   CHECK_FALSE(*heard);
   CHECK(requests() == 4); // the rate allows 3 MiB by now
@@ -150,7 +151,7 @@ TEST_CASE_FIXTURE(fixture,
   const auto newer = offer(from.db->state().applied(shard));
   CHECK(*pull(newer) == errc::unavailable);
   advance(1s);
-  CHECK(*first == errc::unavailable); // the source has only the newer one
+  CHECK(*first == errc::unavailable); // the source has only the newer snapshot
   const auto second = pull(newer);
   advance(1s);
   CHECK(*second == errc::none);

@@ -53,7 +53,8 @@ TEST_CASE("a source with missing or invalid data is given up") {
   gone.gone = true;
   CHECK(pull.take(gone, 0) == verdict::give_up);
   CHECK(pull.take(chunk("b"), 0) == verdict::good);
-  CHECK(pull.take(chunk("b"), 0) == verdict::give_up); // it did not get further
+  // The chunk makes no progress.
+  CHECK(pull.take(chunk("b"), 0) == verdict::give_up);
   CHECK(pull.take(chunk("a"), 0) == verdict::give_up);
   auto large = chunk("c");
   large.rows.resize(limits::snapshot_chunk_bytes_max + 1);

@@ -18,7 +18,8 @@ snapshot_meta meta(std::uint64_t index) {
   return {log_index{index}, log_term{5}, "members", log_index{1}};
 }
 
-/// Tables at entry 10, with 11 and 12 committed and 11 at the applier.
+/// Returns tables at entry 10. Entries 11 and 12 are committed, and 11 is being
+/// applied.
 table_progress busy() {
   shard_log found;
   found.applied = log_index{10};
@@ -57,19 +58,19 @@ TEST_CASE("one snapshot is taken at a time") {
 TEST_CASE("new tables replace the old ones once the applier is idle") {
   auto tables = busy();
   REQUIRE(tables.fetch());
-  CHECK_FALSE(tables.fetch()); // one copy at a time
+  CHECK_FALSE(tables.fetch()); // one snapshot transfer at a time
   tables.fetched(meta(50));
   CHECK(tables.has_fetched(meta(50)));
   CHECK_FALSE(tables.has_fetched(meta(51)));
-  CHECK(tables.install() == nullptr); // Raft has not accepted it
+  CHECK(tables.install() == nullptr); // Raft has not accepted the snapshot yet
   tables.take();
   tables.accept(meta(50));
   CHECK_FALSE(tables.entry_due()); // no more entries for the old tables
   CHECK_FALSE(tables.taken(log_index{10}));
-  CHECK(tables.install() == nullptr); // entry 11 is under way
+  CHECK(tables.install() == nullptr); // entry 11 is still being applied
   tables.finish(log_index{11});
   REQUIRE(tables.install() != nullptr);
-  CHECK(tables.install() == nullptr); // once is enough
+  CHECK(tables.install() == nullptr); // a snapshot is installed only once
   CHECK_FALSE(tables.fetch());
   CHECK(tables.installed() == meta(50));
   CHECK(tables.applied() == log_index{50});
@@ -85,7 +86,7 @@ TEST_CASE("an abandoned snapshot transfer can restart") {
   tables.fetch_failed();
   CHECK(tables.fetch());
   tables.fetched(meta(50));
-  CHECK(tables.fetch()); // a newer offer
+  CHECK(tables.fetch()); // a newer snapshot is offered
   CHECK_FALSE(tables.has_fetched(meta(50)));
 }
 

@@ -1,4 +1,5 @@
-// Tests who gets through a handshake with the cluster's secret.
+// Tests which peers complete a TLS handshake that is authenticated by the
+// cluster secret.
 #include "actors/runtime/transport/cluster_secrets.hpp"
 #include "actors/runtime/transport/tls_context.hpp"
 #include "support/file.hpp"
@@ -23,7 +24,8 @@ const std::string old_secret = "q0Zt7c_Lw2VhN8xKfB-3mYdRu5JpEa9GsT1oXiC6kHw\n";
 const std::string new_secret
   = "9f2c41d7e08b63a5c7194fe2b0d8356a4e71c9f03b5d82e6a1f74c0d93b62e58\r\n";
 
-/// The TLS of a node with these secrets, and a certificate if there is a `ca`.
+/// The TLS context of a node with these secrets, and with a certificate if `ca`
+/// is set.
 struct side {
   explicit side(const std::string& secrets,
                 const certificate_authority* ca = nullptr) {

@@ -21,7 +21,7 @@ TEST_CASE("64 shards that change at once are logged in one line") {
     if (shard != 13)
       events.add(log_level::info, "leader_gained", {"shard", shard},
                  "this node leads them now");
-  CHECK(events.take(1000).empty()); // more may follow
+  CHECK(events.take(1000).empty()); // waits for more events to batch
   const auto lines = events.take(1000 + gather);
   REQUIRE(lines.size() == 1);
   CHECK(lines[0].level == log_level::info);

@@ -10,7 +10,7 @@
 namespace caucus::test::pending_handshakes_test {
 namespace {
 
-/// A connection. Its other end knows whether it was cut.
+/// A socket pair, whose far end shows whether the connection was shut down.
 class connection {
 public:
   connection() {
@@ -50,7 +50,7 @@ TEST_CASE("a connection with a verified certificate is not closed") {
   std::array<connection, 3> all;
   pending.add(all[0].here());
   pending.done(all[0].here());
-  pending.done(all[0].here()); // again, when it is closed
+  pending.done(all[0].here()); // called again when the socket closes
   CHECK(pending.size() == 0);
   pending.add(all[1].here());
   pending.add(all[2].here());

@@ -1,4 +1,5 @@
-// Tests the real clock, so it needs threads. It waits only for conditions.
+// Tests the real actor clock, which needs threads. The test waits for
+// conditions, never for a fixed time.
 #include "actors/runtime/scheduler.hpp"
 
 #include <caf/all.hpp>
@@ -19,7 +20,8 @@ TEST_CASE("timers fire in deadline order, and cancelled ones are freed early") {
   caucus::load_scheduler(config);
   caf::actor_system system{config};
   auto& clock = system.clock();
-  // On the clock's own thread, so that none runs before all are set.
+  // Schedule the timers from the clock's own thread, so that none fires before
+  // all are set.
   clock.schedule(caf::make_action([&] {
     const auto now = clock.now();
     clock.schedule(now + 4ms, caf::make_action([&] { last.set_value(); }));

@@ -13,7 +13,7 @@ using namespace caucus;
 
 namespace {
 
-/// Fails when it gets a tick.
+/// An actor that fails when it receives a tick.
 class brittle : public caf::event_based_actor {
 public:
   using caf::event_based_actor::event_based_actor;

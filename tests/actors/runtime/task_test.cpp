@@ -17,7 +17,7 @@ using echo_actor = caf::typed_actor<caf::result<std::string>(std::string),
                                     caf::result<void>(caf::tick_atom)>;
 using texts = std::vector<std::string>;
 
-/// Refuses "bad", and never answers "slow".
+/// An echo actor that rejects "bad" and never answers "slow".
 echo_actor::behavior_type echo_behavior(echo_actor::pointer self) {
   return {
     [self, held = std::vector<caf::typed_response_promise<std::string>>{}](
@@ -31,7 +31,8 @@ echo_actor::behavior_type echo_behavior(echo_actor::pointer self) {
     [](caf::tick_atom) {}};
 }
 
-/// As a temporary in a bare `co_await`, GCC 12 frees such a struct twice.
+/// GCC 12 destroys a struct like this twice if it is a temporary in a bare
+/// `co_await`.
 struct question {
   std::string text;
   std::shared_ptr<int> witness;
@@ -42,7 +43,8 @@ static_assert(!tasks::survives_wait<const question&>);
 static_assert(!tasks::survives_wait<std::string_view>);
 
 struct fixture : actor_scoped, test::deterministic {
-  /// Runs `begin` in a new actor, which ends when it waits for nothing.
+  /// Runs `begin` in a new actor, which terminates once it has nothing to wait
+  /// for.
   void start(std::function<task<>()> begin) {
     actor = keep(system().spawn([this, begin](caf::event_based_actor* inside) {
       self = inside;
@@ -163,7 +165,7 @@ TEST_CASE("an actor that ends in mid-wait destroys its tasks at once") {
     caf::anon_send_exit(rig.actor, reason);
     rig.run();
     CHECK(rig.witness.use_count() == 1);
-    rig.kill(rig.echo); // a late answer
+    rig.kill(rig.echo); // causes a late response
     rig.advance(5s);
     CHECK_FALSE(rig.outcome.has_value());
   }

@@ -14,7 +14,7 @@ namespace {
 constexpr unix_ms now = snowflake::epoch_ms + 1'000'000;
 constexpr node_id node{5};
 
-/// A sequencer with a horizon in the far future.
+/// Returns a sequencer whose persisted high-water mark is in the far future.
 sequencer_logic ready() {
   sequencer_logic logic{node, 0};
   logic.high_water_mark_persisted(now + 1'000'000'000);
@@ -167,7 +167,8 @@ TEST_CASE(
   auto lease = logic.lease(now, 1, {});
   REQUIRE(lease);
   CHECK(snowflake::time_of(lease->first) == now + 1'001);
-  // Once it has started, it does not stop when the clock comes near.
+  // Once the sequencer issues ids, it does not pause when the clock approaches
+  // the old high-water mark.
   CHECK(logic.hold(now + 500) == 0);
   const auto next = logic.lease(now + 500, 1, {});
   REQUIRE(next);

@@ -116,7 +116,7 @@ TEST_CASE_FIXTURE(fixture, "ids after a restart are above earlier ones") {
   now += 3'000;
   const auto before = ask<id_lease>(first, lease_ids{64, {}});
   kill(first);
-  now -= 60'000; // and the clock was wrong
+  now -= 60'000; // the clock is also set back
   auto second = start();
   const auto after = ask<id_lease>(second, lease_ids{64, {}});
   REQUIRE(before);
@@ -216,12 +216,12 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(snowflake::time_of(lease->first) >= now + hours_3); // ids still rise
   CHECK(snowflake::display_time(lease->first,
                                 snowflake::ts_beside(lease->first, now))
-        == now); // what clients see
+        == now); // the time that clients see
   const auto lines = events.take_all();
   REQUIRE(lines.size() == 1);
   CHECK(lines[0].level == log_level::warning);
   CHECK(lines[0].text.find("clock is 10800 s behind") != std::string::npos);
-  // It warns only once.
+  // The sequencer warns only once.
   REQUIRE(ask<id_lease>(sequencer, lease_ids{1, {}}));
   CHECK(events.take_all().empty());
 }

@@ -1,4 +1,4 @@
-// Tests which node the router takes for the leader of a shard.
+// Tests how the router tracks the leader of each shard.
 #include "actors/services/leader_table.hpp"
 
 #include <doctest/doctest.h>
@@ -31,7 +31,7 @@ TEST_CASE("the higher term wins, whatever the order of the reports") {
   CHECK(table.learn(change(6, b)));
   CHECK(!table.learn(change(5, a)));
   CHECK(table.server(three) == b);
-  CHECK(!table.learn(change(5, a, false))); // its term is over
+  CHECK(!table.learn(change(5, a, false))); // a report from an old term
   CHECK(table.server(three) == b);
   CHECK(table.served() == 1);
 }
@@ -60,7 +60,9 @@ TEST_CASE("an unreachable node leads nothing until it reports again") {
   CHECK(!table.server(three));
   CHECK(table.server(shard_id{4}) == b);
   CHECK(table.served() == 1);
-  CHECK(table.learn(change(5, a))); // it may have lost its sessions
+  // Counts as a change, because the leader may have lost its list of
+  // connections.
+  CHECK(table.learn(change(5, a)));
 }
 
 TEST_CASE("an old leader cannot replace a newer one") {

@@ -14,7 +14,8 @@ namespace {
 
 using talker = caf::typed_actor<caf::result<std::string>(std::string)>;
 
-/// Returns the address of the text's bytes, and the text.
+/// An actor that returns the memory address of the string that it received, and
+/// the string.
 class echo_state {
 public:
   static inline const char* name = "echo";

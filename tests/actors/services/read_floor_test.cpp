@@ -62,16 +62,18 @@ TEST_CASE("rows from the local tables raise the floor, and a new replica must "
   CHECK_FALSE(floor.admit(five));
   floor.applied(five, log_index{7});
   CHECK(floor.admit(five));
-  CHECK_FALSE(floor.intact(five, *life)); // the tables were gone in between
+  // The tables were replaced during the read.
+  CHECK_FALSE(floor.intact(five, *life));
 }
 
 TEST_CASE("only a replica that missed a commit lacks entries") {
   read_floor floor;
   CHECK_FALSE(floor.lacks(five));
   floor.committed(five, log_index{3});
-  floor.heard({five, log_index{3}}); // a follower is as far as the leader
+  // A follower reports the same index as the leader.
+  floor.heard({five, log_index{3}});
   CHECK_FALSE(floor.lacks(five));
-  floor.heard({five, log_index{4}}); // by another leader
+  floor.heard({five, log_index{4}}); // committed by another leader
   CHECK(floor.lacks(five));
   floor.committed(five, log_index{4});
   CHECK_FALSE(floor.lacks(five));

@@ -1,4 +1,4 @@
-// Tests when a shard may end or forget its child actors.
+// Tests when a shard may stop its child actors and remove them from its table.
 #include "actors/shard/child_table.hpp"
 
 #include <doctest/doctest.h>

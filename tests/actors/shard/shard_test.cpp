@@ -1,4 +1,4 @@
-// Tests how a shard starts and ends its actors, and follows leadership.
+// Tests how a shard starts and stops its actors as leadership changes.
 #include "actors/shard/missed_changes.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
 
@@ -74,7 +74,8 @@ TEST_CASE_FIXTURE(with_room,
   tell(ann, std::string{"1"},
        conv_call{room, user_id{"ann"}, session_id{1}, message(room, "c")});
   advance(limits::conversation_idle_timeout + 5s);
-  CHECK(answers->size() == 1); // `timeout`: only the conversation still waits
+  // The caller has timed out, but the conversation still waits for the commit.
+  CHECK(answers->size() == 1);
   commit();
   CHECK(events("message").size() == 1);
 }
@@ -85,7 +86,7 @@ TEST_CASE("a call that arrives while a conversation ends is not lost") {
     with_room node;
     std::mt19937 rng{seed};
     node.post("c0");
-    // The tick asks the conversation to end, while new calls arrive.
+    // The tick asks the conversation actor to stop while new calls arrive.
     auto ann = node.new_client();
     for (int i = 1; i <= 5; ++i) {
       node.tick_proposer();

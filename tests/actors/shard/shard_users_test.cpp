@@ -1,4 +1,4 @@
-// Tests the commands of back ends about one user.
+// Tests the commands with which a backend manages a user.
 #include "tests/fixtures/actors/fake_node.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
 
@@ -88,11 +88,13 @@ TEST_CASE_FIXTURE(with_relay, "disabling a user ends the sessions on all "
   CHECK(revoked().empty());
   for (const std::size_t count : {2, 4}) {
     CHECK(put({.user = ann, .disabled = true}));
-    REQUIRE(revoked().size() == count); // the relay here, and the broker
+    // Each revocation goes to the local relay and to the broker.
+    REQUIRE(revoked().size() == count);
     CHECK(revoked().back().user == ann);
     CHECK(revoked().back().rule.disabled);
   }
-  // Else the relays would go on closing the user's new sessions.
+  // Enabling must be announced too, or the relays would keep closing the user's
+  // new connections.
   CHECK(put({.user = ann, .disabled = false}));
   REQUIRE(revoked().size() == 6);
   CHECK_FALSE(revoked().back().rule.disabled);
@@ -111,20 +113,21 @@ TEST_CASE_FIXTURE(with_relay, "connections are notified that their user's "
                               "password was changed or removed") {
   put({.user = ann, .password_hash = "hash"});
   CHECK(disk->credentials(ann)->password_hash == "hash");
-  CHECK(revoked().empty()); // new, so there are no sessions
+  CHECK(revoked().empty()); // a new user has no connections to close
   CHECK(put({.user = ann, .password_hash = ""}));
   CHECK(disk->credentials(ann)->password_hash.empty());
   CHECK(revoked().size() == 1);
 }
 
 TEST_CASE_FIXTURE(with_relay, "sessions also end if the outcome is unknown") {
-  put({.user = ann, .disabled = true}); // new, so there are no sessions
+  // A new user has no connections to close.
+  put({.user = ann, .disabled = true});
   CHECK(revoked().empty());
   put({.user = ann, .disabled = true});
   script->error = errc::timeout;
   CHECK(error_of(put({.user = ann, .disabled = true})) == errc::timeout);
   CHECK(revoked().size() == 2);
-  script->error = errc::unavailable; // nothing was done
+  script->error = errc::unavailable; // the command had no effect
   CHECK(error_of(put({.user = ann, .disabled = true})) == errc::unavailable);
   CHECK(revoked().size() == 2);
 }

@@ -1,4 +1,4 @@
-// Who hears what was published.
+// Tests which clients receive the events published through Redis.
 #include "apps/caucus-redis/hub.hpp"
 #include "apps/caucus-redis/schema.hpp"
 #include "tests/fixtures/actors/fake_sink.hpp"

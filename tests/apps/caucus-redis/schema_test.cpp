@@ -1,4 +1,4 @@
-// Keys and JSON of the chat in Redis.
+// Tests the keys and the JSON that caucus-redis stores in Redis.
 #include "apps/caucus-redis/schema.hpp"
 
 #include <doctest/doctest.h>
@@ -11,7 +11,7 @@ frame::msg_send message_with(std::string body) {
   return {conv_id{"a:1"}, "c1", std::move(body), {}};
 }
 
-/// What `script_page` answers for messages from `first` on.
+/// Returns the reply of `script_page` for messages from seq `first` on.
 std::vector<answer> page_of(std::uint64_t head, std::uint64_t first,
                             const std::vector<std::string>& texts) {
   answer found;

@@ -1,4 +1,5 @@
-// Users take turns at Redis, and addresses at the threads for passwords.
+// Tests round-robin scheduling: of Redis queries by user, and of password
+// hashing by IP address.
 #include "apps/caucus-redis/password_workers.hpp"
 #include "apps/caucus-redis/query_queue.hpp"
 
@@ -61,7 +62,7 @@ TEST_CASE_FIXTURE(fixture,
   push("ann", 1, {.words = {}, .may_refuse = true});
   CHECK(run() == "ann0 ");
   CHECK(answers.at(1) == errc::rate_limited);
-  push("eve"); // for example, that she has left
+  push("eve"); // for example, the query that records Eve's disconnect
   CHECK(run() == "eve0 ");
   push("eve", 1, {.words = {}, .may_refuse = true});
   CHECK(run(3s) == "eve0 ");

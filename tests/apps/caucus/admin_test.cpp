@@ -34,7 +34,8 @@ struct scripted_answer {
   std::string json;
 };
 
-/// Gives its answers in order, and repeats the last one.
+/// A fake admin API that returns its responses in order, and repeats the last
+/// one.
 class scripted_admin final : public net::test::fake_service {
 public:
   void run(std::shared_ptr<const http_ops::call> call,
@@ -73,7 +74,7 @@ scripted_answer state(const char* state, int leaders, int replicas) {
   return {errc::none, {}, all.dump()};
 }
 
-/// A node's port for clients, but without a node.
+/// A real HTTP server that serves the scripted admin API instead of a node.
 class port {
 public:
   port() {
@@ -169,7 +170,8 @@ TEST_CASE("the validity of a printed token can be chosen") {
 
 TEST_CASE("a missing permission, secret or node is reported in one line") {
   caught program;
-  // The package may be installed on this machine.
+  // Ignore the configuration of a Caucus package that may be installed on this
+  // machine.
   REQUIRE(::setenv("CAUCUS_CONFIG", "/dev/null", 1) == 0);
   CHECK(program.run({"admin", "erasures"}) == 2);
   CHECK(program.text().find("pass --data") != std::string::npos);

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/admin/answers.hpp.
+// Tests apps/caucus/admin/answers.hpp.
 #include "apps/caucus/admin/answers.hpp"
 #include "apps/caucus/http_client.hpp"
 
@@ -75,7 +75,7 @@ TEST_CASE("a node is drained when it has, leads and is assigned no group") {
   node["replicas"] = 0;
   CHECK_FALSE(drained(node)); // replicas may still be opened here
   node["placed"] = 0;
-  node["connections"] = 1; // this program's own connection
+  node["connections"] = 1; // the CLI's own connection
   CHECK(drained(node));
   node["leaders"] = 1;
   CHECK_FALSE(drained(node));

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/app.hpp: flags and exit codes.
+// Tests apps/caucus/app.hpp: flags and exit codes.
 #include "tests/fixtures/caught.hpp"
 
 #include <doctest/doctest.h>
@@ -69,7 +69,7 @@ TEST_CASE("help exits with 0") {
   CHECK(program.run({"--help"}) == 0);
   CHECK(program.run({"load", "--help"}) == 0);
   CHECK(program.text().find("--connections") != std::string::npos);
-  // A default is a name, not a number.
+  // The default scenario is shown by name, not as a number.
   CHECK(program.text().find(" send)") != std::string::npos);
   CHECK(program.text().find("groups|history") != std::string::npos);
 }

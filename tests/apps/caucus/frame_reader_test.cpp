@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/load/frames.hpp.
+// Tests apps/caucus/load/frames.hpp.
 #include "apps/caucus/load/frames.hpp"
 
 #include <doctest/doctest.h>

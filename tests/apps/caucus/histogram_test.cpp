@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/load/histogram.hpp.
+// Tests apps/caucus/load/histogram.hpp.
 #include "apps/caucus/load/histogram.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/load/load.hpp.
+// Tests apps/caucus/load/load.hpp.
 #include "apps/caucus/load/load.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/load/plan.hpp.
+// Tests apps/caucus/load/plan.hpp.
 #include "apps/caucus/load/day/company.hpp"
 #include "apps/caucus/load/plan.hpp"
 

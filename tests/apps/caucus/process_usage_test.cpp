@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/load/process_usage.hpp.
+// Tests apps/caucus/load/process_usage.hpp.
 #include "apps/caucus/load/process_usage.hpp"
 
 #include <doctest/doctest.h>

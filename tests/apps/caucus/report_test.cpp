@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/load/report.hpp.
+// Tests apps/caucus/load/report.hpp.
 #include "apps/caucus/load/report.hpp"
 
 #include <doctest/doctest.h>
@@ -12,7 +12,7 @@ using namespace caucus::cli;
 
 namespace {
 
-// On the heap, because histograms are large.
+// Returns a sample report. It is on the heap, because histograms are large.
 std::unique_ptr<load_report> sample() {
   auto report = std::make_unique<load_report>();
   report->options.workload = scenario::fanout;

@@ -1,4 +1,4 @@
-// Behaviour of `tally` in apps/caucus/load/report.hpp.
+// Tests `tally` in apps/caucus/load/report.hpp.
 #include "apps/caucus/load/report.hpp"
 
 #include <doctest/doctest.h>
@@ -25,7 +25,7 @@ TEST_CASE("reading ends at the first page without messages of this run") {
   CHECK(found.take(R"({"re":1,"messages":[]})") == 0);
   CHECK(found.counts().lost == 1);
   CHECK(found.take(R"({"re":1,"messages":[{"seq":5,"cid":"9-77"}]})") == 5);
-  CHECK(found.counts().lost == 1); // this run never sent it
+  CHECK(found.counts().lost == 1); // the message is from another run
 }
 
 } // namespace tally_test

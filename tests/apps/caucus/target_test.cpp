@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/target.hpp.
+// Tests apps/caucus/target.hpp.
 #include "apps/caucus/target.hpp"
 #include "net/admission/client_address.hpp"
 

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucusd/data_folder/address_file.hpp.
+// Tests apps/caucusd/data_folder/address_file.hpp.
 #include "apps/caucusd/data_folder/address_file.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
@@ -19,7 +19,7 @@ TEST_CASE("the address of a running node is read from its folder") {
 
 TEST_CASE("the address of a stopped node is ignored") {
   caucus::test::temp_dir dir;
-  // After `kill -9` the file is still there, but nobody holds its lock.
+  // After `kill -9`, the file still exists, but no process holds its lock.
   std::ofstream{dir.path() / "caucus.address"} << "http://127.0.0.1:1";
   const auto found = find_address(dir.path());
   CHECK(!found);

@@ -1,4 +1,4 @@
-// The options of a node for clients: how they connect and log in.
+// Tests the node options that control how clients connect and log in.
 #include "tests/apps/caucusd/config_rig.hpp"
 
 #include <doctest/doctest.h>

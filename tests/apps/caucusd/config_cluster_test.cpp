@@ -1,4 +1,4 @@
-// The options of a node for its cluster, and which of them go together.
+// Tests the cluster options of a node, and which combinations are valid.
 #include "apps/caucusd/config/config_checks.hpp"
 #include "tests/apps/caucusd/config_rig.hpp"
 

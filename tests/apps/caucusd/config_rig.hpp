@@ -12,12 +12,13 @@
 
 namespace caucus::test {
 
-/// Values by option, without dashes. An empty value is not given.
+/// Maps option names, without leading dashes, to values. An option with an
+/// empty value is omitted.
 using flags = std::map<std::string, std::string>;
 
 struct flags_result {
   node::parsed got;
-  /// The option that is wrong. Empty if all are valid.
+  /// The name of the invalid option, or empty if all are valid.
   std::string refused{};
 };
 
@@ -40,12 +41,13 @@ inline flags_result parse_flags(const flags& options) {
   return result;
 }
 
-/// The option that is wrong. Empty if all are valid.
+/// Returns the name of the invalid option, or an empty string if all are valid.
 inline std::string refused(const flags& options) {
   return parse_flags(options).refused;
 }
 
-/// What a new single node obeys. Only for settings without files.
+/// Returns the effective settings of a new single node. Works only for settings
+/// that read no file.
 inline node::parsed_settings values_of(const node::parsed& got) {
   return node::node_settings{
     {.is_loopback = true}, got.value.value().settings, {}}

@@ -27,8 +27,8 @@ parsed parse_args(std::initializer_list<const char*> args) {
   return parse(static_cast<int>(argv.size()), argv.data());
 }
 
-/// Parses the flags with one environment variable. Returns the text on stderr.
-/// It must be one line, and the exit code must be 2.
+/// Parses the flags with one environment variable set, and returns the output
+/// on stderr. Checks that the output is one line and the exit code is 2.
 std::string complaint_of(std::initializer_list<const char*> args,
                          const char* name = nullptr,
                          const char* value = nullptr) {

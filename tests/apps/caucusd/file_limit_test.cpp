@@ -1,4 +1,4 @@
-// Behaviour of apps/caucusd/file_limit.hpp.
+// Tests apps/caucusd/file_limit.hpp.
 #include "apps/caucusd/file_limit.hpp"
 #include "model/limits.hpp"
 

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucusd/data_folder/identity.hpp.
+// Tests apps/caucusd/data_folder/identity.hpp.
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "model/limits.hpp"
 

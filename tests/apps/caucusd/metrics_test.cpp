@@ -1,4 +1,4 @@
-// Behaviour of apps/caucusd/metrics/metrics.hpp.
+// Tests apps/caucusd/metrics/metrics.hpp.
 #include "apps/caucusd/metrics/metrics.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
 
@@ -78,7 +78,8 @@ TEST_CASE("the lag of webhooks is that of the slowest one") {
     node::append_webhook_metrics(out, counts, now);
     return out;
   };
-  CHECK(has(text_at(90'000), "caucus_webhook_lag_seconds 0")); // there is none
+  // The lag is 0 without any webhook.
+  CHECK(has(text_at(90'000), "caucus_webhook_lag_seconds 0"));
   counts.caught_up_ms = 60'000;
   counts.events = 7;
   counts.unanswered = 2;

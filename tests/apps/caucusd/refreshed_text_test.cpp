@@ -1,4 +1,4 @@
-// Behaviour of apps/caucusd/metrics/refreshed_text.hpp.
+// Tests apps/caucusd/metrics/refreshed_text.hpp.
 #include "apps/caucusd/metrics/refreshed_text.hpp"
 
 #include <doctest/doctest.h>

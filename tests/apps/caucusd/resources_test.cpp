@@ -1,4 +1,4 @@
-// Behaviour of apps/caucusd/resources/.
+// Tests apps/caucusd/resources/.
 #include "apps/caucusd/resources/resources.hpp"
 #include "apps/caucusd/resources/sizing.hpp"
 #include "tests/fixtures/temp_dir.hpp"

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucusd/restore/restore.hpp.
+// Tests apps/caucusd/restore/restore.hpp.
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/restore/restore.hpp"
 #include "cluster/raft/raft_peer.hpp"
@@ -38,7 +38,8 @@ std::vector<std::uint16_t> all_groups() {
   return all;
 }
 
-/// Backups of the nodes of an old cluster, and a folder for the new one.
+/// Backups of the nodes of an old cluster, and a data directory for the new
+/// cluster.
 struct backups {
   /// Makes the backup of node `number`, with these groups and `said` messages.
   std::filesystem::path make(std::uint16_t number,
@@ -188,7 +189,8 @@ TEST_CASE_FIXTURE(old_node, "API keys and webhooks are restored") {
   CHECK(db->state().setting("webhooks") == to_bytes(webhooks));
   CHECK(db->state().setting("webhook/crm")
         == to_bytes(webhook_progress{"@1799999940000", 1'800'000'000'000}));
-  CHECK_FALSE(db->state().setting("webhook/new")); // begins with new events
+  // A webhook without a stored cursor starts with new events.
+  CHECK_FALSE(db->state().setting("webhook/new"));
 }
 
 TEST_CASE_FIXTURE(old_node,
@@ -221,13 +223,15 @@ TEST_CASE_FIXTURE(backups,
     REQUIRE(run({one, behind, two}) == "");
   }
   SUBCASE("all copies are in one folder") {
-    std::filesystem::create_directory(one.parent_path() / "node-9"); // broken
+    // An empty directory is an incomplete backup.
+    std::filesystem::create_directory(one.parent_path() / "node-9");
     REQUIRE(run({one.parent_path().string() + "/"}) == "");
     CHECK(said.front()
           == (one.parent_path() / "node-9").string()
                + " is incomplete and cannot be used");
   }
-  CHECK(messages_in_fresh() == 2); // from the copy that has applied most
+  // From the backup that has applied the most entries.
+  CHECK(messages_in_fresh() == 2);
   const auto db = open(fresh);
   identity self;
   REQUIRE(load_identity(db->node(), self).empty());
@@ -244,7 +248,7 @@ TEST_CASE_FIXTURE(
   backups, "shards without a copy are reported, and nothing is restored") {
   auto most = all_groups();
   most.erase(most.begin() + 7);
-  most.pop_back(); // without the control group, which is made again
+  most.pop_back(); // the control group is not needed: a restore recreates it
   const auto one = make(1, most, 0, "1");
   CHECK(run({one}) == "no restore source contains these shards: 7");
   check_nothing();
@@ -273,8 +277,8 @@ TEST_CASE_FIXTURE(backups, "copies of different clusters cannot be combined") {
 }
 
 TEST_CASE_FIXTURE(old_node, "a failed restore leaves nothing behind") {
-  (void)open(backup); // writes the tables
-  // Damage the newest table, which contains the rows.
+  (void)open(backup); // opening the database writes the SST files
+  // Corrupt the newest SST file, which contains the rows.
   std::filesystem::path table;
   for (const auto& one :
        std::filesystem::recursive_directory_iterator{backup / "db"})
@@ -346,7 +350,9 @@ TEST_CASE_FIXTURE(old_node, "a recovery says where each shard comes from") {
   CHECK(reports("\n1 of 64 shards: from a replica that was being added"));
   CHECK(reports("\n60 of 64 shards: from the backup"));
   CHECK(reports("Node 3 at c:1 had 2 of the shards"));
-  identity self; // a survivor's map beats the backup's control group
+  // A surviving node's cluster map takes precedence over the backup's control
+  // group.
+  identity self;
   REQUIRE(load_identity(open(fresh)->node(), self).empty());
   CHECK(self.map.settings == "new");
 }

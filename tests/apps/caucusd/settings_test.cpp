@@ -1,4 +1,4 @@
-// Tests the values of settings, and which of them a node obeys.
+// Tests how settings are parsed, and which values take effect on a node.
 #include "apps/caucusd/settings/node_settings.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
@@ -36,7 +36,8 @@ node_settings start(given_settings given, cluster_map map, char key = 'k') {
           std::move(map)};
 }
 
-/// What a founder with these options stores.
+/// Returns the settings that a node with these options stores when it
+/// bootstraps a cluster.
 std::string founded_with(given_settings given) {
   return start(std::move(given), {}).find_update({});
 }
@@ -68,7 +69,8 @@ TEST_CASE("each setting reads its default, and refuses nonsense") {
 
 TEST_CASE("values that mean the same have the same text") {
   CHECK(canonical("keep-messages", {"48h"}) == "2d");
-  CHECK(canonical("keep-messages", {"120s"}) == "120s"); // 2m is refused
+  // Not shortened to "2m", which the parser rejects.
+  CHECK(canonical("keep-messages", {"120s"}) == "120s");
   CHECK(canonical("max-file", {"1024k"}) == "1M");
   CHECK(canonical("deny", {"edit, delete,edit"}) == "delete,edit");
   CHECK(canonical("search", {"false"}) == "off");
@@ -168,7 +170,8 @@ TEST_CASE_FIXTURE(key_folder, "only nodes with token.key can read a key") {
   const auto restored = start({}, map_of(1, stored), 'x');
   CHECK(restored.get().values.issuers.empty());
   CHECK(restored.get().problems.contains("jwt-issuer"));
-  CHECK(restored.find_update({}).empty()); // token.key may come back
+  // The setting is kept, because token.key may be restored later.
+  CHECK(restored.find_update({}).empty());
 }
 
 TEST_CASE_FIXTURE(key_folder, "a secret must be in a private file") {

@@ -1,4 +1,5 @@
-// Which commands in the log keep a single node's folder from being set aside.
+// Tests which Raft commands mark a single node's data directory as used. Only
+// an unused directory may be moved aside.
 #include "apps/caucusd/data_folder/unused_folder.hpp"
 #include "model/log/command.hpp"
 
@@ -8,7 +9,8 @@ namespace unused_folder_test {
 
 using namespace caucus;
 
-/// The node has stopped before it applied the entry.
+/// Whether a Raft log entry with this payload marks the directory as used. The
+/// node has stopped before applying the entry.
 bool is_payload_used(const std::string& payload) {
   const auto db
     = storage::database::open({.dir = "/caucus", .in_memory = true}).value();

@@ -24,7 +24,8 @@ bool finds(bootstrap_mutant mutant, const std::string& failure) {
   return false;
 }
 
-/// Three voters have promised the ballot of `self`, which proposes next.
+/// Three voters have promised to accept the ballot of `self`, whose next step
+/// is to propose.
 struct three_voters {
   static greeting make_voter(std::uint64_t folder) {
     return {.row = {.cluster_address = std::to_string(folder)},

@@ -1,4 +1,4 @@
-// Tests when a node counts as away for too long.
+// Tests when a node has been down long enough to be replaced.
 #include "cluster/healing/absence_tracker.hpp"
 
 #include <doctest/doctest.h>
@@ -12,7 +12,7 @@ namespace {
 
 constexpr node_id peer{1};
 
-/// `peer` is away, and is replaced after 60 s.
+/// `peer` is down, and is replaced after 60 s.
 struct watching {
   watching() { watch.observe(map, facts, now); }
 

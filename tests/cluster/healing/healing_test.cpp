@@ -1,5 +1,5 @@
-// Tests the planner and the steps of groups together, while nodes and zones
-// fail.
+// Tests the placement planner together with Raft membership changes, while
+// nodes and zones fail.
 #include "tests/fixtures/simulator/toy_cluster.hpp"
 
 #include <doctest/doctest.h>
@@ -18,7 +18,7 @@ using namespace caucus::cluster;
 namespace {
 
 struct zoned_cluster : test::toy_cluster {
-  /// Each letter is the zone of a node. A blank stands for none.
+  /// Each letter is the zone of one node. A space is a node without a zone.
   explicit zoned_cluster(std::string_view zones, unsigned seed = 1)
     : toy_cluster(seed) {
     const auto name = [](char zone) { return std::string(zone != ' ', zone); };
@@ -58,8 +58,8 @@ struct zoned_cluster : test::toy_cluster {
     });
   }
 
-  /// Loses, wipes or brings back each node of a zone, as far as majorities
-  /// allow.
+  /// Stops, wipes or restarts each node of a zone, as long as every group keeps
+  /// its quorum.
   void disturb(std::mt19937& random, const std::string& zone,
                std::set<node_id>& wiped) {
     for (const auto& row : std::vector{map.nodes}) {

@@ -1,4 +1,4 @@
-// What the simulator does not check: limits, and how many messages it takes.
+// Tests what the pub/sub simulator does not check: limits and message counts.
 #include "cluster/pubsub/held_frames.hpp"
 
 #include <doctest/doctest.h>
@@ -14,7 +14,8 @@ constexpr node_id here{1};
 constexpr node_id leader{2};
 constexpr node_id other{3};
 
-/// Node 2 has all registries. Its answers come only when the test gives them.
+/// Node 2 holds all subscription registries. The test decides when they
+/// respond.
 struct one_node {
   one_node() {
     const registry_id registry{leader, boot_id{7}};

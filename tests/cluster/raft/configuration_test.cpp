@@ -1,4 +1,4 @@
-// Tests the encoding of configurations.
+// Tests the encoding of Raft configurations.
 #include "cluster/raft/configuration.hpp"
 #include "cluster/raft/raft_peer.hpp"
 
@@ -41,7 +41,7 @@ TEST_CASE("a configuration is encoded as C-Raft documents") {
            "\1\0\0\0\0\0\0\0" // id
            "1\0"              // address
            "\1"               // voter
-           "\0\0\0\0"s);      // fills up to a multiple of 8
+           "\0\0\0\0"s);      // padding to a multiple of 8
 }
 
 TEST_CASE("only canonical configurations are accepted") {

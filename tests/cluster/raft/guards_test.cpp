@@ -210,7 +210,7 @@ TEST_CASE("G13: a demoted member gets its demotion only after the commit") {
       .value();
   };
   CHECK(last(2, 49) == 60);
-  CHECK(last(3, 49) == 49); // demoted or new: no difference
+  CHECK(last(3, 49) == 49); // demoted and new members are treated alike
   CHECK(last(3, 50) == 60);
   CHECK(last_to_send(replica_id{3}, newest, log_index{49}, log_index{40})
         == log_index{40});

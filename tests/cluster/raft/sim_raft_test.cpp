@@ -1,4 +1,4 @@
-// Runs several simulated voters and checks the rules of Raft.
+// Runs several simulated voters and checks Raft's invariants.
 #include "tests/fixtures/simulator/sim_scenarios.hpp"
 
 #include <doctest/doctest.h>
@@ -105,7 +105,7 @@ TEST_CASE("G16: two simultaneous candidates do not split the votes") {
     auto old = sim.elect();
     REQUIRE(old.has_value());
     sim.run(1000);
-    sim.slow(60); // so they learn late of the other candidate
+    sim.slow(60); // each candidate learns late of the other
     sim.crash(*old);
     CHECK(sim.run_until_true(two_timeouts + 300,
                              [&] { return sim.leader().has_value(); }));
@@ -123,7 +123,7 @@ TEST_CASE("a leader whose links close is replaced long before a timeout") {
     sim.run(1000);
     sim.isolate(*old);
     sim.crash(*old);
-    sim.run(50); // its last messages arrive before its links close
+    sim.run(50); // the leader's last messages arrive before its links close
     sim.close_links(*old);
     CHECK(sim.run_until_true(300, [&] { return sim.leader().has_value(); }));
     sim.check_end();
@@ -340,8 +340,8 @@ TEST_CASE("repeated and reordered messages are survived") {
 }
 
 TEST_CASE("a leader can demote the only other voter and remove it") {
-  // A random run found this once in 5,000 runs: guard G13. Here the leader
-  // crashes at various times after the proposal.
+  // Regression test for guard G13, which the simulator hit once in 5,000 random
+  // runs. Here the leader crashes at various times after the proposal.
   for (mono_ms wait = 0; wait < 40; ++wait) {
     CAPTURE(wait);
     sim_options options;

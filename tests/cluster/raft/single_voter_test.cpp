@@ -1,4 +1,5 @@
-// Runs a shard with one voter and no disk. The test plays the caller.
+// Runs a Raft group with one voter and no disk. The test drives the peer
+// directly.
 #include "cluster/raft/raft_peer.hpp"
 #include "model/limits.hpp"
 
@@ -145,7 +146,8 @@ TEST_CASE("after a restart, the log continues where it ended") {
   auto out = after.start();
   CHECK(out.now == role::leader);
   CHECK(out.term == log_term{3});
-  CHECK(out.commit == log_index{6}); // all of it: there is no other voter
+  // The whole log is committed, because there is no other voter.
+  CHECK(out.commit == log_index{6});
   CHECK(after.submit("next").entries.at(0).index == log_index{7});
 }
 

@@ -1,4 +1,4 @@
-// Compares the terms of entries with a plain map.
+// Compares `term_trail` with a plain map from index to term.
 #include "cluster/raft/term_index.hpp"
 
 #include <doctest/doctest.h>

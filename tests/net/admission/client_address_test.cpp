@@ -1,4 +1,4 @@
-// Tests how a client's address is found, with and without proxies.
+// Tests how a client's IP address is determined, with and without proxies.
 #include "net/admission/address_guard.hpp"
 
 #include <doctest/doctest.h>
@@ -83,8 +83,8 @@ TEST_CASE("a connection counts once, directly or through a proxy") {
   address_guard guard{rules, limits};
   const auto direct = guard.enter("192.0.2.1", 1h);
   CHECK(direct.held);
-  CHECK_FALSE(
-    guard.begin_request("192.0.2.1", "", {}, 1h).held); // it is counted already
+  // The connection is already counted.
+  CHECK_FALSE(guard.begin_request("192.0.2.1", "", {}, 1h).held);
   CHECK(guard.begin_request("192.0.2.1", "", {}, 1h).wait_ms == 0);
   CHECK_FALSE(guard.enter("10.0.0.1", 1h).held);
   CHECK(guard.begin_request("10.0.0.1", "192.0.2.1", {}, 1h).wait_ms != 0);

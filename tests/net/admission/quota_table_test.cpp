@@ -1,4 +1,4 @@
-// Tests the limits for each user and each address.
+// Tests the per-user and per-IP limits.
 #include "net/admission/quota_table.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Tests which addresses a node remembers.
+// Tests which discovered peer addresses a node keeps.
 #include "model/limits/cluster.hpp"
 #include "net/discovery/address_book.hpp"
 

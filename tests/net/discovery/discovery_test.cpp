@@ -19,7 +19,8 @@ namespace {
 
 constexpr const char* group_address = "239.255.67.86";
 
-/// A free port, so that parallel tests do not hear each other.
+/// Returns a free port, so that parallel tests do not receive each other's
+/// datagrams.
 std::uint16_t free_udp_port() {
   boost::asio::io_context context;
   using boost::asio::ip::udp;

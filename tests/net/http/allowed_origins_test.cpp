@@ -1,4 +1,4 @@
-// Tests which pages of other sites may use the node.
+// Tests CORS: which browser origins may use the node.
 #include "net/http/allowed_origins.hpp"
 #include "net/http/http_router.hpp"
 #include "tests/net/http/fake_service.hpp"

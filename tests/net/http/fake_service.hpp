@@ -11,7 +11,7 @@
 
 namespace caucus::net::test {
 
-/// Keeps each well-formed call, whatever its token is.
+/// Records every well-formed call, without checking its token.
 class fake_service : public http_service {
 public:
   void run(std::shared_ptr<const http_ops::call> call,
@@ -30,7 +30,7 @@ public:
 
   [[nodiscard]] bool ready() const noexcept override { return is_ready; }
 
-  /// The operation of the last call. Throws if it is another one.
+  /// Returns the operation of the last call. Throws if it is not an `Op`.
   template <class Op>
   const Op& last() const {
     return get<Op>(calls.at(calls.size() - 1)->op);
@@ -39,7 +39,7 @@ public:
   std::string_view last_name() const { return calls.back()->declared.name; }
 
   errc error = errc::none;
-  std::string text; // of the error
+  std::string text; // the error message
   std::string body = R"({"token":"t.ok"})";
   bool is_ready = true;
   bool hold = false; // whether answers wait in `held`

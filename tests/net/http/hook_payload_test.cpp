@@ -1,4 +1,4 @@
-// Tests what incoming hooks make of the requests of other programs.
+// Tests how incoming webhooks convert the payloads of third-party tools.
 #include "net/http/hook_payload.hpp"
 #include "net/slack/slack_text.hpp"
 #include "support/encoding/json_view.hpp"

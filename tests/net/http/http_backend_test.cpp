@@ -1,4 +1,4 @@
-// Tests the HTTP resources for back ends, and requests with many commands.
+// Tests the REST API for backends, and requests with several commands.
 #include "tests/net/http/http_calling.hpp"
 
 namespace caucus::net::http_backend_test {
@@ -12,7 +12,7 @@ json command(http_method method, std::string_view target,
   return text_of(request(method, target, body));
 }
 
-/// Runs the commands of `body`. The session has begun.
+/// Starts a batch request with the commands in `body`.
 calling batch(std::string_view body) {
   auto asked
     = read_http_command(request(http_method::post, "/api/v1/commands", body));
@@ -104,7 +104,8 @@ TEST_CASE("the header Caucus-User names for whom a service acts") {
   REQUIRE(commands);
   REQUIRE(commands->batch);
   const auto sent = json::parse(commands->batch->next_frame());
-  REQUIRE(sent.size() == 2); // not the one for somebody else
+  // The command whose `as` names another user is not sent.
+  REQUIRE(sent.size() == 2);
   CHECK(sent[0]["as"] == "ann");
   CHECK(sent[1]["as"] == "ann");
 }
@@ -142,7 +143,7 @@ TEST_CASE("many commands are answered in their order, with their own rids") {
                 {{"rid", 7}}});
   one.hears(std::string{R"({"re":7,)"} + failed + "}");
   one.hears(std::string{R"({"re":3,)"} + failed + "}");
-  one.hears(R"({"re":3,"ok":{}})"); // a second answer does not count
+  one.hears(R"({"re":3,"ok":{}})"); // a second response is ignored
   one.hears(R"({"re":99,"ok":{}})");
   CHECK(one.answers.empty());
   one.hears(R"({"re":2,"ok":{"conversations":[]}})");
@@ -206,7 +207,8 @@ TEST_CASE("a page beyond the limit waits, and so do all commands behind it") {
                        {"op":"a"},{"op":"sync"},{"op":"b"}])");
   one.greet();
   CHECK(json::parse(one.owner->said.at(1)).size() == 5);
-  one.hears(R"({"re":6,"ok":{}})"); // not a page
+  // This command is not a page request, so it frees no page slot.
+  one.hears(R"({"re":6,"ok":{}})");
   CHECK(one.owner->said.size() == 2);
   one.hears(R"({"re":3,"ok":{}})");
   CHECK(json::parse(one.owner->said.at(2))

@@ -71,7 +71,7 @@ struct calling {
     call->start(owner);
   }
 
-  /// A call and its owner hold each other until the call has ended.
+  /// Breaks the reference cycle between an unfinished call and its owner.
   ~calling() { owner->out = nullptr; }
 
   void hears(std::string text, traffic kind = traffic::control) {

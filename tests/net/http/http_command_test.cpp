@@ -140,7 +140,8 @@ TEST_CASE(
   REQUIRE(one.answers.size() == 1);
   CHECK(one.answers[0].status == 200);
   CHECK(one.answers[0].body == R"({"conversations":[],"more":false})");
-  CHECK(one.owner->closed == 0); // not within the session's own call
+  // The close is deferred, to avoid re-entering the session.
+  CHECK(one.owner->closed == 0);
   one.settle();
   CHECK(one.owner->closed == 1);
   one.hears(full_page);
@@ -197,9 +198,11 @@ TEST_CASE("sync without changes waits for changes and asks again") {
   CHECK(one.owner->said.size() == 2);
   one.hears(R"({"ev":"message"})", traffic::message);
   CHECK(one.owner->said.size() == 3);
-  one.hears(R"({"ev":"message"})", traffic::message); // it is asking already
+  // A sync is already in flight.
+  one.hears(R"({"ev":"message"})", traffic::message);
   CHECK(one.owner->said.size() == 3);
-  one.hears(empty_page); // the message came after this answer
+  // This response predates the second message, so another sync follows.
+  one.hears(empty_page);
   CHECK(one.owner->said.size() == 4);
   one.hears(full_page);
   REQUIRE(one.answers.size() == 1);
@@ -224,7 +227,7 @@ TEST_CASE("a page without changes is recognised whatever its format") {
 TEST_CASE("at the end of the wait, the answer has no changes") {
   calling one{std::chrono::seconds{25}};
   one.greet();
-  one.call->time_is_up(); // an answer is on its way: wait for it
+  one.call->time_is_up(); // the call still waits for the sync in flight
   CHECK(one.answers.empty());
   one.hears(empty_page);
   CHECK(one.answers.size() == 1);
@@ -246,7 +249,7 @@ TEST_CASE("a cancelled request ends its session immediately") {
   calling done;
   done.greet();
   done.hears(full_page);
-  CHECK_FALSE(done.call->abandon()); // there was an answer already
+  CHECK_FALSE(done.call->abandon()); // the call was already answered
 }
 
 } // namespace caucus::net::http_command_test

@@ -201,7 +201,7 @@ TEST_CASE_FIXTURE(rig, "only a client that accepts gzip gets it") {
     request.accept_encoding = list;
     CHECK(ask(request).bytes() == "zip");
   }
-  request.target = "/"; // has no compressed form
+  request.target = "/"; // this file has no compressed form
   CHECK_FALSE(ask(request).is_gzipped);
 }
 

@@ -1,4 +1,4 @@
-// Tests how requests about webhooks are read.
+// Tests how the REST API parses webhook requests.
 #include "net/http/http_router.hpp"
 #include "tests/net/http/fake_service.hpp"
 

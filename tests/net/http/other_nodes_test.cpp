@@ -1,4 +1,5 @@
-// Tests to which nodes a page may move, and whose pages a node accepts.
+// Tests which nodes the web client may fail over to, and which node origins are
+// accepted.
 #include "model/limits.hpp"
 #include "net/http/other_nodes.hpp"
 

@@ -1,4 +1,4 @@
-// Tests requests to the push services for phones, and the tokens for them.
+// Tests requests to FCM and APNs, and their access tokens.
 #include "net/outbound/request_maker.hpp"
 
 #include <doctest/doctest.h>
@@ -33,7 +33,8 @@ std::string pem_of(EVP_PKEY* key) {
   return text;
 }
 
-// Made on first use, because doctest allows checks only inside a test.
+// The keys are generated on first use, because doctest allows assertions only
+// inside a test.
 const std::string& rsa() {
   static const auto pem = pem_of(EVP_RSA_gen(2048));
   return pem;
@@ -177,11 +178,13 @@ TEST_CASE("phones cannot be reached without an account") {
 TEST_CASE_FIXTURE(phones, "waiting requests share one token request") {
   ask(account.send_url);
   ask(account.send_url);
-  ask(account.send_url + "?access_token=x"); // a user's webhook
+  // A user's push webhook whose URL resembles the FCM URL.
+  ask(account.send_url + "?access_token=x");
   REQUIRE(sent.size() == 2);
   CHECK(sent[0].first.url == "https://token/");
   answer_next(200, token_text);
-  CHECK(answer_next(201).headers.empty()); // not sent to another address
+  // The access token is not sent to any other URL.
+  CHECK(answer_next(201).headers.empty());
   REQUIRE(sent.size() == 2);
   CHECK(has(answer_next(200), "Authorization: Bearer T"));
   answer_next(404);
@@ -225,7 +228,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(phones, "a callback can send the next request immediately") {
   sender->send({account.send_url, {}, "{}"},
                [this](const answer&) { ask(account.send_url); });
-  answer_next(500); // there is no token
+  answer_next(500); // the token request fails
   CHECK(answer_next(200, token_text).url == "https://token/");
 }
 

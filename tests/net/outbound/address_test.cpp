@@ -1,4 +1,5 @@
-// Tests which addresses a user must not make the node call.
+// Tests SSRF protection: the addresses that a user must not be able to make the
+// node call.
 #include "net/outbound/sender.hpp"
 
 #include <arpa/inet.h>

@@ -29,7 +29,8 @@ TEST_CASE(
   const auto refused = ask(*sender, "http://" + std::string(too_long, 'x'));
   CHECK(refused.status == 0);
   CHECK(refused.text.starts_with("libcurl rejected the request: "));
-  const auto next = ask(*sender, "http://127.0.0.1:1/"); // nobody listens
+  // Nothing listens on this port.
+  const auto next = ask(*sender, "http://127.0.0.1:1/");
   CHECK(next.status == 0);
   CHECK_FALSE(next.text.empty());
 }

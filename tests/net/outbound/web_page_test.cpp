@@ -1,4 +1,4 @@
-// Tests what the node reads from the pages of strangers.
+// Tests how link previews are extracted from untrusted web pages.
 #include "net/outbound/sender.hpp"
 #include "net/outbound/web_page.hpp"
 

@@ -1,4 +1,4 @@
-// Tests the encryption of messages to browsers.
+// Tests Web Push encryption.
 #include "net/outbound/keys.hpp"
 #include "net/outbound/web_push.hpp"
 #include "support/encoding/base64.hpp"

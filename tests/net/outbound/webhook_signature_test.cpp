@@ -31,7 +31,7 @@ TEST_CASE("secrets and ids are random and well-formed") {
   CHECK(new_webhook_secret() != secret);
   CHECK(new_webhook_id().size() == 4 + 24);
   CHECK(new_webhook_id() != new_webhook_id());
-  // Whatever the secret, its padding is no part of the key.
+  // The secret's base64 padding is not part of the key.
   CHECK(webhook_headers(secret, "a", 1, "b")
         == webhook_headers(secret, "a", 1, "b"));
 }

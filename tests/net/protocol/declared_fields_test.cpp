@@ -1,4 +1,5 @@
-// Tests what the decoder, the encoder and the routes make of a `describe`.
+// Tests how the decoder, the encoder and the REST routes use the fields that
+// `describe` declares.
 #include "net/http/command_routes.hpp"
 #include "net/protocol/field_decoder.hpp"
 #include "net/protocol/field_encoder.hpp"

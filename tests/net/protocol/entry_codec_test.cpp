@@ -26,7 +26,8 @@ message_id id_at(unix_ms at) {
   return snowflake::make(at, node_id{3}, 1);
 }
 
-/// The entry as a page shows it. The event must have the same fields.
+/// Returns the entry as a history page shows it. Checks that its event has the
+/// same fields.
 json shown(const entry_content& content) {
   const conv_entry message{message_seq{5}, id_at(when), user_id{"ann"},
                            content};
@@ -158,7 +159,8 @@ TEST_CASE("changes of a message name their target") {
   edit_entry edit{message_seq{3}};
   auto want = base("message.edited");
   want["target"] = 3;
-  CHECK(shown(edit) == want); // the message was deleted since
+  // An edit has no body if its message has been deleted.
+  CHECK(shown(edit) == want);
   edit.body = R"({"t":2})";
   want["body"] = {{"t", 2}};
   CHECK(shown(edit) == want);

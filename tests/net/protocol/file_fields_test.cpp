@@ -1,4 +1,4 @@
-// Tests that the name and the type of a file are only data.
+// Tests that a file's name and media type are sanitised.
 #include "model/limits/files.hpp"
 #include "net/protocol/file_fields.hpp"
 #include "support/encoding/utf8.hpp"

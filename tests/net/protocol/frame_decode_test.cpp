@@ -230,7 +230,7 @@ TEST_CASE("half a surrogate pair becomes U+FFFD in texts and is refused in "
 }
 
 TEST_CASE("the size of a body is checked after invalid bytes were replaced") {
-  // A byte that is not UTF-8 becomes a character of three bytes.
+  // Each invalid UTF-8 byte becomes U+FFFD, which takes three bytes.
   const auto send = [](std::size_t broken) {
     return R"({"op":"msg.send","conv":"g:1","cid":"c","body":{"t":")"
            + std::string(broken, '\xFF') + "\"}}";

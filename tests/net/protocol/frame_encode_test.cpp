@@ -172,7 +172,7 @@ TEST_CASE("a row of conv.list has the latest seq, read positions, unread count "
         == json{{"conversations", {listed}}, {"next", "g:1"}});
   CHECK(reply(frame::conv_page{}) == json{{"conversations", json::array()}});
 
-  row.last.reset(); // only `conv.list` loads it
+  row.last.reset(); // only `conv.list` loads the last message
   auto synced = want;
   synced["messages"] = json::array({message_json(5)});
   synced["complete"] = true;

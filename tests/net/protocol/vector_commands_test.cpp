@@ -1,5 +1,5 @@
 // Decodes the commands in tests/vectors (commands.json and cbor.json) and
-// compares them with the meaning that is written there.
+// compares them with each vector's `means` field.
 #include "net/protocol/frame_codec.hpp"
 #include "tests/net/protocol/vectors.hpp"
 #include "tests/support/encoding/hex.hpp"
@@ -330,7 +330,8 @@ struct meaning {
     result[has_url ? "url" : "token"] = device.target;
     if (device.kind == push_kind::webhook)
       result["secret"] = device.key;
-    if (device.kind == push_kind::webpush) { // compare sizes
+    // The vectors list only the key sizes.
+    if (device.kind == push_kind::webpush) {
       result["p256dh_bytes"] = device.key.size();
       result["auth_bytes"] = device.auth.size();
     }
@@ -691,8 +692,8 @@ json meaning_of(const std::string& bytes) {
   return result;
 }
 
-/// Parses the objects of clients, because CBOR does not keep spaces and
-/// escapes.
+/// Parses the embedded client JSON to compare it by value, because CBOR does
+/// not preserve whitespace and escapes.
 json by_value(json means) {
   for (auto& one : means) {
     for (const auto* name : {"body", "data"})

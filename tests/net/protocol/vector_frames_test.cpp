@@ -497,7 +497,7 @@ std::optional<frame::reply> directory_reply(const std::string& op,
   return page;
 }
 
-/// The replies to the commands of back ends.
+/// Builds the reply to a backend command from its vector.
 std::optional<frame::reply> backend_reply(const std::string& op,
                                           const json& from) {
   if (op == "user.put" || op == "user.info" || op == "user.remove"

@@ -1,4 +1,4 @@
-// Makes Markdown of Slack's markup, blocks and attachments.
+// Tests the conversion of Slack's markup, blocks and attachments to Markdown.
 #include "net/slack/emoji_codes.hpp"
 #include "net/slack/slack_text.hpp"
 

@@ -58,7 +58,7 @@ TEST_CASE_FIXTURE(connected,
   near->end_next_write_at_once();
   write(much);
   CHECK(ended == 0);
-  far.close(); // it has not read all bytes
+  far.close(); // the peer closes with unread data
   context.run();
   CHECK(ended == 1);
   CHECK(error);

@@ -1,5 +1,5 @@
-// Connects a server's socket to a client without a port. Both use one
-// io_context, so the test controls each step.
+// Connects a server socket to a client in memory. Both use one io_context, so
+// the test controls each step.
 #pragma once
 
 #include "net/socket/http_session.ipp"
@@ -21,7 +21,8 @@ namespace caucus::net::test {
 
 namespace beast = boost::beast;
 
-/// Records the events of a session. `greet` may answer when it opens.
+/// Records the events of a connection. `greet` may send frames when the
+/// connection opens.
 class recorder final : public session_events {
 public:
   void on_open(std::shared_ptr<frame_sink> where) override {
@@ -93,13 +94,14 @@ class session_rig : public session_acceptor {
 public:
   using stream = beast::test::stream;
 
-  /// Operation number `fail_at` of the server's socket fails. 0: none fails.
+  /// Makes I/O operation number `fail_at` on the server's socket fail. With 0,
+  /// none fails.
   explicit session_rig(std::size_t fail_at = 0, allowed_origins origins = {});
   ~session_rig() override;
 
   std::shared_ptr<session_events> accept() override;
 
-  /// Runs everything that is ready, and what follows from it.
+  /// Runs ready handlers until none is left.
   void run();
 
   /// Moves the I/O thread's clock forward.
@@ -143,7 +145,8 @@ private:
 
 } // namespace caucus::net::test
 
-// Compiled once, in session_rig_test.cpp, because it takes a minute.
+// Instantiated once, in session_rig_test.cpp, because compiling these templates
+// takes a minute.
 namespace caucus::net {
 
 extern template class http_session<test::memory_socket>;

@@ -1,4 +1,4 @@
-// Tests the pings and timeouts of a session.
+// Tests the pings and timeouts of a WebSocket connection.
 #include "net/socket/session_timer.hpp"
 
 #include <doctest/doctest.h>

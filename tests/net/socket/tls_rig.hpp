@@ -80,7 +80,7 @@ public:
     }
   }
 
-  /// Whether the node has closed the TLS session properly.
+  /// Whether the node has sent a TLS close_notify.
   bool dismissed() {
     (void)receive();
     return (SSL_get_shutdown(ssl_.get()) & SSL_RECEIVED_SHUTDOWN) != 0;

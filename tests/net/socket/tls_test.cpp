@@ -127,7 +127,7 @@ TEST_CASE_FIXTURE(rig, "data arrives in both directions") {
   who.send("hello");
   run();
   CHECK(std::string(room.data(), heard) == "hello");
-  // The socket joins small pieces into one record, but not large ones.
+  // The socket coalesces small buffers into one TLS record, but not large ones.
   const std::string large(50'000, 'x');
   const std::vector<asio::const_buffer> pieces{
     asio::buffer("ab", 2), asio::const_buffer{}, asio::buffer("cd", 2),

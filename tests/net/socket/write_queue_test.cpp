@@ -1,4 +1,4 @@
-// Tests the frames that wait for a socket.
+// Tests the queue of outgoing frames of a socket.
 #include "model/limits.hpp"
 #include "net/socket/write_queue.hpp"
 
@@ -132,7 +132,8 @@ TEST_CASE("no message overtakes the `heads` event that replaces older ones") {
   queue.push(message("g:1", 2, 1));
   take(queue);
   queue.written();
-  // There is room again, but the client does not know about message 2 yet.
+  // The queue has space again, but the client has not been notified of the
+  // dropped message 2 yet.
   CHECK(queue.push(message("g:1", 3, 1)) == pushed::degraded);
   auto frames = drain(queue);
   REQUIRE(frames.size() == 1);

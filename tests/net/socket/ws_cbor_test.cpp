@@ -1,4 +1,4 @@
-// Tests sessions with the subprotocol `caucus.v1.cbor`.
+// Tests WebSocket connections with the subprotocol `caucus.v1.cbor`.
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/cbor.hpp"
 #include "tests/net/socket/session_rig.hpp"

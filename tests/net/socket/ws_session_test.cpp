@@ -1,4 +1,4 @@
-// Tests WebSocket sessions, from the upgrade to the close.
+// Tests WebSocket connections, from the upgrade to the close.
 #include "tests/net/socket/session_rig.hpp"
 
 #include <doctest/doctest.h>
@@ -12,7 +12,8 @@ using test::session_rig;
 
 namespace {
 
-/// For tests that break the protocol, which Beast's client cannot do.
+/// A raw upgrade request, for tests that violate the protocol. Beast's client
+/// cannot do that.
 constexpr auto upgrade = "GET /ws HTTP/1.1\r\nHost: h\r\nUpgrade: websocket\r\n"
                          "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\n"
                          "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n";
@@ -117,7 +118,7 @@ TEST_CASE("reading pauses while the client does not read its answers") {
   };
   rig.send("a");
   rig.send("b");
-  // Nothing is lost: the server reads on after its answers have left.
+  // Nothing is lost: the server resumes reading once its responses are sent.
   CHECK(rig.owner->messages == std::vector<std::string>{"a", "b"});
   CHECK(rig.received.size() == 2);
 }
@@ -207,7 +208,7 @@ TEST_CASE("an idle client that answers pings stays connected") {
 
 TEST_CASE("a client that reads nothing is closed by the ping timeout") {
   session_rig rig;
-  rig.send_raw(upgrade); // it never reads
+  rig.send_raw(upgrade); // this client never reads
   REQUIRE(rig.owner->opened == 1);
   rig.owner->out->identified(std::chrono::hours{1});
   for (int i = 0; i < 100; ++i)
@@ -294,7 +295,8 @@ TEST_CASE(
     CHECK(rig.owner->opened <= 1);
     CHECK(rig.owner->out == nullptr);
     CHECK(rig.gauge.open() == 0);
-    // The session made fewer than `step` operations, so nothing failed.
+    // The loop ends with the first run that needs fewer than `step` operations,
+    // so that none fails.
     clean = rig.received.size() >= 3 && rig.owner->messages.size() == 2
             && rig.client->reason().code == 4000;
   }

@@ -1,5 +1,6 @@
-// Turns caucusd into caucusd-older, which pretends to know only the first
-// version. PRETEND_VERSION and PRETEND_SHARDS let it claim other numbers.
+// Turns caucusd into caucusd-older, which pretends to support only the first
+// cluster version. PRETEND_VERSION and PRETEND_SHARDS override its version and
+// shard count.
 #include "model/limits.hpp"
 #include "model/version.hpp"
 

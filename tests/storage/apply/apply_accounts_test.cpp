@@ -1,5 +1,5 @@
-// Tests who may claim an account, its origin, and how it records and revokes
-// what service keys have made.
+// Tests who may claim an account, the account's import origin, and how changes
+// made with an API key are recorded and revoked.
 #include "model/accounts/token_rule.hpp"
 #include "model/limits.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -82,7 +82,7 @@ TEST_CASE_FIXTURE(of_ann, "only the first claim of an account succeeds") {
   }
   SUBCASE("a token") {
     CHECK(by_token() == errc::none);
-    run(end_all_tokens{ann}); // a logout does not give the account up
+    run(end_all_tokens{ann}); // a logout does not release the claim
   }
   SUBCASE("a password") {
     CHECK(put({.password_hash = "old"}) == errc::none);
@@ -111,7 +111,8 @@ TEST_CASE_FIXTURE(of_ann, "nobody claims a disabled account or a service") {
 
 TEST_CASE_FIXTURE(of_ann, "after the removal of a password, only a newer "
                           "activation sets another") {
-  CHECK(by_activation(30) == errc::none); // its maker's clock was ahead
+  // The link was issued by a node whose clock was ahead.
+  CHECK(by_activation(30) == errc::none);
   put({.now_ms = 20, .password_hash = ""});
   CHECK(by_issuer() == errc::user_exists);
   CHECK(by_activation(15) == errc::user_exists);
@@ -176,7 +177,7 @@ TEST_CASE_FIXTURE(
   CHECK(login().tokens == before.tokens);
 }
 
-// -- what keys have made ------------------------------------------------------
+// -- changes made with API keys -----------------------------------------------
 
 TEST_CASE_FIXTURE(
   of_ann,
@@ -258,7 +259,8 @@ TEST_CASE_FIXTURE(
   "a fenced API key can create nothing, but a later key with its name can") {
   put({});
   run(fence_key{"thief", 5});
-  run(fence_key{"thief", 0}); // a slower clock does not lower the fence
+  // A node with a slower clock must not lower the revocation time.
+  run(fence_key{"thief", 0});
   const key_list heir{thief.front(), {"heir", 9}};
   CHECK(by_token(heir) == errc::forbidden);
   CHECK(add_device("spy", heir) == errc::forbidden);
@@ -269,7 +271,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(of_ann,
                   "an account at its token limit drops only expired tokens") {
   put({});
-  by_token(); // a claim and tokens
+  by_token(); // records two grants: the claim and the tokens
   for (unix_ms i = 2; i < unix_ms{limits::key_grants_max}; ++i)
     REQUIRE(by_token({{"shop", i}}) == errc::none);
   const auto last_valid
@@ -286,7 +288,8 @@ TEST_CASE_FIXTURE(of_ann,
                   "an SSO account is accessible only to its own identity") {
   sign_on first{.user = ann, .identity = "1", .creates = true, .claims = true};
   CHECK(run(first).fresh);
-  CHECK(run(first) == apply_result{}); // as after the loss of the link
+  // A repeated sign-on, as if the identity's link to the account was lost.
+  CHECK(run(first) == apply_result{});
   first.identity = "2";
   CHECK(run(first).error == errc::user_exists);
   CHECK(by_issuer() == errc::user_exists);

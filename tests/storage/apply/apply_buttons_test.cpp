@@ -1,4 +1,5 @@
-// Tests who may click, which click wins, and how votes are counted.
+// Tests who may click a message's button, which click wins, and how votes are
+// counted.
 #include "model/limits/jobs.hpp"
 #include "tests/fixtures/map_rows.hpp"
 
@@ -214,7 +215,7 @@ TEST_CASE_FIXTURE(buttons, "a retry of a send must have the same buttons") {
 
 TEST_CASE_FIXTURE(buttons, "a job deletes the votes of a large poll") {
   send(message_with(poll));
-  click(bob, "yes"); // another poll keeps its vote
+  click(bob, "yes"); // a vote in another poll, which must survive
   send(message_with(poll));
   for (std::size_t i = 0; i < limits::job_step_reactions.after + 5; ++i) {
     auto vote = click_of(user_id{"u" + std::to_string(i)}, "no");

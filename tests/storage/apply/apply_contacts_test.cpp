@@ -39,7 +39,8 @@ struct person : test::machine_fixture {
     return row<user_row>(keys.user(ann)).value().contacts;
   }
 
-  /// Notes that `watcher` has ann as a contact, or no longer.
+  /// Records that `watcher` has added Ann as a contact or, with `gone`, removed
+  /// her.
   apply_result note(const user_id& watcher, std::uint64_t version, bool gone) {
     return run(note_watcher{ann, {watcher, version, gone}});
   }
@@ -95,7 +96,7 @@ TEST_CASE_FIXTURE(person, "the number of contacts is limited") {
   for (std::size_t i = 0; i < limits::contacts_max; ++i)
     REQUIRE(add(name(i)).fresh);
   CHECK(add(bob).error == errc::too_large);
-  CHECK(add(name(1)) == apply_result{}); // is a contact already
+  CHECK(add(name(1)) == apply_result{}); // already a contact
   CHECK(remove(name(1)).fresh);
   CHECK(add(bob).fresh);
 }

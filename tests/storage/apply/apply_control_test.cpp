@@ -244,7 +244,7 @@ TEST_CASE_FIXTURE(of_control,
   CHECK(run(set_setting{"key/a", "two", "three"}).error == errc::conflict);
   CHECK(run(set_setting{"key/a", "two", "one"}).fresh);
   run(set_setting{"key/a", ""});
-  // A late note about its last use must not bring a removed key back.
+  // A late last-used update must not recreate a removed API key.
   CHECK(run(set_setting{"key/a", "three", "two"}).error == errc::conflict);
   CHECK_FALSE(row<setting_record>(keys.setting("key/a")));
 }
@@ -253,7 +253,7 @@ TEST_CASE_FIXTURE(of_control, "the number of keys is limited") {
   const auto name = [](std::size_t i) { return "key/" + std::to_string(i); };
   for (std::size_t i = 0; i < limits::keys_max; ++i)
     CHECK(run(set_setting{name(i), "x"}).fresh);
-  admit("a:1"); // does not forget the number
+  admit("a:1"); // another change to the map must preserve the key count
   CHECK(run(set_setting{name(limits::keys_max), "x"}).error == errc::too_large);
   CHECK(run(set_setting{name(0), "y"}).fresh);
   CHECK(run(set_setting{name(0), ""}).fresh);

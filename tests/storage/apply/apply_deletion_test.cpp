@@ -44,7 +44,7 @@ struct club : test::machine_fixture {
   message_id next() {
     return snowflake::make(snowflake::epoch_ms + ++last, node_id{1}, 0);
   }
-  /// The rows of the conversation, without the outbox.
+  /// Counts the conversation's remaining rows, except those in the outbox.
   std::size_t left() {
     std::size_t count = 0;
     for (const auto& [key, value] : rows.committed)
@@ -83,7 +83,7 @@ TEST_CASE_FIXTURE(club, "a deletion removes all rows and updates the members' "
   CHECK(done.fresh);
   CHECK(row<former_row>(keys.former(group))->head == message_seq{6});
   CHECK(done.outbox_rows == 2);
-  CHECK(left() == 1); // where it ended
+  CHECK(left() == 1); // only the row with the final seq remains
   CHECK(row<former_row>(keys.former(group))->head == message_seq{6});
   CHECK(work(before + 1).user == ann);
   CHECK(work(before + 2).user == bob);
@@ -116,7 +116,7 @@ TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
   CHECK(conv().ordinal == 0);
   CHECK(conv().reachable == 0);
   CHECK(work(works()).as<membership_row>()->version
-        == message_seq{7}); // above the deletion
+        == message_seq{7}); // higher than the seq of the deletion
   CHECK_FALSE(work(works()).as<membership_row>()->gone);
   CHECK_FALSE(row<former_row>(keys.former(group)));
   // Late commands for the old messages find nothing.
@@ -127,7 +127,8 @@ TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
   const auto said = say("one");
   CHECK(said.fresh);
   CHECK(test::position_in(said).seq == message_seq{8});
-  // A member who leaves at once has a newer version than the creation.
+  // The membership version of an immediate leave is higher than that of the
+  // creation.
   const auto gone = run(remove_people{group, bob, {bob}, next()});
   CHECK(test::position_in(gone).seq == message_seq{9});
   CHECK(work(works()).as<membership_row>()->version == message_seq{9});
@@ -150,8 +151,8 @@ TEST_CASE("a direct conversation can be deleted and begun again") {
   CHECK(shard.run(delete_conversation{direct, bot, true}).outbox_rows == 2);
   CHECK(create(cat).fresh);
   const auto said = say(cat, "1");
-  CHECK(test::position_in(said).seq
-        == message_seq{4}); // 2 deleted it, 3 created it
+  // Seq 2 deleted the conversation, and seq 3 created it again.
+  CHECK(test::position_in(said).seq == message_seq{4});
   CHECK(test::members_in(said) == std::vector{ann, cat});
 }
 

@@ -52,8 +52,8 @@ TEST_CASE_FIXTURE(
   CHECK(is_member(ann));
   CHECK_FALSE(is_member(bob));
   CHECK(work(1).user == ann);
-  CHECK(work(1).as<membership_row>()->peer
-        == ann); // so bob does not learn ann's presence
+  // The peer is Ann herself, so that Bob does not receive her presence.
+  CHECK(work(1).as<membership_row>()->peer == ann);
   CHECK(create(ann) == apply_result{});
 }
 

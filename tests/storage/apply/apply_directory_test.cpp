@@ -1,4 +1,4 @@
-// Behaviour of storage/apply/apply_directory.cpp.
+// Tests storage/apply/apply_directory.cpp.
 #include "model/limits/directory.hpp"
 #include "model/snowflake.hpp"
 #include "storage/format/directory_terms.hpp"
@@ -38,7 +38,8 @@ struct fixture : test::machine_fixture {
     return view.keys_in(keys.begin_of(table), keys.end_of_table(table)).size();
   }
 
-  /// Whether the index has the position at which a search shows the user.
+  /// Whether the index has the term under which a search for `text` lists the
+  /// user.
   bool finds(const user_id& user, std::string_view text) {
     const auto listing = row<listing_row>(keys.listing(user.value())).value();
     return view.exists(

@@ -78,9 +78,10 @@ TEST_CASE_FIXTURE(talk,
   CHECK(message(1).edited_ms == snowflake::time_of(message_id{last}));
   CHECK(message(1).cid == "c1");
   CHECK(entry(2).from == bob);
-  CHECK(content<edit_entry>(2) == edit_entry{first}); // without the body
+  // The stored edit entry has no body.
+  CHECK(content<edit_entry>(2) == edit_entry{first});
   auto told = entry(2);
-  told.seq = message_seq{2}; // on disk, it is in the key
+  told.seq = message_seq{2}; // on disk, the seq is part of the key
   told.content = edit_entry{first, "{\"a\":2}"};
   CHECK(test::content_of<entry_result>(done).entry == told);
   CHECK(conv().head == message_seq{2});
@@ -151,14 +152,14 @@ TEST_CASE_FIXTURE(talk,
   for (std::size_t i = 0; i < limits::reactions_max; ++i)
     CHECK(react(bob, std::to_string(i)).fresh);
   CHECK(react(bob, "more").error == errc::too_large);
-  CHECK(react(ann, "0").fresh); // this kind exists already
+  CHECK(react(ann, "0").fresh); // this reaction already exists
 }
 
 TEST_CASE_FIXTURE(talk, "the seqs of deleted messages are stored") {
   for (const auto* cid : {"c2", "c3"})
     run(append_message{group, bob, cid, "{}", {}, next()});
   erase(bob, message_seq{2});
-  erase(bob, message_seq{2}); // again
+  erase(bob, message_seq{2}); // a retry
   erase(ann, message_seq{3});
   const auto noted = row<deleted_row>(keys.deleted(group, 0));
   REQUIRE(noted);
@@ -170,8 +171,8 @@ TEST_CASE_FIXTURE(talk, "the seqs of deleted messages are stored") {
 TEST_CASE("deleted messages are counted across stored ranges") {
   deleted_row row;
   constexpr auto size = deleted_row::run_size;
-  row.add(size);         // the first of run 1
-  row.add(2 * size - 1); // its last
+  row.add(size);         // the first seq of range 1
+  row.add(2 * size - 1); // the last seq of range 1
   CHECK(row.count(1, 0, 10 * size) == 2);
   CHECK(row.count(1, size, 2 * size) == 1);
   CHECK(row.count(1, size - 1, size) == 1);
@@ -214,7 +215,8 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   const auto edit_as = [this](const char* cid, const char* body) {
     return run(edit_message{group, bob, first, body, next(), cid});
   };
-  CHECK(edit_as("c1", "{\"a\":4}").error == errc::conflict); // of a message
+  // A message already uses this cid.
+  CHECK(edit_as("c1", "{\"a\":4}").error == errc::conflict);
   const auto done = edit_as("e1", "{\"a\":2}");
   CHECK(done.fresh);
   CHECK(edit_as("e2", "{\"a\":3}").fresh);
@@ -222,7 +224,9 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   CHECK(again == apply_result{.content = test::position_in(done)});
   CHECK(message(1).body == "{\"a\":3}");
   CHECK(edit_as("e2", "{\"a\":4}").error == errc::conflict);
-  CHECK(edit_as("e1", "{\"a\":4}") == again); // its hash went with its text
+  // No conflict is detected, because the hash was removed with the replaced
+  // text.
+  CHECK(edit_as("e1", "{\"a\":4}") == again);
 }
 
 TEST_CASE_FIXTURE(
@@ -244,7 +248,7 @@ TEST_CASE_FIXTURE(talk, "a late retry does not restore a removed reaction") {
     return run(react_message{group, ann, first, "+1", on, next(), cid});
   };
   CHECK(react_as("r1", true).fresh);
-  CHECK(react_as("r2", true) == apply_result{}); // it exists already
+  CHECK(react_as("r2", true) == apply_result{}); // the reaction already exists
   CHECK(react_as("r3", false).fresh);
   for (const auto* late : {"r1", "r2"})
     CHECK_FALSE(react_as(late, true).fresh);

@@ -1,4 +1,4 @@
-// Tests the life of a file's row, and the quota.
+// Tests the life cycle of a file's row, and the storage quota.
 #include "model/limits/files.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"

@@ -1,4 +1,5 @@
-// Tests that incoming hooks are bounded, and that apply checks each post.
+// Tests that the number of incoming webhooks is limited, and that the state
+// machine validates each post.
 #include "model/limits/back_ends.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -17,7 +18,7 @@ namespace {
 const user_id ann{"ann"};
 const conv_id group{"g:1"};
 
-/// A group of Ann with one hook.
+/// Ann's group, with one incoming webhook.
 struct hooked_group : test::machine_fixture {
   hooked_group() : machine_fixture(shard_of(group)) {
     run(create_conversation{group, conv_kind::group, ann, "ops", {ann}, 7});

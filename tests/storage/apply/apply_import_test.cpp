@@ -1,4 +1,4 @@
-// Tests messages of the past, which a back end imports.
+// Tests historical messages that a backend imports.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -17,7 +17,7 @@ namespace {
 
 const user_id ann{"ann"};
 const user_id bob{"bob"};
-const user_id gone{"gone"}; // wrote long ago, and is in no conversation
+const user_id gone{"gone"}; // a former author who is in no conversation
 constexpr unix_ms long_ago = 1'500'000'000'000;
 
 struct conversation : test::machine_fixture {
@@ -46,7 +46,7 @@ struct conversation : test::machine_fixture {
   conversation_row row_now() {
     return row<conversation_row>(keys.conversation(conv)).value();
   }
-  /// As a reader computes it, but without deleted messages.
+  /// Computes the unread count as the reader does, but ignores deletions.
   std::uint64_t unread(const user_id& user) {
     const auto member = row<member_row>(keys.member(conv, user.value()));
     return row_now().ordinal - member.value().read_ordinal;
@@ -105,7 +105,7 @@ TEST_CASE_FIXTURE(group, "imported messages are not unread") {
   CHECK(unread(ann) == 0);
   write(bob, "new-2");
   CHECK(unread(ann) == 1);
-  // A deleted one must not be taken off the count of the others.
+  // Deleting an imported message must not lower the unread count.
   CHECK(run(delete_message{conv, ann, message_seq{3}, next()}).fresh);
   CHECK_FALSE(row<deleted_row>(keys.deleted(conv, 0)));
 }

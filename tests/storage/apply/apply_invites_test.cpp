@@ -1,4 +1,4 @@
-// Tests how invite links count their uses, and that they are bounded.
+// Tests how invite links count their uses, and that their number is limited.
 #include "model/limits/invites.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -17,7 +17,7 @@ const user_id bob{"bob"};
 const user_id cat{"cat"};
 const conv_id group{"g:1"};
 
-/// A closed group of Ann.
+/// A private group that Ann owns.
 struct club : test::machine_fixture {
   club() : machine_fixture(shard_of(group)) { create_group(); }
 
@@ -27,7 +27,7 @@ struct club : test::machine_fixture {
   message_id next_id() {
     return snowflake::make(snowflake::epoch_ms + ++count, node_id{1}, 0);
   }
-  /// Makes a link for one use, and sets `code`.
+  /// Creates a single-use invite, and sets `code`.
   errc invite(unix_ms now = 7) {
     do
       code = std::to_string(10'000'000 + ++count) + "abcdefghjkmn";

@@ -151,11 +151,12 @@ TEST_CASE_FIXTURE(
   CHECK_FALSE(queue().needs_purge(noon + in_ms(48h), 24h));
   say("a");
   edit("[1]");
-  // Later removals do not put it off.
+  // Later deletions do not postpone the purge.
   run(delete_conversation{group, ann, true, noon + in_ms(12h)});
   CHECK_FALSE(queue().needs_purge(noon + in_ms(11h), 24h));
   CHECK(queue().needs_purge(noon + in_ms(12h), 24h));
-  CHECK(queue().needs_purge(noon - in_ms(48h), 24h)); // a clock was ahead
+  // The deletion's time is in the future, so a clock was ahead.
+  CHECK(queue().needs_purge(noon - in_ms(48h), 24h));
   // One purge in each half of the interval is enough.
   CHECK_FALSE(queue().needs_purge(noon + in_ms(13h), 24h, noon + in_ms(12h)));
   CHECK(queue().needs_purge(noon + in_ms(24h), 24h, noon + in_ms(12h)));

@@ -1,4 +1,4 @@
-// Tests a user's list of conversations, and who may make it longer.
+// Tests a user's conversation list, and who may add to it.
 #include "model/limits.hpp"
 #include "tests/fixtures/results.hpp"
 #include "tests/storage/store_fixture.hpp"
@@ -22,7 +22,8 @@ struct fixture {
     return {.conv = conv_id{"g:" + std::to_string(number)}, .adder = adder};
   }
 
-  /// Puts Ann into groups until the adder may not. Returns their number.
+  /// Adds Ann to groups until `adder` reaches a limit. Returns the number of
+  /// groups.
   std::size_t fill(const user_id& adder) {
     const auto first = added;
     while (may_add(adder))

@@ -1,4 +1,5 @@
-// Tests the list of a user's logins, and which tokens and devices end with one.
+// Tests the list of a user's sessions, and which tokens and devices are revoked
+// with a session.
 #include "model/limits.hpp"
 #include "tests/fixtures/map_rows.hpp"
 
@@ -17,7 +18,7 @@ constexpr auto week = in_ms(limits::token_lifetime);
 using id_list = std::vector<std::uint64_t>;
 
 struct of_ann : test::machine_fixture {
-  /// `version`: that of the cluster when the account was created.
+  /// `version` is the cluster version at the time the account is created.
   explicit of_ann(version_number version = newest_version)
     : machine_fixture(shard_of(ann)) {
     cluster_version = version;
@@ -33,7 +34,7 @@ struct of_ann : test::machine_fixture {
     return run(record_login{ann, login, rule().epoch, by});
   }
 
-  /// Returns the login's newest token.
+  /// Returns the session's newest token.
   token_facts log_in(std::uint64_t id, unix_ms now = 10,
                      std::optional<token_facts> by = {}) {
     const auto result = record(id, now, by);
@@ -95,7 +96,7 @@ TEST_CASE_FIXTURE(of_ann,
   CHECK(rule().allows(other));
   CHECK(rule().ended.empty());
   CHECK(devices() == std::vector<std::string>{"desk"});
-  // These two were on their way.
+  // A refresh and a device registration were in flight when the session ended.
   CHECK(record(1, 40, second).error == errc::bad_token);
   CHECK(add_device("phone", second) == errc::forbidden);
   CHECK(run(end_login{ann, 1, 50}) == apply_result{});
@@ -146,7 +147,7 @@ TEST_CASE_FIXTURE(of_ann, "revoking all tokens empties the session list") {
   }
   CHECK_FALSE(row<logins_row>(keys.logins(ann)));
   CHECK(rule().login_ids.empty());
-  // This one's password was checked before.
+  // This login's password was verified before the revocation.
   CHECK(run(record_login{ann, {2}, 0}).error == errc::bad_token);
 }
 
@@ -192,7 +193,8 @@ TEST_CASE_FIXTURE(from_rc1, "one row represents the tokens that predate the "
   CHECK(devices().empty());
   CHECK(rule().allows(old_token));
   CHECK(rule().allows(own));
-  // A back end may make the tokens of the next epoch.
+  // In the next epoch, tokens without a session are valid again, because a
+  // backend may issue them.
   run(end_all_tokens{ann, 40});
   CHECK(rule().allows({99, 1}));
 }

@@ -1,4 +1,4 @@
-// Tests the commands for messages and marks.
+// Tests the Raft commands for messages and receipts.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -68,7 +68,7 @@ TEST_CASE_FIXTURE(chat,
   CHECK(kept->from == ann);
   CHECK(get<message_entry>(kept->content)
         == message_entry{"c1", first.body, first.mentions});
-  kept->seq = written.seq; // on disk, it is in the key
+  kept->seq = written.seq; // on disk, the seq is part of the key
   CHECK(kept == written);
   CHECK(kept->id == first.id);
 }
@@ -116,7 +116,8 @@ TEST_CASE_FIXTURE(chat, "each sender has its own cids") {
   CHECK(conv().head == message_seq{2});
 }
 
-/// Bob writes once a minute for this time, so that the log's clock moves.
+/// Advances the log's clock by `how_long`, by letting Bob send one message per
+/// minute.
 void pass(chat& where, unix_ms from, unix_ms how_long) {
   constexpr auto step = in_ms(limits::log_step_max);
   for (unix_ms t = step; t <= how_long; t += step)
@@ -158,7 +159,7 @@ TEST_CASE_FIXTURE(chat,
                   "a leader whose clock is days ahead does not expire cids") {
   constexpr unix_ms days = 8 * 24 * 3600 * 1000LL;
   const auto first = run(said(ann, "c1", "1"));
-  // The wrong clock and the right one take turns, again and again.
+  // Commands with the wrong and the correct time alternate repeatedly.
   for (int i = 0; i < 100; ++i) {
     CHECK(
       test::position_in(run(said(ann, "c1", "1", start + days + i * 1000))).seq
@@ -168,7 +169,7 @@ TEST_CASE_FIXTURE(chat,
           == test::position_in(first).seq);
     run(said(bob, "b" + std::to_string(i), "{}", start + i * 1000));
   }
-  // A cid that came with the wrong clock is remembered, too.
+  // A cid that was stored with the wrong time is deduplicated too.
   run(said(ann, "c2", "2", start + days));
   CHECK_FALSE(run(said(ann, "c2", "2", start)).fresh);
 }
@@ -189,7 +190,7 @@ TEST_CASE_FIXTURE(chat,
   auto ahead = said(ann, "c1", "1", start + 10'800'000);
   ahead.ts = start;
   CHECK(test::position_in(run(ahead)).ts == start);
-  CHECK(test::position_in(run(ahead)).ts == start); // again
+  CHECK(test::position_in(run(ahead)).ts == start); // a retry
   const auto kept = row<conv_entry>(keys.message(group, message_seq{1}));
   REQUIRE(kept);
   CHECK(kept->id == ahead.id);
@@ -219,13 +220,13 @@ TEST_CASE_FIXTURE(chat,
   CHECK(bobs().read == message_seq{2});
   CHECK(bobs().read_ordinal == 2);
   CHECK(bobs().shown == mark_pair{message_seq{1}, message_seq{1}});
-  // The same mark, but bob is no longer invisible.
+  // The same read position, but Bob is no longer invisible.
   CHECK(run(advance_mark{group, bob, message_seq{3}, message_seq{2}}).fresh);
   CHECK_FALSE(bobs().shown);
   CHECK_FALSE(
     run(advance_mark{group, bob, message_seq{3}, message_seq{2}}).fresh);
   run(advance_mark{group, bob, message_seq{3}, message_seq{3}, true});
-  run(said(bob, "c4", "{}")); // it moves the marks
+  run(said(bob, "c4", "{}")); // sending advances Bob's read position
   CHECK_FALSE(bobs().shown);
 }
 
@@ -286,8 +287,9 @@ TEST_CASE_FIXTURE(chat, "an append reads one row and writes each row once") {
   for (int i = 0; i < 100; ++i)
     apply(said(ann, std::to_string(i), "{}"));
   end_batch();
-  CHECK(rows.reads == 100); // the cid
-  // For each its row, its cid and its event; one conversation and one member.
+  CHECK(rows.reads == 100); // one cid lookup per message
+  // Each message writes its entry, its cid and its feed event. The conversation
+  // and the member are written once.
   CHECK(rows.writes == 300 + 2);
 }
 

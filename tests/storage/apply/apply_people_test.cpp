@@ -1,4 +1,4 @@
-// Tests the members of groups, their rights, and the rows for their shards.
+// Tests group members, their permissions, and the outbox rows for their shards.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -85,7 +85,7 @@ TEST_CASE_FIXTURE(club,
 
 TEST_CASE_FIXTURE(club, "members cannot add users to a private group") {
   CHECK(add(bob, {dan}).error == errc::forbidden);
-  CHECK(add(dan, {dan}).error == errc::conv_not_found); // a stranger
+  CHECK(add(dan, {dan}).error == errc::conv_not_found); // Dan is not a member
   CHECK(add(dan, {bob}).error == errc::conv_not_found);
   CHECK(open(bob).error == errc::forbidden);
   CHECK(open(ann).fresh);
@@ -104,7 +104,7 @@ TEST_CASE_FIXTURE(club,
   CHECK(run(append_message{group, bob, "c1", "{}", {}, next()}).error
         == errc::conv_not_found);
   CHECK(remove(cat, {ann}).error == errc::forbidden);
-  CHECK(remove(ann, {bob}) == apply_result{}); // he is not a member
+  CHECK(remove(ann, {bob}) == apply_result{}); // Bob is no longer a member
   CHECK(remove(ann, {cat}).fresh);
   CHECK(conv().member_count == 1);
   CHECK(add(ann, {bob}).fresh);
@@ -162,7 +162,7 @@ TEST_CASE_FIXTURE(club, "only removal by an admin bans a former member") {
   CHECK(add(bob, {bob}).fresh);
   remove(bob, {bob});
   remove(ann, {bob, dan});
-  CHECK_FALSE(row<mute_row>(keys.mute(group, dan))); // a stranger
+  CHECK_FALSE(row<mute_row>(keys.mute(group, dan))); // Dan was never a member
   for (const unix_ms until_ms : {INT64_MAX, unix_ms{0}})
     run(mute_member{group, ann, bob, until_ms, next()});
   CHECK(add(bob, {bob}).error == errc::forbidden);
@@ -231,8 +231,9 @@ TEST_CASE_FIXTURE(club, "the members of a direct conversation cannot change") {
         == errc::forbidden);
   CHECK(other.run(remove_people{direct, ann, {ann}, next()}).error
         == errc::forbidden);
+  // Non-members do not learn that the conversation exists.
   CHECK(other.run(add_people{direct, cat, {cat}, next()}).error
-        == errc::conv_not_found); // strangers do not learn that it exists
+        == errc::conv_not_found);
   CHECK(other.run(update_conversation{direct, ann, "t", {}, next()}).error
         == errc::forbidden);
   CHECK(
@@ -266,8 +267,9 @@ TEST_CASE("an older membership does not replace a newer one in a user's list") {
   CHECK(membership(0, false).fresh);
   CHECK_FALSE(membership(0, false).fresh);
   CHECK(membership(9, true).fresh);
+  // Version 5 arrives late.
   CHECK(membership(5, false)
-        == apply_result{.content = kept_result{message_seq{9}}}); // is late
+        == apply_result{.content = kept_result{message_seq{9}}});
   CHECK_FALSE(kept());
   CHECK(membership(12, false).fresh);
   CHECK(kept());

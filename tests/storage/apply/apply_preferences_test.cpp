@@ -1,4 +1,5 @@
-// Tests the rules of blocks and mentions that a real node rarely meets.
+// Tests edge cases of blocks and mentions that are hard to reach on a real
+// node.
 #include "model/limits.hpp"
 #include "tests/fixtures/map_rows.hpp"
 

@@ -1,5 +1,5 @@
-// Tests what services and admins may do in conversations that they are not in,
-// and groups that a back end has made.
+// Tests what services and admins may do in conversations of which they are not
+// members, and groups that a backend has created.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -30,7 +30,8 @@ struct conversation : test::machine_fixture {
     return snowflake::make(snowflake::epoch_ms + ++last, node_id{1}, 0);
   }
 
-  /// Runs a command of the service. `privileged`: with its rights.
+  /// Runs a command as the service. If `privileged` is false, the command lacks
+  /// the service's permissions.
   template <class Command>
   apply_result act(Command command, bool privileged = true) {
     command.conv = conv;
@@ -64,7 +65,7 @@ struct conversation : test::machine_fixture {
   unix_ms last = 1000;
 };
 
-/// A group of ann, its owner, and bob.
+/// A group with the owner Ann and the member Bob.
 struct owned : conversation {
   owned() : conversation(conv_id{"g:1"}) {
     run(create_conversation{conv, conv_kind::group, ann, "", {ann, bob}, 7});
@@ -101,7 +102,8 @@ TEST_CASE_FIXTURE(owned, "a service writes as anybody, member or not") {
   CHECK_FALSE(write(shop, "c1").fresh);
   CHECK(test::position_in(write(bob, "c1")).seq == message_seq{2});
   CHECK(member(bob)->last_sent == message_seq{2});
-  CHECK(member(bob)->read == message_seq{}); // the first one is still unread
+  // The first message is still unread.
+  CHECK(member(bob)->read == message_seq{});
   CHECK(member(ann)->read == message_seq{});
 }
 
@@ -155,7 +157,7 @@ TEST_CASE_FIXTURE(named, "a backend's group has no owner") {
   CHECK_FALSE(member(shop));
   CHECK(member(ann)->role == member_role::member);
   CHECK(change({ann, bob}, false).fresh);
-  CHECK(change({cat}, true).fresh); // the first one in an empty group
+  CHECK(change({cat}, true).fresh); // the first member of an empty group
   CHECK(member(cat)->role == member_role::member);
   CHECK(run(set_roles{conv, cat, {cat}, member_role::owner, next()}).error
         == errc::forbidden);

@@ -94,7 +94,7 @@ TEST_CASE_FIXTURE(person,
   set(device("a", "https://old/"));
   CHECK(set(device("a", "https://new/")).fresh);
   CHECK(devices() == 1);
-  // The old address is reported as dead, but the device has a new one already.
+  // The old endpoint is reported as dead, but the device already has a new one.
   CHECK_FALSE(set(device("a", "https://old/"), false).fresh);
   CHECK(devices() == 1);
   CHECK(set({.device = "a"}, false).fresh);
@@ -138,7 +138,7 @@ TEST_CASE_FIXTURE(person,
   CHECK(give_up(0, 1).empty());
   set(device("a"));
   CHECK(give_up(0, 1).size() == 1);
-  CHECK(give_up(0, 2).size() == 1); // it covers the first one
+  CHECK(give_up(0, 2).size() == 1); // the second failure replaces the first
   for (std::uint64_t i = 2; i <= limits::push_failures_max; ++i)
     CHECK(give_up(i, i + 1).size() == i);
   CHECK(give_up(90, 91).front().after == message_seq{2});
@@ -196,7 +196,7 @@ TEST_CASE_FIXTURE(
   "a message from just before the device was registered is pushed, too") {
   say();
   CHECK_FALSE(unpushed());
-  CHECK(reach(ann, 1, true).outbox_rows == 0); // the author has the message
+  CHECK(reach(ann, 1, true).outbox_rows == 0); // the author needs no push
   CHECK(reach(bob, 1, true).outbox_rows == 1);
   CHECK(unpushed().value().seq == message_seq{1});
 }

@@ -1,4 +1,4 @@
-// Tests users that a back end creates and changes.
+// Tests users that a backend creates and updates.
 #include "model/accounts/token_rule.hpp"
 #include "tests/fixtures/map_rows.hpp"
 
@@ -72,13 +72,14 @@ TEST_CASE_FIXTURE(of_ann, "a disabled user has no valid token and no device") {
   run(register_device{ann, {.device = "phone"}});
   const auto done = run(put_user{.user = ann, .disabled = true, .now_ms = 9});
   CHECK(done.fresh);
-  CHECK(done.outbox_rows == 1); // conversations learn that no push reaches her
+  // Ann's conversations are notified that she has no push device.
+  CHECK(done.outbox_rows == 1);
   CHECK_FALSE(row<devices_row>(keys.devices(ann)));
   CHECK(user().disabled);
   CHECK(credentials().tokens.disabled);
   CHECK_FALSE(credentials().tokens.allows({7, 0, 1, 0}));
   CHECK_FALSE(credentials().tokens.allows({7, 1, 10, 0}));
-  // Enabled again, she must log in anew.
+  // After being re-enabled, Ann must log in again.
   CHECK(run(put_user{.user = ann, .disabled = false}).fresh);
   CHECK_FALSE(user().disabled);
   CHECK_FALSE(credentials().tokens.allows({7, 0, 1, 0}));

@@ -1,4 +1,5 @@
-// Tests what a report keeps, for how long, and that reports are bounded.
+// Tests what an abuse report stores and for how long, and that the number of
+// reports is limited.
 #include "model/limits/reports.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -16,7 +17,7 @@ const user_id ann{"ann"};
 const user_id bob{"bob"};
 const conv_id group{"g:1"};
 
-/// A closed group of Ann.
+/// A private group that Ann owns.
 struct club : test::machine_fixture {
   club() : machine_fixture(shard_of(group)) {
     run(create_conversation{group, conv_kind::group, ann, "club", {ann}, 7});

@@ -1,4 +1,4 @@
-// Tests the commands for a user's second factor.
+// Tests the Raft commands for two-factor authentication.
 #include "model/limits/second_factor.hpp"
 #include "tests/fixtures/map_rows.hpp"
 

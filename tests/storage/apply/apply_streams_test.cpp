@@ -1,4 +1,5 @@
-// Tests appends and closes, and the rows of an open message.
+// Tests appending to and closing a streamed message, and its rows while it is
+// open.
 #include "model/limits.hpp"
 #include "tests/fixtures/map_rows.hpp"
 
@@ -21,7 +22,7 @@ std::string body_with(const std::string& text) {
   return std::string{empty_body}.insert(9, text);
 }
 
-/// Bob has begun a message with "Hi".
+/// Bob has started a streamed message with "Hi".
 struct answer : test::machine_fixture {
   answer() : machine_fixture(shard_of(group)) {
     run(create_conversation{group, conv_kind::group, ann, "", {ann, bob}, 7});

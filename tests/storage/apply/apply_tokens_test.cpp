@@ -43,7 +43,7 @@ TEST_CASE_FIXTURE(of_ann, "a revoked token is stored once, and expired ones "
   run(end_token{ann, 7, 100, 10});
   run(end_token{ann, 7, 100, 11});
   CHECK(kept().tokens.ended == std::vector<ended_token>{{7, 100}});
-  // Even a clock that is far ahead does not make ended tokens valid again.
+  // Even a clock that is far ahead does not make revoked tokens valid again.
   run(end_token{ann, 8, 200, 100});
   CHECK(kept().tokens.ended == std::vector<ended_token>{{7, 100}, {8, 200}});
   // Expired tokens make room for new ones.
@@ -85,7 +85,8 @@ TEST_CASE_FIXTURE(of_ann, "revoking too many single tokens revokes all") {
   CHECK(kept().tokens.epoch == 0);
   run(end_token{ann, 1000, 100, 10});
   CHECK(kept().tokens.epoch == 1);
-  // The epoch ended those too: the next log-out is a single one again.
+  // The new epoch also covers the individually revoked tokens, so their list is
+  // cleared and has space again.
   CHECK(kept().tokens.ended.empty());
 }
 

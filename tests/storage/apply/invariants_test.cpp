@@ -60,7 +60,7 @@ TEST_CASE_FIXTURE(checked_group, "a test aborts at a broken invariant") {
   if (child == 0) {
     const rlimit no_core{};
     ::setrlimit(RLIMIT_CORE, &no_core);
-    std::signal(SIGABRT, SIG_DFL); // doctest would report it
+    std::signal(SIGABRT, SIG_DFL); // otherwise doctest would report the abort
     end_batch();
     ::_exit(0);
   }

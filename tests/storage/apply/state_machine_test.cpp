@@ -40,14 +40,15 @@ const create_conversation create_group{group, conv_kind::group, bob,
 } // namespace
 
 TEST_CASE("a command is either for the control group or for the shards") {
-  // With empty names, a command for this shard fails, but not as unknown.
+  // A command with empty names fails in this shard, but not as an unknown
+  // command.
   const shard_id shard = shard_of(conv_id{});
   const auto try_all = [&]<class... Commands>(type_list<Commands...>) {
     const auto try_one = [&](const command& command) {
       CAPTURE(command.index());
       const auto here = test::machine_fixture{shard}.run(command);
       const auto control = test::machine_fixture{control_shard}.run(command);
-      // Exactly one of them knows it.
+      // Either the shard or the control group handles the command, never both.
       CHECK((here.error == errc::internal)
             != (control.error == errc::internal));
     };
@@ -70,7 +71,7 @@ TEST_CASE_FIXTURE(of_ann, "a new user gets a row and credentials") {
 
 TEST_CASE_FIXTURE(of_ann, "a taken user name stays with its owner") {
   apply(create_user{ann, "Ann", "hash", 5});
-  // This holds in the same batch and in a later one.
+  // The name is rejected both in the same batch and in a later one.
   CHECK(apply(create_user{ann, "Eve", "evil", 6}).error == errc::user_exists);
   end_batch();
   CHECK(run(create_user{ann, "Eve", "evil", 6}).error == errc::user_exists);
@@ -94,7 +95,7 @@ TEST_CASE_FIXTURE(of_ann, "the latest report about being online wins") {
   CHECK(row<user_row>(keys.user(ann))->status == presence_status::away);
   CHECK(row<online_row>(keys.online("ann")));
   CHECK_FALSE(run(set_last_seen{ann, 9, presence_status::online}).fresh);
-  // An older time, but the user is offline now.
+  // The status changes even though the report has an older time.
   CHECK(run(set_last_seen{ann, 3, presence_status::offline}).fresh);
   CHECK(row<user_row>(keys.user(ann))->status == presence_status::offline);
   CHECK(row<user_row>(keys.user(ann))->last_seen_ms == 9);
@@ -111,10 +112,11 @@ TEST_CASE_FIXTURE(of_ann,
   CHECK(run(choose_status{ann, invisible, 7}).fresh);
   CHECK_FALSE(run(choose_status{ann, invisible, 8}).fresh);
   CHECK(row<user_row>(keys.user(ann))->status == invisible);
-  CHECK(row<user_row>(keys.user(ann))->last_seen_ms == 7); // when ann hid
+  // The time when Ann became invisible.
+  CHECK(row<user_row>(keys.user(ann))->last_seen_ms == 7);
   run(set_last_seen{ann, 7, presence_status::offline});
   CHECK(row<user_row>(keys.user(ann))->chosen == invisible);
-  // The sender did not know the new choice yet.
+  // This report was sent before its sender saw the newly chosen status.
   run(set_last_seen{ann, 7, presence_status::online});
   CHECK(row<user_row>(keys.user(ann))->status == invisible);
   CHECK(run(choose_status{ann, presence_status::offline, 9}).error
@@ -259,7 +261,8 @@ TEST_CASE("a user's written bytes are summed up for each day") {
   CHECK(written() == std::pair{std::uint32_t{7}, std::uint64_t{101}});
   CHECK(count(8, 99) == errc::none);
   CHECK(written() == std::pair{std::uint32_t{8}, std::uint64_t{99}});
-  // A leader's clock was 8 days ahead. Its day must not last for 8 days.
+  // A leader's clock was 8 days ahead. The quota used on that future day must
+  // not block the user for 8 days.
   CHECK(count(16, 100) == errc::quota_exceeded);
   CHECK(count(8, 1) == errc::none);
 }
@@ -276,7 +279,8 @@ TEST_CASE("a time in the future is corrected once the clock is right") {
   };
   CHECK(seen(now + days_8) == now + days_8);
   CHECK(seen(now) == now);
-  CHECK(seen(now - 1000) == now); // it was overtaken
+  // A slightly older time is a reordered report, and is ignored.
+  CHECK(seen(now - 1000) == now);
 }
 
 } // namespace state_machine_test

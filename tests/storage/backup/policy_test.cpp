@@ -1,4 +1,4 @@
-// Tests when a node backs up, and which backups stay.
+// Tests when a node takes a backup, and which backups are retained.
 #include "storage/backup/policy.hpp"
 
 #include <doctest/doctest.h>
@@ -24,7 +24,7 @@ TEST_CASE("the newest backups stay, and the last one of earlier days") {
     add(hours);
   CHECK(add(100) == "100 99 95 71 ");
   CHECK(add(9000) == "9000 100 95 ");
-  add(9001); // from here on they are behind
+  add(9001); // the backups from here on have shards that are out of date
   CHECK(add(9002) == "9002 9001 9000 100 95 ");
 }
 
@@ -39,7 +39,7 @@ TEST_CASE("other nodes take over backups only if the last writer stays down") {
   newest.writer = other;
   CHECK(due() == hour + 6 * minute);
   CHECK(due({other, 2 * hour}) == 2 * hour + minute);
-  CHECK(due({other, hour}, minute) == 0); // its clock is ahead
+  CHECK(due({other, hour}, minute) == 0); // the other node's clock is ahead
   newest.behind = {shard_id{1}};
   CHECK(due() == 0);
 }

@@ -52,7 +52,8 @@ struct memory_store final : files::object_store {
     return {};
   }
 
-  /// Does not count the idle shards.
+  /// Counts one store operation towards the interruption. Operations on idle
+  /// shards do not count.
   void step(const std::string& name) {
     if ((name.find("shard-") == name.npos
          || name.find(folder_of(shard_of(group))) != name.npos)
@@ -105,7 +106,7 @@ struct rig {
     REQUIRE(db->log().write({&job, 1}).ok());
   }
 
-  /// Returns the bytes that were sent.
+  /// Takes a backup. Returns the number of bytes uploaded.
   std::uint64_t back_up(std::uint16_t node = 0) {
     const auto before = target.sent_bytes();
     std::optional<storage::frozen_store> frozen;
@@ -208,7 +209,7 @@ TEST_CASE_FIXTURE(
     try {
       back_up(1);
     } catch (const crash&) {
-    } catch (const damage&) { // its parent was pruned
+    } catch (const damage&) { // the other writer pruned the parent backup
     }
     const auto left = std::exchange(store->steps_left, 0);
     check_kept();

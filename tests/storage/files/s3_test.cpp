@@ -1,5 +1,5 @@
-// Tests the addresses of buckets, and the meaning of their answers.
-// `./dev check s3` tests the requests.
+// Tests the parsing of bucket URLs and S3 responses. `./dev check s3` tests the
+// requests.
 #include "storage/files/s3_answer.hpp"
 #include "storage/files/store_url.hpp"
 

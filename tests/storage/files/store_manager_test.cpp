@@ -1,5 +1,5 @@
-// Tests how nodes agree on a store, move files and restore them, with real
-// folders.
+// Tests how nodes agree on a file store, migrate files and restore them, with
+// real directories.
 #include "storage/files/backup.hpp"
 #include "storage/files/digest.hpp"
 #include "storage/files/store_manager.hpp"
@@ -17,7 +17,8 @@ std::string name_for(const std::string& text) {
   return sha256_hex(text) + "-1";
 }
 
-/// Stands in for the keepers and the control group. Node 0 leads.
+/// Simulates each node's file store actor and the control group. Node 0 is the
+/// leader.
 struct rig {
   struct member {
     std::shared_ptr<guarded_store> store;

@@ -9,7 +9,7 @@
 #include <vector>
 
 namespace caucus::test {
-std::uint64_t seed(); // tests/main.cpp
+std::uint64_t seed(); // defined in tests/main.cpp
 } // namespace caucus::test
 
 namespace records_test {
@@ -214,8 +214,8 @@ TEST_CASE("rows are the same after encoding and decoding, except for the key's "
 }
 
 TEST_CASE("the encoding of a row never changes") {
-  // Fails too if a struct's fields change their order. After adding a field at
-  // the end, put the new number here.
+  // This also fails if a struct's fields are reordered. After appending a
+  // field, update the hash.
   std::string all;
   for (const auto& one : samples())
     all += one.value;

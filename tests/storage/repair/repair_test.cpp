@@ -100,7 +100,7 @@ struct damaged_node : test::folder {
     std::ofstream{file, std::ios::binary} << bytes;
   }
 
-  /// Repairs the folder and opens the result.
+  /// Repairs the data directory and opens the result.
   std::unique_ptr<database> repaired(repair_report& report) {
     const auto to = dir.path() / "new";
     report = repair(dir.path(), to);
@@ -112,7 +112,8 @@ struct damaged_node : test::folder {
     shard_log log;
     const auto status = opened->log().load(shard, log);
     REQUIRE_MESSAGE(status.ok(), status.error);
-    REQUIRE(log.snapshot); // the log begins anew behind the tables
+    // The Raft log restarts from a snapshot of the tables.
+    REQUIRE(log.snapshot);
     CHECK((log.entries.empty() ? log.snapshot->index : log.entries.back().index)
           == log_index{count + 2});
     return opened;
@@ -156,9 +157,11 @@ TEST_CASE_FIXTURE(damaged_node, "a few damaged bytes in the log lose nothing") {
   const auto found = messages(*db);
   CAPTURE(told);
   CHECK(found.size() == count);
-  CHECK(intact(found) == count); // the other copy was intact
+  // Each message is in both the Raft log and the tables, and one copy was
+  // intact.
+  CHECK(intact(found) == count);
   CHECK(says(report.mended, "damaged in the middle"));
-  refuses("is damaged"); // the old folder is unchanged
+  refuses("is damaged"); // the original directory is unchanged
 }
 
 TEST_CASE_FIXTURE(damaged_node,
@@ -169,7 +172,7 @@ TEST_CASE_FIXTURE(damaged_node,
   const auto found = messages(*db);
   CHECK(found.size() == count); // lost messages keep their seq
   CHECK(intact(found) < count);
-  // A block of RocksDB's logs has 32 KiB. At most three blocks are damaged.
+  // A block of RocksDB's WAL has 32 KiB. At most three blocks are damaged.
   CHECK(intact(found) > count - 3 * 32 * 1024 / 500);
   CHECK(
     says(report.gone, "shard " + std::to_string(shard.value()) + ": entries "));
@@ -188,7 +191,8 @@ TEST_CASE_FIXTURE(damaged_node,
                   "a loss right after the beginning of a log is reported") {
   repair_report report;
   {
-    const auto db = repaired(report); // its log begins after the old entries
+    // The repaired Raft log begins after the old entries.
+    const auto db = repaired(report);
     for (const std::uint64_t i : {count + 1, count + 2})
       write(*db, i + 2,
             append_message{group, ann, std::to_string(i), body(i), {}, id(i)});
@@ -208,7 +212,7 @@ TEST_CASE_FIXTURE(damaged_node,
     std::string old;
     REQUIRE(rocks.db->Get({}, rocks.data, key, &old).ok());
     write(*db, count + 3, delete_conversation{group, ann, true});
-    // As if damage had hidden that this row was deleted.
+    // Simulate corruption that has lost the deletion of this row.
     REQUIRE(rocks.db->Put({}, rocks.data, key, old).ok());
   }
   const auto to = dir.path() / "new";
@@ -280,7 +284,7 @@ TEST_CASE_FIXTURE(damaged_node,
 
 TEST_CASE_FIXTURE(damaged_node,
                   "a missing table loses only the data that nothing else has") {
-  open_good(); // moves the log into tables
+  open_good(); // flushes the WAL to SST files
   std::filesystem::remove(newest(".sst"));
   refuses("is damaged");
   repair_report report;

@@ -1,4 +1,4 @@
-// Behaviour of storage/restore/reconcile.hpp.
+// Tests storage/restore/reconcile.hpp.
 #include "storage/restore/reconcile.hpp"
 #include "tests/storage/store_fixture.hpp"
 
@@ -17,7 +17,8 @@ const user_id ann{"ann"};
 const user_id bob{"bob"};
 const conv_id group{"g:1"};
 
-/// Shards that hear nothing of each other, as if the receiver were older.
+/// Shards whose outbox rows are never delivered, as if the receiving shard had
+/// been restored from an older backup.
 struct uneven_shards {
   uneven_shards() {
     commit(ann, create_user{ann});
@@ -116,7 +117,8 @@ TEST_CASE_FIXTURE(uneven_shards, "the rest of a lost conversation is deleted") {
   store.put(keys.member(group, bob), member_row{});
   store.put(message, conv_entry{.id = message_id{9}, .from = bob});
   commit(bob, put_membership{bob, {.conv = group}});
-  // The rest of the log may have asked for it.
+  // The surviving part of the Raft log may contain a deletion of the
+  // conversation.
   store.commit(shard_of(group), delete_conversation{group, ann, true});
   reconcile();
   CHECK_FALSE(state.conversation(group));
@@ -133,7 +135,7 @@ TEST_CASE_FIXTURE(uneven_shards, "blocks, watchers and push reachability are "
   commit(ann, set_block{ann, bob, true});
   commit(ann, add_contact{ann, bob});
   commit(ann, register_device{ann, {"phone", push_kind::fcm, "token"}});
-  // Bob's shard has forgotten these.
+  // Bob's shard has lost the rows from which these were derived.
   commit(ann, note_block{bob, ann, true, 500});
   commit(ann, note_watcher{ann, {bob, 501}});
   commit(group, note_reach{group, bob, 502, true});

@@ -23,7 +23,8 @@ TEST_CASE("contacts are listed in pages, and watchers while they watch") {
   CHECK(store.contacts_of(ann, "bob", 1) == names{user_id{"cat"}});
   CHECK(store.contacts_of(ann, "dan", 9).empty());
   CHECK(store.contacts_of(bob, "", 9).empty());
-  const auto rows = store.outbox(shard_of(ann), 1, 9); // after the `newcomer`
+  // Skips the `newcomer` row.
+  const auto rows = store.outbox(shard_of(ann), 1, 9);
   REQUIRE(rows.size() == 3);
   CHECK(rows[1].user == bob);
   CHECK(std::get<watcher_row>(rows[1].work) == watcher_row{ann, 0, false});

@@ -1,6 +1,6 @@
-// A disk whose power fails at the Nth write. This write is incomplete and all
-// later ones fail. Unsynced data may be lost. Creating, renaming and deleting
-// files is durable at once, as with a journal.
+// A disk whose power fails at the Nth write. That write is torn, and all later
+// writes fail. Unsynced data may be lost. Creating, renaming and deleting files
+// is durable immediately, as on a journalling file system.
 #pragma once
 
 #include <rocksdb/env.h>
@@ -17,7 +17,7 @@
 
 namespace caucus::test {
 
-/// Controls the power and knows what was synced. Thread safe, because RocksDB
+/// Controls the power and tracks what was synced. Thread safe, because RocksDB
 /// writes from its own threads.
 class power {
 public:
@@ -76,7 +76,7 @@ public:
     files_.erase(file);
   }
 
-  /// Cuts each file at a random place after its synced part.
+  /// Truncates each file at a random offset after its synced part.
   void lose(rocksdb::FileSystem& below, std::mt19937_64& random) {
     std::lock_guard guard{mutex_};
     for (auto& [file, extent] : files_) {
@@ -157,7 +157,7 @@ public:
     return rocksdb::IOStatus::OK(); // only a hint: nothing becomes durable
   }
 
-  // Like real files. `SyncWAL` needs it.
+  // True for real files too. `SyncWAL` requires it.
   bool IsSyncThreadSafe() const override { return true; }
 
 private:
@@ -215,7 +215,8 @@ private:
   power& power_;
 };
 
-/// RocksDB sleeps for a second after each failed flush. This one does not.
+/// An Env that never sleeps. RocksDB would otherwise sleep for a second after
+/// each failed flush.
 class sleepless_env final : public rocksdb::EnvWrapper {
 public:
   explicit sleepless_env(const std::shared_ptr<rocksdb::FileSystem>& files)

@@ -1,4 +1,4 @@
-// Tests that a damaged data folder is refused.
+// Tests that a corrupt data directory is rejected.
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
 #include "tests/storage/folder_fixture.hpp"
@@ -128,7 +128,8 @@ TEST_CASE_FIXTURE(folder, "a flipped bit in a table is detected") {
     REQUIRE(handles.db->Flush({}, handles.raft).ok());
   }
   flip_bit(newest(dir, ".sst"), 20); // in the first row
-  auto db = open_good();             // it reads tables only when needed
+  // Opening succeeds, because SST files are read lazily.
+  auto db = open_good();
   shard_log found;
   CHECK_FALSE(db->log().load(shard, found).ok());
 }

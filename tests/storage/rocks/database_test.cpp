@@ -169,7 +169,7 @@ TEST_CASE("compaction drops only old dedupe rows") {
       = rocksdb::BottommostLevelCompaction::kForce;
     REQUIRE(handles.db->CompactRange(all, handles.data, nullptr, nullptr).ok());
   };
-  // The log's own time counts. A clock that jumps does not age anything.
+  // Rows age by the log's clock, so a jump of the wall clock expires nothing.
   apply(group, said("new", start + 2 * age_max));
   compact();
   CHECK(has("old"));

@@ -18,7 +18,8 @@ namespace {
 const std::vector<conv_id> groups{conv_id{"g:1"}, conv_id{"g:10"},
                                   conv_id{"g:2"}};
 
-/// Members of a few groups, in the tables and in a plain map: key -> mark.
+/// Members of a few groups, kept both in the tables and in a plain map from key
+/// to read position.
 struct members : test::machine_fixture {
   explicit members(std::uint32_t seed)
     : machine_fixture(shard_id{3}), random(seed) {}

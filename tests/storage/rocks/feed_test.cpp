@@ -32,7 +32,7 @@ struct feed_fixture {
     return {group, ann, cid, "{}", {}, id_at(1000)};
   }
 
-  /// The rows from `from` on: the kind as a number, and the seq.
+  /// Returns the rows from `from` on, each as its numeric kind and its seq.
   std::string rows(feed_position from = 0, std::size_t limit = 100) {
     std::string text;
     for (const auto& row : store.feed(home, from, limit))
@@ -54,8 +54,9 @@ TEST_CASE_FIXTURE(feed_fixture, "each entry of a conversation has an event") {
   apply(group, said("a")); // a retry
   apply(group,
         edit_message{group, ann, message_seq{1}, "{\"a\":1}", id_at(2000)});
-  apply(group, edit_message{group, bob, message_seq{1}, "{\"a\":2}",
-                            id_at(2000)}); // may not
+  // Rejected, because Bob is not the author.
+  apply(group,
+        edit_message{group, bob, message_seq{1}, "{\"a\":2}", id_at(2000)});
   apply(group, advance_mark{group, bob, message_seq{1}, message_seq{1}});
   CHECK(rows() == "1:0 0:1 0:2 ");
   const auto all = store.feed(home, 0, 100);
@@ -70,7 +71,7 @@ TEST_CASE_FIXTURE(feed_fixture, "each entry of a conversation has an event") {
 
 TEST_CASE_FIXTURE(feed_fixture, "a new user has an event") {
   apply(bob, create_user{bob, "Bob", "", 8});
-  apply(bob, create_user{bob, "Bob", "", 9}); // exists
+  apply(bob, create_user{bob, "Bob", "", 9}); // the user already exists
   const auto all = store.feed(shard_of(bob), 0, 100);
   const auto count = shard_of(bob) == home ? 2U : 1U;
   REQUIRE(all.size() == count);
@@ -101,7 +102,8 @@ TEST_CASE_FIXTURE(feed_fixture, "a changed user has an event") {
   const auto before = count();
   apply(bob, put_user{.user = bob, .name = "Bob", .now_ms = 8});
   CHECK(count() == before + 1);
-  apply(bob, put_user{.user = bob, .name = "Bob", .now_ms = 9}); // the same
+  // Changes nothing.
+  apply(bob, put_user{.user = bob, .name = "Bob", .now_ms = 9});
   CHECK(count() == before + 1);
   apply(bob, put_user{.user = bob, .name = "Bobby", .now_ms = 10});
   CHECK(count() == before + 2);
@@ -131,7 +133,8 @@ TEST_CASE_FIXTURE(feed_fixture, "each imported message has an event") {
   for (unix_ms i = 0; i < 3; ++i)
     past.messages.push_back({.id = id_at(5000 + i),
                              .from = user_id{"gone"},
-                             .cid = std::to_string(i % 2), // the last: again
+                             // The last message repeats a cid.
+                             .cid = std::to_string(i % 2),
                              .body = "{}",
                              .ts = 1'500'000'000'000});
   apply(home, {past, said("a")});
@@ -141,7 +144,8 @@ TEST_CASE_FIXTURE(feed_fixture, "each imported message has an event") {
   CHECK(all[1].position == position_of(second, 0));
   CHECK(all[2].position == position_of(second, 0, 1));
   CHECK(all[3].position == position_of(second, 1));
-  // The event has the import's time, so a reader who begins then finds it.
+  // The event has the time of the import, so a reader that starts at that time
+  // finds it.
   CHECK(all[1].at_ms == snowflake::epoch_ms + 5000);
 }
 
@@ -151,7 +155,8 @@ TEST_CASE_FIXTURE(feed_fixture, "old events can be deleted") {
   CHECK(apply(home, {trim_feed{second}}).at(0).fresh);
   CHECK(rows() == "0:2 0:3 ");
   CHECK(store.bounds_of_feed(home) == feed_bounds{second, false});
-  // Going back changes nothing, and nothing is deleted in advance.
+  // Trimming to an earlier position changes nothing, and trimming never deletes
+  // future events.
   CHECK_FALSE(apply(home, {trim_feed{5}}).at(0).fresh);
   CHECK(apply(home, {trim_feed{feed_end}, said("d")}).at(0).fresh);
   CHECK(rows() == "0:4 ");
@@ -168,7 +173,8 @@ TEST_CASE_FIXTURE(feed_fixture,
   CHECK(apply(home, {trim_feed{}}).at(0).fresh);
   apply(group, said("d"));
   CHECK(rows() == "0:4 ");
-  // A cursor from before the gap must not pass it.
+  // The feed now begins after the gap, so that an older cursor cannot silently
+  // skip it.
   CHECK(store.bounds_of_feed(home)
         == feed_bounds{position_of(log_index{5}, 0), false});
 }

@@ -37,7 +37,8 @@ TEST_CASE_FIXTURE(two_nodes,
   from.change("four voters");
   CHECK(offer(1) == meta);
   CHECK(from.snapshots.held(shard) == meta.index);
-  // The log after it is gone, so the other node needs a newer one.
+  // Once the log after a snapshot is compacted, the other node needs a newer
+  // snapshot.
   auto newer = offer(2, log_index{meta.index.value() + 1});
   CHECK(newer.index == log_index{4});
   CHECK(newer.configuration == "four voters");
@@ -100,7 +101,7 @@ TEST_CASE_FIXTURE(two_nodes, "the number of frozen states is limited") {
       from.snapshots.offer(shard_id{other}, {}, 0);
       ++i;
     }
-  auto meta = offer(0); // it still gets an answer
+  auto meta = offer(0); // an offer is still returned at the limit
   chunk_rows rows;
   CHECK_FALSE(from.snapshots.held(shard));
   CHECK_FALSE(from.snapshots.read(shard, meta.index, "", 0, rows));
@@ -125,9 +126,10 @@ TEST_CASE_FIXTURE(
   }
   offer(3);
   CHECK(from.snapshots.held(shard));
-  CHECK(from.snapshots.held(others[0])); // nobody has read it yet
+  CHECK(from.snapshots.held(others[0])); // this snapshot has not been read yet
   CHECK(from.snapshots.held(others[1]));
-  CHECK_FALSE(from.snapshots.held(others[2])); // it was read the longest ago
+  // This snapshot was the least recently read.
+  CHECK_FALSE(from.snapshots.held(others[2]));
 }
 
 TEST_CASE_FIXTURE(two_nodes, "an empty shard can be fetched, too") {

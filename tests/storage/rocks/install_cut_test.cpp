@@ -1,6 +1,6 @@
-// Cuts the power at each write while a replica receives a snapshot. After that
-// it must have either the old state or the new one, never a mix, and must be
-// able to continue.
+// Cuts the power at each write while a replica receives a snapshot. Afterwards,
+// the replica must have either the old state or the new state, never a mix, and
+// must be able to continue.
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "tests/storage/rocks/cut_disk.hpp"
@@ -15,7 +15,7 @@
 #include <vector>
 
 namespace caucus::test {
-std::uint64_t seed(); // tests/main.cpp
+std::uint64_t seed(); // defined in tests/main.cpp
 } // namespace caucus::test
 
 namespace install_cut_test {
@@ -26,7 +26,8 @@ using test::snapshot_side;
 
 namespace {
 
-using rows = std::map<std::string, std::string>; // without shard and generation
+// The keys omit the shard and the generation.
+using rows = std::map<std::string, std::string>;
 
 const shard_id shard = snapshot_side::shard;
 
@@ -34,7 +35,7 @@ std::unique_ptr<database> open_on(rocksdb::Env* env) {
   return database::open({.dir = "/caucus"}, env).value_or(nullptr);
 }
 
-/// Returns the valid tables of the shard. There must be no others.
+/// Returns the shard's rows. Checks that they all belong to one generation.
 rows tables_of(const rocks_handles& handles) {
   rows found;
   data_generation only;
@@ -82,8 +83,8 @@ struct other_node {
 
   snapshot_side side;
   int said = 0;
-  rows few;  // at entry 5
-  rows many; // at `meta`
+  rows few;  // the tables at entry 5
+  rows many; // the tables at `meta`
   snapshot_meta meta;
   std::vector<std::string> chunks;
 };
@@ -97,7 +98,7 @@ public:
   life(const other_node& other, test::cut_disk& disk)
     : other_(other), disk_(disk) {}
 
-  /// Returns true if it ran to the end.
+  /// Returns true if all steps finished before the power cut.
   bool run() {
     auto db = open_on(disk_.env());
     return db && begin(*db) && stage(*db) && install(*db) && go_on(*db)
@@ -174,8 +175,8 @@ private:
     return db.snapshots().complete(shard);
   }
 
-  // Another shard's sync also makes the staged rows durable. So the cut can
-  // only lose what the install itself has written.
+  // A sync for another shard would also make the staged rows durable. Sync
+  // first, so that the power cut can lose only the install's own writes.
   bool install(database& db) {
     if (!db.log().sync().ok())
       return false;
@@ -234,15 +235,16 @@ private:
 
   const other_node& other_;
   test::cut_disk& disk_;
-  bool created_ = false; // certainly
+  bool created_ = false; // known to be durable
   bool installing_ = false;
-  bool installed_ = false; // certainly
+  bool installed_ = false; // known to be durable
   bool appended_ = false;
   bool dropping_ = false;
-  bool dropped_ = false; // certainly
+  bool dropped_ = false; // known to be durable
 };
 
-/// Returns whether everything was done before the cut.
+/// Runs the scenario with a power cut at write `cut`, and checks the recovery.
+/// Returns whether the scenario finished before the cut.
 bool live_and_check(const other_node& other, std::uint64_t cut,
                     std::uint64_t seed) {
   test::cut_disk disk{seed};
@@ -281,7 +283,8 @@ TEST_CASE("an incomplete install is undone, wherever it stopped") {
   test::cut_disk whole{test::seed()};
   life untroubled{other, whole};
   REQUIRE(untroubled.run());
-  // Background writes happen a little earlier or later each time.
+  // Also try neighbouring writes, because the timing of background writes
+  // varies.
   const auto begin = untroubled.install_begin - 1;
   for (auto cut = begin; cut <= untroubled.install_end + 1; ++cut)
     for (std::uint64_t round = 0; round < 4; ++round) {

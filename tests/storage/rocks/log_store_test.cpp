@@ -148,7 +148,8 @@ TEST_CASE_FIXTURE(log_fixture,
     {.shard = shard, .entries = {entry(2, 1, "a"), entry(4, 1, "b")}}};
   CHECK_FALSE(log.write(hole).ok());
   CHECK(load().entries.size() == 1);
-  write({.entries = {entry(5, 1, "x")}}); // this store does not know the end
+  // The write succeeds, because the store does not track where the log ends.
+  write({.entries = {entry(5, 1, "x")}});
   shard_log found;
   auto status = log.load(shard, found);
   CHECK(status.error
@@ -187,7 +188,7 @@ TEST_CASE_FIXTURE(log_fixture, "a dropped replica leaves nothing behind") {
   CHECK(found.entries.empty());
   CHECK(state.applied(shard) == log_index{});
   CHECK_FALSE(state.user(ann));
-  // The neighbour keeps its data, and no old data returns.
+  // The neighbouring shard keeps its data, and a new replica sees no old data.
   REQUIRE(log.load(shard_id{8}, found).ok());
   CHECK(found.replica == replica_id{43});
   REQUIRE(log.create(shard, replica_id{45}, nullptr).ok());

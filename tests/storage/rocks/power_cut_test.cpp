@@ -16,7 +16,7 @@
 #include <vector>
 
 namespace caucus::test {
-std::uint64_t seed(); // tests/main.cpp
+std::uint64_t seed(); // defined in tests/main.cpp
 } // namespace caucus::test
 
 namespace power_cut_test {
@@ -32,7 +32,7 @@ std::unique_ptr<database> open_on(rocksdb::Env* env) {
   return database::open({.dir = "/caucus"}, env).value_or(nullptr);
 }
 
-// Leaves out the applied indexes.
+// Returns all rows, except the applied indexes.
 rows tables_of(database& db) {
   rows all;
   const auto& handles = db.handles();
@@ -45,10 +45,10 @@ rows tables_of(database& db) {
   return all;
 }
 
-/// One shard, and what its writer knows about it.
+/// The test's record of what it has written to one shard.
 struct shard_story {
   conv_id conv;
-  std::vector<log_entry> log{}; // [0] has index 1
+  std::vector<log_entry> log{}; // log[0] has Raft index 1
   /// By index: every payload that was ever written there.
   std::map<std::uint64_t, std::vector<std::string>> versions{};
   std::uint64_t certain = 0; // synced up to here, and not truncated since
@@ -74,7 +74,7 @@ struct shard_story {
 /// Runs a node until the power fails.
 class life {
 public:
-  /// Returns true if it ran to the end.
+  /// Returns true if all steps finished before the power cut.
   bool run(rocksdb::Env* env) {
     auto db = open_on(env);
     if (!db || !begin(*db))
@@ -130,7 +130,8 @@ private:
     return db.log().write(writes).ok() && sync(db);
   }
 
-  // A follower replaces an entry of an old leader. It was not applied yet.
+  // Replaces the last entry unless it is applied, as a follower does with an
+  // old leader's entry.
   static void replace_last(shard_story& story, log_write& write) {
     auto index = story.log.size();
     if (story.applied >= index)
@@ -188,13 +189,14 @@ private:
     return db.log().write(writes).ok() && purge(db);
   }
 
-  // Neither the cut of the log nor the tables are synced at this moment.
+  // Purges while neither the log compaction nor the tables are synced.
   bool purge(database& db) const {
     const auto [first, second]
       = std::minmax({stories[0].shard(), stories[1].shard()});
     auto status = db.purges().begin({{first}, {second}});
     std::atomic<bool> stop{false};
-    // Afterwards it only waits, until RocksDB has deleted the old files.
+    // Stop after the `working` phase: the purge then only waits for RocksDB to
+    // delete the old files.
     auto now = purge_store::progress::working;
     while (status.ok() && now == purge_store::progress::working)
       status = db.purges().step(stop, now);
@@ -223,7 +225,8 @@ private:
     missing.push_back({story.shard(), {log.begin() + applied, log.end()}});
   }
 
-  // The entries on disk, after those that compaction has dropped.
+  // Returns the whole log: the compacted entries from the test's record, then
+  // the entries on disk.
   static std::vector<log_entry> whole_log(database& db,
                                           const shard_story& story,
                                           std::uint64_t compacted,
@@ -305,7 +308,7 @@ TEST_CASE("a power cut between a new WAL and its flush damages nothing") {
       rocksdb::FlushOptions later;
       later.wait = false;
       REQUIRE(handles.db->Flush(later, handles.raft).ok());
-      // Writes a MANIFEST, as a compaction does that ends at this moment.
+      // Write a MANIFEST, as a compaction would if it finished at this moment.
       REQUIRE(
         handles.db->SetOptions(handles.data, {{"max_write_buffer_number", "4"}})
           .ok());

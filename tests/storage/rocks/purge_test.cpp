@@ -1,4 +1,4 @@
-// Tests that a purge takes removed text out of real files.
+// Tests that a purge removes deleted text from real files.
 #include "model/limits/jobs.hpp"
 #include "model/snowflake.hpp"
 #include "storage/format/content_hash.hpp"
@@ -29,10 +29,11 @@ const user_id ann{"ann"};
 const conv_id group{"g:1"};
 const shard_id shard = shard_of(group);
 const auto id = snowflake::make(snowflake::epoch_ms + 1, node_id{1}, 0);
-const std::string secret(200, 's'); // compression hides it
+// Compressible, so a plain byte search would miss it in SST files.
+const std::string secret(200, 's');
 const std::string harmless(200, 'h');
 
-/// Lets a reader see a table file as it was after an earlier change.
+/// A snapshot for reading an SST file as of an earlier sequence number.
 struct as_of final : rocksdb::Snapshot {
   rocksdb::SequenceNumber GetSequenceNumber() const override { return change; }
   std::int64_t GetUnixTime() const override { return 0; }
@@ -41,7 +42,7 @@ struct as_of final : rocksdb::Snapshot {
   rocksdb::SequenceNumber change = 0;
 };
 
-/// A replica in a folder, whose first message is the secret.
+/// A replica on a real disk. Its first message contains `secret`.
 struct purged_node : test::folder {
   purged_node() {
     REQUIRE(db->log().create(shard, replica_id{1}, nullptr).ok());
@@ -69,7 +70,7 @@ struct purged_node : test::folder {
       REQUIRE(rocks.db->CompactRange({}, family, nullptr, nullptr).ok());
   }
 
-  /// Does what the purger and the replica do.
+  /// Compacts the log and starts a purge, as the purger and the replica do.
   void begin_purge() {
     const auto tasks = db->purges().tasks();
     REQUIRE(tasks.size() == 1);
@@ -209,7 +210,8 @@ TEST_CASE_FIXTURE(
   delete_secret();
   const auto task = db->purges().tasks().at(0);
   write({.compact_to = task.through});
-  CHECK_FALSE(db->purges().is_ready(task)); // more rows may come
+  // The snapshot transfer is still in progress.
+  CHECK_FALSE(db->purges().is_ready(task));
   REQUIRE(db->snapshots().complete(shard));
   purge();
   CHECK_FALSE(has(secret));

@@ -33,7 +33,8 @@ TEST_CASE_FIXTURE(two_nodes,
   CHECK(found.applied == meta.index);
   CHECK(found.snapshot == meta);
   CHECK(found.entries.empty());
-  CHECK_FALSE(to.say("3").fresh); // the rows for retries came, too
+  // The snapshot includes the deduplication rows.
+  CHECK_FALSE(to.say("3").fresh);
   CHECK(test::position_in(to.say("after the freeze")).seq == message_seq{6});
 }
 
@@ -54,7 +55,7 @@ TEST_CASE_FIXTURE(two_nodes, "a deleted conversation is in no later snapshot") {
   REQUIRE(to.install(later).ok());
   CHECK(to.messages() == 0);
   CHECK_FALSE(to.store.conversation(group));
-  // Both nodes know where a new conversation with this id must continue.
+  // On both nodes, a new conversation with this id continues from the same seq.
   from.make_group();
   to.make_group();
   CHECK(to.head() == 7);
@@ -66,7 +67,7 @@ TEST_CASE_FIXTURE(two_nodes,
   auto old = offer();
   pull(old);
   REQUIRE(to.install(old).ok());
-  to.say("mine"); // now its rows are in the cache
+  to.say("mine"); // loads the conversation's rows into the cache
   std::vector<log_write> entries{
     {.shard = shard,
      .entries = {test::entry_with(3, 1, entry_kind::barrier, ""),
@@ -94,7 +95,7 @@ TEST_CASE_FIXTURE(two_nodes, "a new fetch discards the previous one") {
   to.snapshots.begin(shard, second);
   CHECK_FALSE(to.snapshots.staged(shard));
   CHECK_FALSE(to.install(first).ok());
-  CHECK_FALSE(to.install(second).ok()); // it is incomplete
+  CHECK_FALSE(to.install(second).ok()); // the second snapshot is incomplete
   pull(second);
   REQUIRE(to.snapshots.sweep().ok());
   REQUIRE(to.install(second).ok());
@@ -134,7 +135,7 @@ TEST_CASE_FIXTURE(two_nodes,
   snapshot_store::staging how{};
   for (std::size_t size = 1; size < rows.rows.size(); size += 7) {
     REQUIRE(to.snapshots.stage(shard, rows.rows.substr(0, size), how).ok());
-    // Only the checksum can detect a cut between two rows.
+    // Only the checksum can detect a truncation exactly between two rows.
     if (how == snapshot_store::staging::good)
       continue;
     CHECK(how == snapshot_store::staging::malformed);

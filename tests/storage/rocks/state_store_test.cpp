@@ -25,7 +25,7 @@ namespace {
 const user_id ann{"ann"};
 const user_id bob{"bob"};
 const conv_id group{"g:1"};
-const conv_id longer{"g:10"}; // begins like the other id
+const conv_id longer{"g:10"}; // the other id is a prefix of this one
 constexpr message_seq no_end{std::numeric_limits<std::uint64_t>::max()};
 
 create_conversation creation(const conv_id& conv) {
@@ -88,7 +88,7 @@ TEST_CASE_FIXTURE(ten_messages, "a deletion removes a conversation's rows, "
   CHECK(page(message_seq{}, no_end, 99, false).empty());
   CHECK_FALSE(store.conversation(group));
   CHECK(store.members(group, "", 9).empty());
-  // The other conversation, whose id begins with the same letters, is intact.
+  // The other conversation is intact, although its id has the same prefix.
   CHECK(store.messages(longer, message_seq{}, no_end, 9, false).size() == 1);
   CHECK(store.members(longer, "", 9).size() == 2);
   CHECK_FALSE(apply(longer, said(longer, "other")).fresh);

@@ -1,4 +1,4 @@
-// Searches in real tables, with real indexes.
+// Tests search with real tables and real indexes.
 #include "model/limits/search.hpp"
 #include "model/snowflake.hpp"
 #include "storage/rocks/rocks_handles.hpp"
@@ -107,7 +107,7 @@ struct rig {
   bool has_room = true;
   unix_ms ids = 0;
   std::size_t page_size = 7;
-  // Of the last `find`:
+  // The results of the last `find`.
   search::outcome last;
   std::vector<unix_ms> times;
   int pages = 0;
@@ -116,7 +116,8 @@ struct rig {
 TEST_CASE_FIXTURE(rig,
                   "a time or an author narrows a search, and needs no text") {
   page_size = 1;
-  for (const unix_ms ts : {30, 10, 20, 40, 20}) // imports come in any order
+  // Imported messages may arrive out of time order.
+  for (const unix_ms ts : {30, 10, 20, 40, 20})
     say(ts == 30 ? "coffee" : "tea", 1, club, ts);
   CHECK(find("").empty());
   filter = {.since_ms = 20, .until_ms = 40};
@@ -162,7 +163,8 @@ TEST_CASE_FIXTURE(rig, "only members find a message") {
 TEST_CASE_FIXTURE(
   rig,
   "pages have each match once, by time, even if times are mixed or equal") {
-  for (int i = 2; convs.size() < 4; ++i) // equal rowids need one shard
+  // Equal rowids can occur only within one shard.
+  for (int i = 2; convs.size() < 4; ++i)
     if (const conv_id conv{"g:" + std::to_string(i)};
         shard_of(conv) == shard_of(club))
       create(conv);
@@ -187,7 +189,8 @@ TEST_CASE_FIXTURE(rig,
   say(wanted);
   say(stem + R"(","padding":")" + std::string(16'000, 'x'), 300);
   CHECK(find(wanted) == seqs{1});
-  CHECK_FALSE(last.is_complete); // too much to index on the way
+  // The backlog is too large to index during the search.
+  CHECK_FALSE(last.is_complete);
   run_round();
   CHECK(find(wanted) == seqs{1});
   CHECK(last.is_complete);
@@ -216,7 +219,7 @@ TEST_CASE_FIXTURE(rig,
   restart();
   run_round();
   CHECK(index->shards_behind() == 0);
-  has_room = false; // so that the search cannot help
+  has_room = false; // keeps the search from updating the index itself
   CHECK(find("tea") == seqs{1});
 }
 
@@ -256,7 +259,7 @@ TEST_CASE_FIXTURE(rig, "a purge rebuilds only the part that had the words") {
   CHECK(purge({{club.value(), 1}, {club.value(), 1}}));
   CHECK(db->handles().counts.rows_read - rows_before < part * 11 / 10);
   CHECK_FALSE(has_bytes("yxwvutsrq"));
-  has_room = false; // so that the search cannot help
+  has_room = false; // keeps the search from updating the index itself
   CHECK(find("tea") == seqs{2, 1});
   CHECK(last.is_complete);
   CHECK(index->failures() == 0);
@@ -332,8 +335,9 @@ TEST_CASE_FIXTURE(rig, "short edits do not index a later long one again") {
 
 // -- against a naive search ---------------------------------------------------
 
-/// A text is a list of tokens. Each row has the ways to write one. No token
-/// begins or contains another, so the oracle needs no Unicode and no index.
+/// A text is a list of tokens, and each row lists the spellings of one token.
+/// No token is a substring of another, so the oracle needs no Unicode handling
+/// and no index.
 const std::vector<std::vector<std::string>> spellings{
   {" ", "  ", "\u00A0", "\u3000"},
   // Words
@@ -347,7 +351,7 @@ const std::vector<std::vector<std::string>> spellings{
   {"كريم", "کریم", "كَريـم"},
   {"ספר", "סֵפֶר"},
   {"donaudampfschifffahrtsgesellschaft"},
-  // Tokens that need no blanks
+  // Tokens that need no surrounding whitespace
   {"."},
   {":", "："},
   {"+"},
@@ -371,8 +375,10 @@ using tokens = std::vector<std::size_t>;
 struct random_texts {
   static bool is_word(std::size_t token) { return token >= 1 && token <= 10; }
 
-  /// Without quotes, a blank splits the phrase, a final "." or ":" is dropped,
-  /// and the message may have a blank between unspaced letters.
+  /// Whether a phrase must be quoted to match exactly. Without quotes,
+  /// whitespace splits the phrase, a final "." or ":" is dropped, and the
+  /// message may have whitespace between letters of a script that uses no
+  /// spaces.
   static bool needs_quotes(const tokens& phrase) {
     const auto are_unspaced = [](std::size_t left, std::size_t right) {
       return left >= 19 && right >= 19;
@@ -394,7 +400,8 @@ struct random_texts {
     return text;
   }
 
-  /// Some tokens of `text`, or random ones. No blank is at an end.
+  /// Returns some tokens of `text`, or random tokens, without leading or
+  /// trailing whitespace.
   tokens make_phrase(const tokens& text) {
     const auto first = text.begin() + static_cast<int>(random() % 8);
     auto phrase = random() % 3 == 0

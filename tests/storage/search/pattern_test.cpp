@@ -1,4 +1,4 @@
-// Behaviour of storage/search/pattern.hpp.
+// Tests storage/search/pattern.hpp.
 #include "model/frames/back_end_ops.hpp"
 #include "model/frames/frame_ops.hpp"
 #include "model/frames/stream_ops.hpp"
@@ -10,7 +10,8 @@ namespace pattern_test {
 
 using namespace caucus;
 
-/// The text with brackets around each match. Empty: it does not match.
+/// Returns the text with brackets around each match, or an empty string if
+/// nothing matches.
 std::string marked(std::string_view wanted, std::string text) {
   const conv_entry entry{
     .content = message_entry{.body = R"({"text":")" + text + "\"}"}};
@@ -19,7 +20,8 @@ std::string marked(std::string_view wanted, std::string text) {
     = pattern.match(entry).value_or(std::vector<frame::match_place>{});
   if (places.empty())
     return {};
-  for (const auto& needed : pattern.terms()) // the index must propose it too
+  // The index terms must match the message too.
+  for (const auto& needed : pattern.terms())
     CHECK(std::ranges::any_of(search::terms_of(entry), [&](const auto& term) {
       return needed.ends_with('*')
                ? term.starts_with(needed.substr(0, needed.size() - 1))

@@ -38,7 +38,8 @@ std::string fault_of_hex(std::string_view hex) {
 
 using pair = std::pair<std::string_view, std::string_view>;
 
-/// Examples of RFC 8949, appendix A, that JSON can hold and we write the same.
+/// Examples from RFC 8949, appendix A, that convert to JSON and back to the
+/// same bytes.
 constexpr std::array both_ways{
   pair{"00", "0"},
   pair{"17", "23"},
@@ -74,7 +75,7 @@ constexpr std::array both_ways{
   pair{"a26161016162820203", R"({"a":1,"b":[2,3]})"},
   pair{"826161a161626163", R"(["a",{"b":"c"}])"}};
 
-/// Other examples of the same appendix. We read them, but write another form.
+/// Examples from RFC 8949, appendix A, that we decode, but encode differently.
 constexpr std::array one_way{
   pair{"f90000", "0"},
   pair{"f98000", "-0"},

@@ -175,7 +175,8 @@ TEST_CASE("damaged text is accepted or refused like in the reference library") {
       if (text.empty())
         text = " ";
     }
-    // The reference refuses numbers that are too large for a double. We do not.
+    // Skip texts that may contain an exponent: the two readers differ on
+    // numbers beyond the range of a double.
     if (text.find('e') == std::string::npos
         && text.find('E') == std::string::npos)
       CHECK_MESSAGE((is_json(text) && json_whole(text))

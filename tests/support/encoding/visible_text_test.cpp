@@ -1,4 +1,4 @@
-// Tests which characters people can see.
+// Tests which characters count as visible.
 #include "support/encoding/utf8.hpp"
 
 #include <doctest/doctest.h>
@@ -47,7 +47,7 @@ TEST_CASE("invisible text is detected") {
   }
   for (const auto* text :
        {"+1", "👍", "❤", "a\u0301", "é", "1\uFE0F\u20E3", "م", "한", "🇺🇦",
-        "\U0001FAE8", // newer than the tables of Debian 12
+        "\U0001FAE8", // newer than Debian 12's Unicode tables
         "\u200F.", "�"}) {
     CAPTURE(text);
     CHECK(shows_something(text));

@@ -1,5 +1,5 @@
-// Tests how nodes join, and that a node that repeats its address writes no new
-// entries.
+// Tests how nodes join, and that a repeated join with the same address writes
+// no Raft log entry.
 #include "tests/fixtures/cluster/controller_node.hpp"
 
 #include <doctest/doctest.h>
@@ -9,7 +9,7 @@
 namespace caucus::test::controller_join_test {
 namespace {
 
-/// The last entry that the leading controller has written.
+/// Returns the index of the control group's last Raft log entry.
 log_index written_by(controller_node& node) {
   const auto seen
     = node.ask<replica_status>(node.control, read_status{control_shard});
@@ -90,8 +90,8 @@ TEST_CASE_FIXTURE(
   outer_node,
   "a node that cannot be reached at its address is searched for by discovery") {
   link(node_id{1});
-  addresses = {"c:1", "b:1"};             // a node answers there
-  got->answer = [](const caf::message&) { // nobody answers
+  addresses = {"c:1", "b:1"};             // discovery finds these addresses
+  got->answer = [](const caf::message&) { // every connection attempt fails
     return caf::make_message(caf::make_error(errc::unavailable));
   };
   tell(controller, map_of({"a:1", "b:1", "b:2"}, 5));

@@ -1,4 +1,4 @@
-// Tests how the controller adds and removes service keys.
+// Tests how the controller adds and removes API keys.
 #include "auth/key_registry.hpp"
 #include "tests/fixtures/cluster/controller_node.hpp"
 
@@ -63,10 +63,11 @@ TEST_CASE_FIXTURE(key_node,
   run();
   CHECK(find(text) == errc::bad_token);
   const auto ended = got->all<revoke_sessions>();
-  REQUIRE(ended.size() == 1); // one relay; other nodes tell their own
+  REQUIRE(ended.size() == 1); // sent only to the one local relay
   CHECK(ended[0].user == user);
   CHECK_FALSE(ended[0].rule.may_allow(auth::facts_of(key_of(text))));
-  CHECK(got->all<cluster_map>().back().keys.empty()); // told without a tick
+  // The new map is distributed without waiting for a tick.
+  CHECK(got->all<cluster_map>().back().keys.empty());
   CHECK(operate(admin_op::remove_key, {"billing"}) == errc::user_not_found);
 }
 

@@ -50,7 +50,8 @@ TEST_CASE_FIXTURE(
     return answer ? errc::none : to_errc(answer.error());
   };
   CHECK(answer_to(11) == errc::node_removed);
-  CHECK(answer_to(12) == errc::node_taken); // it only claims to be node 1
+  // This caller only claims to be node 1.
+  CHECK(answer_to(12) == errc::node_taken);
 }
 
 TEST_CASE_FIXTURE(outer_node,
@@ -58,7 +59,7 @@ TEST_CASE_FIXTURE(outer_node,
   const auto gate = spawn<recorder>("gate", got);
   auto verdict = errc::node_taken;
   got->answer = [gate, &verdict](const caf::message& message) {
-    if (message.match_elements<std::string>()) // the dialer
+    if (message.match_elements<std::string>()) // a request to the dialer
       return caf::make_message(as_actor<gate_actor>(gate));
     return caf::make_message(caf::make_error(verdict));
   };
@@ -69,7 +70,7 @@ TEST_CASE_FIXTURE(outer_node,
   verdict = errc::node_removed;
   advance(4 * limits::control_interval);
   CHECK(removals == 1);
-  got->answer = nullptr; // break the cycle with the gate
+  got->answer = nullptr; // break the reference cycle with the gate
 }
 
 } // namespace

@@ -1,4 +1,5 @@
-// Tests a node's controller: its map, its reports and its duties.
+// Tests a node's controller: the cluster map, node reports and the leader's
+// tasks.
 #include "tests/fixtures/cluster/controller_node.hpp"
 
 #include <doctest/doctest.h>
@@ -145,7 +146,7 @@ TEST_CASE_FIXTURE(outer_node,
   tell(controller, heard(cluster, 5));
   advance(2 * limits::control_interval);
   const auto dialed = got->all<std::string>();
-  REQUIRE(dialed.size() == 1); // one at a time
+  REQUIRE(dialed.size() == 1); // one connection attempt at a time
   CHECK(dialed[0] == "b:1");
 }
 
@@ -184,7 +185,7 @@ TEST_CASE_FIXTURE(
   CHECK(written().placement[5].nodes == std::vector{node_id{0}});
   REQUIRE(ask_for(admin_op::remove, 1));
   CHECK(written().nodes[1].state == node_state::removed);
-  // The node learns this before its link ends.
+  // The removed node receives the new map before its link is closed.
   CHECK(got->who_got<cluster_map>().back() == "link");
   advance(limits::control_interval + limits::control_tick);
   const auto kept = got->rows();
@@ -293,7 +294,8 @@ TEST_CASE_FIXTURE(outer_node, "clients leave a draining node in small groups") {
   advance(limits::control_tick);
   const auto told = got->all<go_away>();
   REQUIRE_FALSE(told.empty());
-  CHECK(told[0].clients == 2); // of 80 within limits::drain_spread
+  // The 80 clients are spread over limits::drain_spread.
+  CHECK(told[0].clients == 2);
   CHECK(told[0].url == "http://b");
   connections = 0;
   advance(2 * limits::control_interval);

@@ -10,7 +10,7 @@ namespace {
 constexpr program_format older{2, 2, limits::shard_count};
 constexpr program_format newer{2, 3, limits::shard_count};
 
-/// Node 0 has begun a cluster with the older program.
+/// Node 0 has bootstrapped a cluster with an older release.
 struct older_node : controller_node {
   older_node() : controller_node(true, older) {
     advance(4 * limits::control_interval);

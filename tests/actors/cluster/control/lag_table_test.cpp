@@ -20,7 +20,8 @@ node_report leader(std::uint64_t commit, std::uint64_t applied) {
   return report;
 }
 
-/// A follower that knows of no entry beyond those it has.
+/// Returns the report of a follower that has applied every entry that it has
+/// received.
 node_report follower(std::uint64_t applied) {
   node_report report;
   report.node = node_id{2};
@@ -42,7 +43,7 @@ TEST_CASE(
   CHECK(table.of(node_id{2}) == 60);
   table.heard(follower(100), 3 * interval);
   CHECK(table.of(node_id{2}) == 0);
-  CHECK(table.of(node_id{9}) == 0); // it has sent no report
+  CHECK(table.of(node_id{9}) == 0); // node 9 has sent no report
 }
 
 TEST_CASE("a leader that does not make progress with applying lags, too") {

@@ -63,7 +63,8 @@ public:
   std::shared_ptr<record> ours = std::make_shared<record>();
   std::shared_ptr<record> theirs = std::make_shared<record>();
   replica_status led;
-  replica_id copy;            // on the other node; 0: none
+  // The replica on the other node; 0 if there is none.
+  replica_id copy;
   bool copies_slowly = false; // the other node has no entries yet
   std::vector<node_id> given; // nodes that were given leadership
   rebalancer_actor rebalancer;
@@ -85,7 +86,7 @@ private:
     return caf::make_message();
   }
 
-  /// Only an existing replica gets entries.
+  /// Returns a member's match index. Only an existing replica receives entries.
   [[nodiscard]] log_index match(replica_id who) const {
     return who == led.self || (who == copy && !copies_slowly) ? led.last
                                                               : log_index{};

@@ -1,4 +1,4 @@
-// Tests a link whose peer sends anything, or nothing.
+// Tests a cluster link whose peer sends invalid messages or stays silent.
 #include "actors/cluster/link/link_items.hpp"
 #include "tests/fixtures/cluster/link_pair.hpp"
 
@@ -101,7 +101,7 @@ TEST_CASE_FIXTURE(rude_peer, "an answer from an earlier epoch is not sent") {
   link_items_writer writer;
   writer.add(link_item_kind::request, 5, caf::make_message(call("g:1")));
   tell(near_end(), link_batch{1, 1, writer.take()});
-  run(); // the shard stores the request and drops it when it ends
+  run(); // the shard holds the request, and drops it when killed
   hello(2);
   for (const auto& shard : a.services->actors.shards)
     kill(shard);
@@ -121,7 +121,7 @@ TEST_CASE_FIXTURE(
   const auto reply = ask<frame::reply>(to_b(), call("g:1"));
   REQUIRE_FALSE(reply);
   CHECK(to_errc(reply.error()) == errc::unavailable);
-  tell(near_end(), link_ack{1, sent}); // all of it has arrived
+  tell(near_end(), link_ack{1, sent}); // acknowledges all batches
   tell(to_b(), mail);
   run();
   CHECK(said->all<link_batch>().size() == sent + 1);

@@ -1,4 +1,5 @@
-// Tests the rules of a link while it is connected.
+// Tests batching, flow control and acknowledgements on a connected cluster
+// link.
 #include "actors/cluster/link/link_session.hpp"
 #include "actors/services/dropped_frames.hpp"
 
@@ -82,7 +83,7 @@ TEST_CASE("one acknowledgement covers all earlier batches") {
   fill_window(link);
   CHECK(link.taken(limits::link_batches_in_flight_max));
   CHECK(link.waiting_bytes() == 0);
-  CHECK(link.taken(1)); // an old one changes nothing
+  CHECK(link.taken(1)); // a stale acknowledgement changes nothing
   CHECK_FALSE(link.taken(limits::link_batches_in_flight_max + 1));
 }
 
@@ -216,7 +217,8 @@ TEST_CASE("the number of pending `heads` entries is limited") {
   for (std::size_t i = 0; i < limits::link_heads_max; ++i)
     REQUIRE(heads.dropped(frame_of("g:" + std::to_string(i), 1, {})));
   CHECK_FALSE(heads.dropped(frame_of("g:one more", 1, {})));
-  CHECK(heads.dropped(frame_of("g:7", 2, {}))); // it is there already
+  // This conversation already has an entry.
+  CHECK(heads.dropped(frame_of("g:7", 2, {})));
 }
 
 } // namespace

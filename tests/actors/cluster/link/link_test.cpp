@@ -119,7 +119,8 @@ TEST_CASE_FIXTURE(two_nodes,
     REQUIRE(ask<frame::reply>(to_b(), call("g:1")));
   }
   CHECK(floors == std::vector{log_index{5}, log_index{6}, log_index{7}});
-  a.got->answer = [&](const caf::message&) { // also on the way back
+  // Responses carry the read floor too.
+  a.got->answer = [&](const caf::message&) {
     a.services->status.reads.heard({shard, log_index{9}});
     return sent_reply(1);
   };
@@ -140,7 +141,8 @@ TEST_CASE_FIXTURE(
   connect();
   const auto heard = request_from(to_b(), open_replica{shard_id{1}});
   run();
-  REQUIRE(b.got->all<open_replica>().size() == 1); // nobody answers
+  // The request stays unanswered.
+  REQUIRE(b.got->all<open_replica>().size() == 1);
   CHECK_FALSE(*heard);
   kill(caf::actor_cast<caf::actor>(
     caf::actor_cast<caf::strong_actor_ptr>(to_a())));
@@ -159,7 +161,7 @@ TEST_CASE_FIXTURE(two_nodes,
   REQUIRE(shard != shard_of(conv_id{"g:2"}));
   const auto proposal = request_from(to_b(), propose{shard, {}});
   run();
-  REQUIRE(b.got->all<conv_call>().size() == 2); // nobody answers
+  REQUIRE(b.got->all<conv_call>().size() == 2); // both calls stay unanswered
   tell(caf::actor_cast<link_core_actor>(to_b()), shard_moved{shard});
   run();
   CHECK(*moved == errc::timeout);
@@ -241,7 +243,7 @@ TEST_CASE_FIXTURE(two_nodes,
   REQUIRE(rows);
   REQUIRE(rows->size() == 1);
   CHECK((*rows)[0].problem == "node 1 was removed");
-  CHECK(*b.removals > 0); // it learns this
+  CHECK(*b.removals > 0); // node 1 learns of its removal
   CHECK(*a.removals == 0);
 }
 
@@ -295,7 +297,7 @@ TEST_CASE_FIXTURE(two_nodes, "a refused hello gives the reason") {
   bad = good;
   bad.from = node_id{9};
   CHECK(refused(bad) == "node 9 is not in the cluster map yet");
-  CHECK(to_b()); // none of this has changed the real link
+  CHECK(to_b()); // the rejected hellos did not affect the real link
 }
 
 /// The type of a handler's argument.
@@ -315,7 +317,8 @@ TEST_CASE_FIXTURE(two_nodes,
     CAPTURE(caf::to_string(message.types()));
     CHECK((to.one || to.relays));
     link_items_writer writer;
-    CHECK(writer.add(link_item_kind::post, 0, message) > 0); // it can cross
+    // The message can be serialised for a link.
+    CHECK(writer.add(link_item_kind::post, 0, message) > 0);
   }
 }
 

@@ -27,7 +27,7 @@ std::string problem_at(two_nodes& nodes, const link_manager_actor& keeper) {
   return all->at(0).problem;
 }
 
-/// An item as any program might write it.
+/// Encodes a link item by hand, as another release might send it.
 std::string raw_item(link_item_kind kind, std::uint64_t number,
                      version_number version, const std::string& content) {
   std::string bytes;
@@ -66,7 +66,7 @@ TEST_CASE_FIXTURE(two_nodes,
     CHECK(ask<frame::reply>(link, call("g:1")));
   }
   CHECK(a.got->all<conv_call>().size() == 1);
-  CHECK(a.got->all<link_changed>().size() == 1); // it never went down
+  CHECK(a.got->all<link_changed>().size() == 1); // the link never went down
 }
 
 TEST_CASE_FIXTURE(

@@ -14,7 +14,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// Nodes 0, 1 and 2. Each one can reach only the gates in its own list.
+/// Nodes 0, 1 and 2. Each node can connect only to the peers in its own `known`
+/// list.
 class three_nodes : public deterministic {
 public:
   three_nodes() {
@@ -38,7 +39,8 @@ public:
     run();
   }
 
-  /// The node with the higher number connects, so it is the dialer.
+  /// Breaks the direct path between two nodes. The dialer is always the node
+  /// with the higher number.
   void cut(std::size_t dialer, std::size_t dialed) {
     known[dialer]->erase(std::to_string(dialed));
   }
@@ -71,7 +73,8 @@ public:
     return 0;
   }
 
-  /// What the peer sends through a third node when it hears nothing.
+  /// Returns the message that a peer sends through a third node when the direct
+  /// path is silent.
   static std::string bye(std::uint64_t epoch) {
     link_items_writer words;
     words.add(link_item_kind::post, 0, caf::make_message(link_bye{epoch}));
@@ -107,7 +110,8 @@ TEST_CASE_FIXTURE(
   CHECK(between(1, 0) == node_id{2});
   CHECK(between(2, 0) == std::nullopt);
 
-  // Everything arrives in order. The node in the middle keeps nothing.
+  // All messages arrive in order. None is delivered to the forwarding node's
+  // own actors.
   for (std::uint64_t i = 1; i <= 1000; ++i)
     tell(link(0, 1), leader_change{shard_id{1}, log_term{i}, node_id{0}, true});
   run();
@@ -121,7 +125,7 @@ TEST_CASE_FIXTURE(
   };
   CHECK(ask<frame::reply>(link(1, 0), call("g:1")));
 
-  // This remains so, although both keep trying to connect directly.
+  // The link stays up, although both nodes keep trying to connect directly.
   const auto changed = nodes[0].got->all<link_changed>().size();
   advance(30s);
   CHECK(link(0, 1));
@@ -150,7 +154,8 @@ TEST_CASE_FIXTURE(three_nodes,
   std::size_t changes = 0;
   for (int i = 0; i < 600; ++i) {
     advance(1s);
-    if (link(1, 0) && !between(1, 0)) { // the peer says that it is broken
+    // The peer reports the direct path as broken.
+    if (link(1, 0) && !between(1, 0)) {
       const auto epoch = epoch_of(1, 0);
       tell(caf::actor_cast<caf::actor>(link(1, 0)),
            link_forward{node_id{0}, node_id{1}, node_id{2}, bye(epoch)});
@@ -210,9 +215,9 @@ TEST_CASE("a node that was frozen does not mistake the peer's suspicion for a "
     pulse.tick(now += interval);
   CHECK(pulse.steady(now));
   now += 2000;
-  CHECK_FALSE(pulse.steady(now)); // before its first tick
+  CHECK_FALSE(pulse.steady(now)); // before the first tick after the freeze
   pulse.tick(now);
-  CHECK_FALSE(pulse.steady(now)); // and for a while after it
+  CHECK_FALSE(pulse.steady(now)); // and for a while after that tick
   for (int i = 0; i < 3; ++i)
     pulse.tick(now += interval);
   CHECK(pulse.steady(now));

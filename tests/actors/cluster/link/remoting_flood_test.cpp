@@ -1,5 +1,5 @@
-// Tests the cluster's port with very many strangers, and with nodes of the
-// cluster that send wrong messages.
+// Tests the cluster port with a flood of unauthenticated connections, and with
+// cluster members that send invalid messages.
 #include "model/limits.hpp"
 #include "tests/fixtures/cluster/gate_node.hpp"
 #include "tests/fixtures/cluster/untrusted_peer.hpp"
@@ -30,7 +30,8 @@ std::size_t open_descriptors() {
     std::distance(fs::directory_iterator{"/proc/self/fd"}, {}));
 }
 
-/// Does not count freed memory, of which a sanitizer keeps a lot.
+/// Returns the heap bytes in use. Excludes freed memory, which sanitizers
+/// retain in large amounts.
 std::size_t allocated_bytes() {
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
   return __sanitizer_get_current_allocated_bytes();
@@ -56,10 +57,11 @@ TEST_CASE("thousands of idle or half-open connections use limited resources") {
     if (i % 3 == 2)
       all.back().send("noise that no handshake begins with");
   }
-  // A third of them fails because of its noise, and does not push others out.
+  // A third of the connections send garbage and fail, so they evict no other
+  // pending handshake.
   const auto kept = limits::remoting_handshakes_max * 3 / 2;
   for (std::size_t i = 0; i + kept + 1 < many; ++i)
-    (void)all[i].heard(); // waits until it is cut
+    (void)all[i].heard(); // waits until the node closes the connection
   CHECK(open_descriptors()
         <= descriptors + many + limits::remoting_handshakes_max + 16);
   CHECK(allocated_bytes() < bytes + 32u * 1024 * 1024);
@@ -152,7 +154,8 @@ TEST_CASE_FIXTURE(member, "the size of a member's message is limited") {
   SUBCASE("random bytes: closed") {
     who.send(std::string(64, '\xff'));
   }
-  CHECK(who.heard(1 << 20) == ""); // the node closes before that
+  // The node closes the connection without sending anything.
+  CHECK(who.heard(1 << 20) == "");
   CHECK(allocated_bytes() < bytes + limits::remoting_message_bytes_max);
   CHECK(peer.is_let_in(node.address()));
 }

@@ -1,5 +1,5 @@
-// Tests actors/cluster/link/remoting.hpp with strangers, who have no
-// certificate of the cluster. Uses real sockets and CAF's own threads.
+// Tests actors/cluster/link/remoting.hpp with peers that have no cluster
+// certificate. Uses real sockets and CAF's own threads.
 #include "actors/runtime/transport/middleman.hpp"
 #include "tests/fixtures/cluster/gate_node.hpp"
 #include "tests/fixtures/cluster/untrusted_peer.hpp"
@@ -18,7 +18,7 @@
 namespace caucus::test::remoting_test {
 namespace {
 
-/// What a stranger without TLS may send.
+/// Returns examples of what a client without TLS may send.
 std::vector<std::string> plain_talk() {
   const auto hello = basp_header{1, 0, 1}.bytes() + '\0';
   const auto huge = basp_header{2, 1, 1'200'000'000, 0, 0, 1}.bytes();
@@ -30,7 +30,8 @@ std::vector<std::string> plain_talk() {
           std::string(4096, '\0')};
 }
 
-/// A TLS alert at most, and nothing about the node, its version or its actors.
+/// Whether the node sent at most a TLS alert, and so revealed nothing about its
+/// version or its actors.
 bool is_told_nothing(const std::string& heard) {
   return heard.empty() || (heard.front() == '\x15' && heard.size() < 64);
 }
@@ -74,7 +75,8 @@ TEST_CASE("the TLS handshake fails without a certificate of the cluster") {
   }
   SUBCASE("a certificate of the cluster: the handshake succeeds") {
     untrusted_tls_peer who{two.node.port, two.files.node("n2")};
-    CHECK(who.heard(32).front() == '\0'); // the greeting of a BASP server
+    // The start of CAF's BASP server handshake.
+    CHECK(who.heard(32).front() == '\0');
   }
   CHECK(two.peer.is_let_in(two.node.address()));
 }
@@ -112,11 +114,11 @@ TEST_CASE(
                [](const caf::error&) {});
     REQUIRE(answered);
   }
-  CHECK(self->mailbox().empty()); // the gate has not ended
+  CHECK(self->mailbox().empty()); // the gate actor is still running
 }
 
-/// Adds a connection to the loop of CAF's I/O thread and removes it before the
-/// loop runs. This happens when a handshake meets a heartbeat.
+/// Adds a connection to the event loop of CAF's I/O thread and removes it
+/// before the loop runs. This happens when a handshake races with a heartbeat.
 void come_and_go(caf::actor_system& system, int socket) {
   std::promise<void> gone;
   system.middleman().backend().post([&] {
@@ -133,7 +135,8 @@ TEST_CASE("a connection that is given up immediately closes its socket") {
   std::array<int, 2> sockets{};
   REQUIRE(::socketpair(AF_UNIX, SOCK_STREAM, 0, sockets.data()) == 0);
   come_and_go(node.system, sockets[0]);
-  // Both directions must be closed. The end of the input arrives in any case.
+  // Check that both directions are closed (POLLHUP). An end-of-file alone would
+  // arrive in any case.
   pollfd end{sockets[1], 0, 0};
   CHECK(::poll(&end, 1, 10'000) == 1);
   CHECK((end.revents & POLLHUP) != 0);

@@ -15,7 +15,8 @@ fan_out frame_in(const char* conv, std::uint64_t seq, std::size_t bytes = 2) {
             conv_id{conv}, message_seq{seq}}}};
 }
 
-/// A frame of "room" reaches 100 sessions, any other one 2.
+/// Serves one turn. A frame of "room" reaches 100 connections, any other frame
+/// reaches 2.
 std::vector<net::outgoing> serve(fan_out_queue& queue) {
   std::vector<net::outgoing> served;
   queue.serve_next([&](const auto& next) -> std::size_t {

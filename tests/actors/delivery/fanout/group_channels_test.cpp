@@ -13,7 +13,7 @@ const user_id ann{"ann"};
 const user_id bob{"bob"};
 using texts = std::vector<std::string>;
 
-/// Ann and Bob are online, and their lists have the group.
+/// Ann and Bob are online, and the group is in their conversation lists.
 struct with_hall : connection_fixture {
   with_hall() {
     script.on_check = [this](const check_token&) {

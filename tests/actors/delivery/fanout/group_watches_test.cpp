@@ -69,7 +69,7 @@ TEST_CASE(
   REQUIRE(groups.ask(1, tea));
   groups.changed(row("ann"), {tea}, 0);
   CHECK(groups.due(batch_ms).empty());
-  groups.drop(1, tea); // removed before the answer came
+  groups.drop(1, tea); // removed before the permission check finished
   groups.grant(1, tea);
   groups.changed(row("ann"), {tea}, batch_ms);
   CHECK(groups.due(9 * batch_ms).empty());
@@ -111,7 +111,7 @@ TEST_CASE("a session can watch a limited number of groups") {
   for (std::size_t i = 0; i < limits::group_watches_max; ++i)
     CHECK(groups.ask(1, conv_id{"g:" + std::to_string(i)}));
   CHECK_FALSE(groups.ask(1, conv_id{"g:one more"}));
-  CHECK(groups.ask(1, conv_id{"g:0"})); // it is watched already
+  CHECK(groups.ask(1, conv_id{"g:0"})); // this group is already watched
   groups.drop(1, conv_id{"g:0"});
   CHECK(groups.ask(1, conv_id{"g:one more"}));
 }

@@ -182,7 +182,7 @@ TEST_CASE_FIXTURE(watching,
   announce("bob");
   CHECK(out->take() == names{"bob"});
   CHECK(other->take().empty());
-  announce("cat", {"ann"}); // ann is also a friend of cat
+  announce("cat", {"ann"}); // Ann also shares a conversation with Cat
   CHECK(out->take() == names{"cat"});
   CHECK(other->take() == names{"cat"});
 }

@@ -52,7 +52,7 @@ TEST_CASE("the answer of the push service decides whether to retry") {
 }
 
 TEST_CASE_FIXTURE(job_fixture, "a push ends when all devices have answered") {
-  job.asked(); // device b
+  job.asked(); // the request to device b is sent
   end("a", 200);
   CHECK(next() == step::wait);
   job.answered("b", {.status = 410, .text = {}}, "", 0, rng);
@@ -84,7 +84,7 @@ TEST_CASE_FIXTURE(job_fixture, "a failed device does not delay the others") {
   CHECK_FALSE(job.wants("b"));
   end("a", 503, 7);
   REQUIRE(next() == step::retry);
-  CHECK(job.due() < 60'000); // the device's own time
+  CHECK(job.due() < 60'000); // the failed device has its own retry time
   job.begin(job.due());
   end("a", 200, job.due());
   CHECK(next() == step::retry);

@@ -20,7 +20,7 @@ inline const user_id bob{"bob"};
 inline const conv_id tea{"g:42"};
 inline const shard_id home = shard_of(tea);
 
-/// Stores requests until the test answers them.
+/// Holds outbound requests until the test answers them.
 struct fake_sender : outbound::sender {
   void send(outbound::request request, outbound::on_answer done) override {
     requests.emplace_back(std::move(request), std::move(done));
@@ -28,8 +28,8 @@ struct fake_sender : outbound::sender {
   std::vector<std::pair<outbound::request, outbound::on_answer>> requests;
 };
 
-/// Ann and Bob talk, and Bob has a device. The outbox worker and the pusher are
-/// real.
+/// Ann and Bob share a conversation, and Bob has a push device. The outbox
+/// worker and the pusher are real.
 struct pusher_fixture : replica_node {
   pusher_fixture() {
     for (const auto shard : {home, shard_of(ann), shard_of(bob)})
@@ -74,7 +74,7 @@ struct pusher_fixture : replica_node {
       = ask<apply_result>(replicas->at(shard), to(shard, std::move(command)));
     REQUIRE(done);
     CHECK(done->error == errc::none);
-    if (done->outbox_rows > 0) // like the replica
+    if (done->outbox_rows > 0) // wake the workers, as the replica would
       wake(shard);
     return *done;
   }
@@ -101,7 +101,7 @@ struct pusher_fixture : replica_node {
              where, ann, std::to_string(said), "{}", {}, message_id{said}});
   }
 
-  /// Creates more conversations of Ann and Bob. Their rows come after `tea`.
+  /// Creates more conversations of Ann and Bob. Their ids sort after `tea`.
   std::vector<conv_id> make_rooms(std::size_t count) {
     std::vector<conv_id> rooms;
     for (int i = 1000; rooms.size() < count; ++i) {
@@ -140,7 +140,7 @@ struct pusher_fixture : replica_node {
     auto many = make_people(count, devices);
     many.push_back(ann);
     std::sort(many.begin(), many.end());
-    int number = 43; // after `tea`
+    int number = 43; // the id must sort after `tea`
     while (shard_of(conv_id{"g:" + std::to_string(number)}) != home)
       ++number;
     const conv_id hub{"g:" + std::to_string(number)};
@@ -152,7 +152,8 @@ struct pusher_fixture : replica_node {
     return hub;
   }
 
-  /// Tells the user's shard about new messages in so many conversations.
+  /// Queues a push in the user's shard for each of `conversations`
+  /// conversations.
   void note(const user_id& user, std::size_t conversations) {
     const auto shard = shard_of(user);
     for (std::size_t i = 0; i < conversations; ++i)
@@ -162,7 +163,8 @@ struct pusher_fixture : replica_node {
     run();
   }
 
-  /// Waits for both steps: the conversation, then its members.
+  /// Waits for both stages of a push: the conversation's shard, then the
+  /// recipient's shard.
   void settle() {
     advance(limits::push_delay);
     wake(shard_of(bob));

@@ -1,4 +1,5 @@
-// Tests pushes when there are many, or when a service does not answer.
+// Tests push notifications under load, and when a push service does not
+// respond.
 #include "tests/actors/delivery/push/pusher_fixture.hpp"
 
 namespace pusher_load_test {
@@ -79,7 +80,8 @@ TEST_CASE_FIXTURE(pusher_fixture,
   const auto next = make_people(1, 1).front(); // comes after Bob by name
   note(bob, limits::push_jobs_max + 9);
   note(next, 1);
-  auto lost = replicas->extract(shard); // without it no push ends
+  // Without the replica, no push can complete.
+  auto lost = replicas->extract(shard);
   tell(pusher, outbox_ready{shard});
   advance(limits::push_delay);
   CHECK(stats->waiting.load() == limits::push_user_requests_max + 1);
@@ -91,7 +93,8 @@ TEST_CASE_FIXTURE(pusher_fixture, "failing pushes do not block others") {
   constexpr auto each = limits::push_user_requests_max;
   for (const auto& user : make_people(limits::push_waiting_max / each + 1, 1))
     note(user, each);
-  auto lost = replicas->extract(shard); // without it no push ends
+  // Without the replica, no push can complete.
+  auto lost = replicas->extract(shard);
   tell(pusher, outbox_ready{shard});
   advance(limits::push_delay);
   CHECK(stats->waiting.load() == limits::push_waiting_max);
@@ -101,7 +104,8 @@ TEST_CASE_FIXTURE(pusher_fixture, "failing pushes do not block others") {
 TEST_CASE_FIXTURE(pusher_fixture, "each user has a quota of pending pushes") {
   const auto shard = shard_of(bob);
   note(bob, 2 * limits::push_user_jobs_max);
-  auto lost = replicas->extract(shard); // without it no push ends
+  // Without the replica, no push can complete.
+  auto lost = replicas->extract(shard);
   tell(pusher, outbox_ready{shard});
   std::size_t most = 0;
   for (std::size_t i = 0; i < limits::push_user_jobs_max; ++i) {

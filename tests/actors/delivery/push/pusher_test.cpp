@@ -93,7 +93,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(pusher_fixture,
                   "a user who lacks required 2FA gets no push") {
   run_at(shard_of(bob), set_password{bob, "hash", 0, 2});
-  set_device("phone"); // the new password has removed it
+  set_device("phone"); // the password change removed the device
   settle();
   auto settings = services->settings.get();
   std::size_t expected = 0;

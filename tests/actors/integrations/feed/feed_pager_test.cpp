@@ -22,7 +22,7 @@ std::vector<feed_start> starts(feed_position position = start) {
   return all;
 }
 
-/// All shards answer that there is nothing new.
+/// Returns a response in which no shard has new events.
 feed_part quiet() {
   feed_part part;
   for (std::uint16_t i = 0; i < limits::shard_count; ++i)
@@ -30,7 +30,7 @@ feed_part quiet() {
   return part;
 }
 
-/// The shard has an event at `start + number`.
+/// Adds an event to the shard at position `start + number`.
 void add(feed_part& part, std::uint16_t shard, feed_position number, unix_ms at,
          std::string json) {
   part.events.push_back({shard_id{shard}, start + number, at, std::move(json)});
@@ -44,7 +44,7 @@ std::string texts(const frame::event_page& page) {
   return all;
 }
 
-/// The positions of a cursor that this node has made.
+/// Decodes the shard positions in a cursor that this node has issued.
 std::vector<feed_start> positions(const std::string& cursor) {
   std::vector<feed_start> all;
   CHECK(read_cursor(cursor, here, all) == errc::none);
@@ -92,10 +92,11 @@ TEST_CASE("a page merges the shards by time and keeps the order of each") {
   CHECK(pager.limit() == limits::feed_page_default);
   auto part = quiet();
   add(part, 1, 0, 50, "a1");
-  add(part, 1, 1, 10, "a2"); // its clock was wrong
+  add(part, 1, 1, 10, "a2"); // written with a wrong clock
   add(part, 2, 0, 20, "b1");
   add(part, 2, 5, 60, "b2");
-  part.shards[7].next = start + 9; // events without the type that was asked for
+  // Shard 7 has only events that the type filter skips.
+  part.shards[7].next = start + 9;
   pager.add(std::move(part));
   const auto result = pager.finish();
   CHECK(result.error == errc::none);
@@ -129,7 +130,8 @@ TEST_CASE("a full page ends before the first event that does not fit") {
   add(part, 1, 1, 1, "y");
   large.add(std::move(part));
   const auto one = large.finish();
-  CHECK(one.page.events.size() == 1); // even if it is too large alone
+  // A page has at least one event, even an oversized one.
+  CHECK(one.page.events.size() == 1);
   CHECK(positions(one.page.next)[1].position == start + 1);
 }
 

@@ -72,7 +72,7 @@ TEST_CASE_FIXTURE(with_tables, "feed events carry the current content") {
   const auto now = read({});
   CHECK(now.events.empty());
   CHECK(now.shards.front().begin == shard.next);
-  // A leader of before a moment ago: it has less than the cursor.
+  // A recently replaced leader may be behind the cursor.
   const auto ahead = read({.position = shard.next + 99});
   CHECK(ahead.events.empty());
   CHECK(ahead.shards.front().next == shard.next + 99);
@@ -148,7 +148,7 @@ TEST_CASE_FIXTURE(with_tables, "a filter skips events of other types") {
 
 TEST_CASE_FIXTURE(with_tables, "a reader can begin at a time") {
   fill.converse(tea, {ann, bob});
-  fill.talk(tea, ann, 50); // one in each ms
+  fill.talk(tea, ann, 50); // one message per millisecond
   const auto at = snowflake::epoch_ms;
   const auto count
     = [&](unix_ms since) { return read({.since = since}).events.size(); };
@@ -209,7 +209,8 @@ struct with_node : test::deterministic, with_tables {
 
 namespace {
 
-/// Readers that wait. A relay tells the router what happens.
+/// A node with long-polling feed readers. A relay notifies the router of new
+/// events.
 struct with_readers : with_node {
   using answer = std::shared_ptr<std::optional<caf::expected<frame::reply>>>;
 
@@ -254,7 +255,7 @@ TEST_CASE_FIXTURE(with_readers, "a reader waits until something happens") {
   services->status.feed_awaited = 0; // as the relay does
   advance(std::chrono::seconds{5});
   CHECK(services->status.feed_awaited.load()
-        == 0); // reads nothing while nothing happens
+        == 0); // the feed is not polled while there are no events
   CHECK_FALSE(got->has_value());
   fill.converse(tea, {ann, bob});
   announce();
@@ -272,7 +273,7 @@ TEST_CASE_FIXTURE(with_readers, "a long poll ends at the requested timeout") {
 TEST_CASE_FIXTURE(with_readers, "filtered events seldom wake a reader") {
   const auto got = wait({.types = {"message.pinned"}});
   fill.converse(tea, {ann, bob});
-  announce(); // reads at once
+  announce(); // the first wake-up reads the feed immediately
   fill.talk(tea, ann, 1);
   fill.put(shard_of(tea),
            pin_message{tea, ann, message_seq{1}, true, message_id{1ULL << 60}});
@@ -349,7 +350,8 @@ TEST_CASE_FIXTURE(with_readers,
   const auto refused = wait({});
   REQUIRE(refused->has_value());
   CHECK(to_errc((*refused)->error()) == errc::overloaded);
-  for (const auto& other : {user_id{"crm"}, user_id{}}) // a key, and webhooks
+  // Another API key and the webhooks have their own quotas.
+  for (const auto& other : {user_id{"crm"}, user_id{}})
     CHECK_FALSE(wait({}, {}, other)->has_value());
   client.leave();
   CHECK_FALSE(wait({})->has_value());
@@ -417,7 +419,7 @@ TEST_CASE_FIXTURE(with_node,
   const auto refused = list({.after = begin.next});
   REQUIRE_FALSE(refused);
   CHECK(refused.error() == errc::unavailable);
-  CHECK_FALSE(list({})); // nobody knows where its feed ends
+  CHECK_FALSE(list({})); // the end of that shard's feed is unknown
   const conv_id other{"g:2"};
   REQUIRE(shard_of(other) != shard_of(tea));
   fill.converse(other, {ann, bob});

@@ -1,4 +1,4 @@
-// Tests what a webhook does next.
+// Tests the delivery steps and retries of one webhook.
 #include "actors/integrations/webhooks/webhook_job.hpp"
 #include "net/outbound/webhook_signature.hpp"
 
@@ -33,12 +33,13 @@ struct fixture {
 
   void find(const std::vector<std::string>& events, std::string next) {
     REQUIRE(job.next(now) == step::read);
-    CHECK(job.next(now) == step::wait); // one thing at a time
+    CHECK(job.next(now) == step::wait); // only one step runs at a time
     job.found(page(events, std::move(next)), "msg_" + std::to_string(++reads),
               now, wall);
   }
 
-  /// Reads these events when it is time. Returns the request with them.
+  /// Advances to the job's due time and lets it read these events. Returns the
+  /// HTTP request that delivers them.
   outbound::request attempt(const std::vector<std::string>& events) {
     now = std::max(now, job.due());
     find(events, "end");
@@ -126,7 +127,7 @@ TEST_CASE_FIXTURE(fixture, "a request has a limited size, and 413 halves it") {
   const std::vector events(12, message(1, std::string(15'000, 'x')));
   CHECK(attempt(events).body.size() / 15'000 == 4);
   CHECK(answer(413).error.empty());
-  CHECK(job.next(now) == step::read); // at once
+  CHECK(job.next(now) == step::read); // retried without a delay
   job.found(page(events, "end"), "msg_smaller", now, wall);
   REQUIRE(job.next(now) == step::send);
   CHECK(job.request(wall).headers[1] == "webhook-id: msg_smaller");
@@ -147,7 +148,8 @@ TEST_CASE_FIXTURE(fixture, "an event that is too large alone is truncated") {
     const auto whole = attempt({message(1, "long")}).body;
     answer(413);
     CHECK(attempt({message(1, "long")}).body == truncated);
-    CHECK_FALSE(answer(413).error.empty()); // so the size was not the cause
+    // A second 413 is an error, because the size was not the cause.
+    CHECK_FALSE(answer(413).error.empty());
     CHECK(job.due() > now);
     CHECK(attempt({message(1, "long")}).body == whole);
     answer(413);
@@ -178,7 +180,8 @@ TEST_CASE_FIXTURE(fixture, "a webhook without events asks again soon") {
   CHECK(job.due() == now + 1'000);
   now = job.due();
   CHECK(job.question().after == "c1");
-  // The position is stored now and then, or its events could expire.
+  // An idle webhook stores its cursor periodically, so that the cursor does not
+  // expire.
   find({}, "c2");
   now += 3'600'000;
   find({}, "c3");
@@ -231,7 +234,8 @@ TEST_CASE_FIXTURE(
   REQUIRE(job.next(now) == step::save);
   job.saved(true, now);
   find({"{}"}, "c2");
-  CHECK(job.status().caught_up_ms == 5); // not before the receiver has them
+  // The webhook has not caught up until the receiver accepts the events.
+  CHECK(job.status().caught_up_ms == 5);
   REQUIRE(job.next(now) == step::send);
   answer(200);
   CHECK(job.status().caught_up_ms == wall);

@@ -18,13 +18,14 @@ namespace {
 using replicas = test::propose_router_state::replicas;
 
 struct feed_script {
-  std::deque<frame::event_page> pages; // then empty ones
-  std::vector<std::string> asked;      // cursors
+  std::deque<frame::event_page> pages; // after these, pages are empty
+  std::vector<std::string> asked;      // the requested cursors
   bool is_stuck = false;               // no proposal is committed
   std::vector<caf::typed_response_promise<apply_result>> stuck;
 };
 
-/// A router that knows the feed of the script, and the node's replicas.
+/// A fake router that serves the scripted feed and forwards to the node's
+/// replicas.
 class feed_router_state {
 public:
   static inline const char* name = "feed_router";
@@ -85,7 +86,7 @@ private:
   std::shared_ptr<feed_script> script_;
 };
 
-/// Keeps the requests until the test answers them.
+/// Holds outbound requests until the test answers them.
 struct held_sender : outbound::sender {
   void send(outbound::request request, outbound::on_answer done) override {
     held.emplace_back(std::move(request), std::move(done));
@@ -154,7 +155,8 @@ TEST_CASE_FIXTURE(fixture, "a new webhook gets the events from now on") {
   CHECK(script->asked.back() == "c2");
   const auto all = call(webhook_op::list, "");
   REQUIRE(all);
-  CHECK(all->webhooks.at(0).definition.secret.empty()); // shown only once
+  // The secret is shown only once.
+  CHECK(all->webhooks.at(0).definition.secret.empty());
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -165,7 +167,7 @@ TEST_CASE_FIXTURE(fixture,
   answer(200);
   lead(false);
   CHECK_FALSE(call(webhook_op::list, ""));
-  answer(200); // too late: nobody knows that it was taken
+  answer(200); // too late: the delivery is not recorded
   script->asked.clear();
   lead(true);
   CHECK(script->asked == std::vector<std::string>{"c1"});
@@ -182,7 +184,7 @@ TEST_CASE_FIXTURE(fixture,
                       to(control_shard, set_setting{"webhooks", stored})));
   add_events("a", "c1");
   lead(true);
-  for (int i = 0; i < 2; ++i) { // the second one meets an encrypted secret
+  for (int i = 0; i < 2; ++i) { // in the second round, the secret is encrypted
     add_events("a", "c1");
     REQUIRE(call(webhook_op::put, "crm"));
   }
@@ -243,7 +245,7 @@ TEST_CASE_FIXTURE(fixture, "a webhook can be changed, rewound and removed") {
   CHECK(left->webhooks.empty());
   CHECK_FALSE(disk.db->state().setting("webhook/crm"));
   script->asked.clear();
-  answer(200); // ignored
+  answer(200); // the response for a removed webhook is ignored
   advance(std::chrono::seconds{5});
   CHECK(script->asked.empty());
 }
@@ -262,7 +264,8 @@ TEST_CASE_FIXTURE(fixture, "requests during a webhook change are queued") {
   CHECK(all->webhooks[1].definition.name == "three");
   lead(false);
   lead(true);
-  CHECK(call(webhook_op::list, "")->webhooks.size() == 2); // all is on disk
+  // Both webhooks were stored.
+  CHECK(call(webhook_op::list, "")->webhooks.size() == 2);
 
   script->is_stuck = true;
   request(webhook_op::put, "four");
@@ -270,7 +273,8 @@ TEST_CASE_FIXTURE(fixture, "requests during a webhook change are queued") {
     request(webhook_op::list, "");
   CHECK(to_errc(call(webhook_op::list, "").error()) == errc::unavailable);
   script->is_stuck = false;
-  script->stuck.clear(); // the change fails, and the others are answered
+  // The change fails, and the queued requests are answered.
+  script->stuck.clear();
   run();
   CHECK(call(webhook_op::list, "")->webhooks.size() == 2);
 }
@@ -291,7 +295,8 @@ TEST_CASE_FIXTURE(fixture, "a cluster has a limited number of webhooks") {
   for (std::size_t i = 0; i < limits::webhooks_max; ++i)
     REQUIRE(call(webhook_op::put, "hook" + std::to_string(i)));
   CHECK(to_errc(call(webhook_op::put, "more").error()) == errc::too_large);
-  CHECK(call(webhook_op::put, "hook0")); // exists
+  // An existing webhook can still be updated.
+  CHECK(call(webhook_op::put, "hook0"));
 }
 
 } // namespace webhooks_test

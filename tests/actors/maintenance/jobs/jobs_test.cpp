@@ -1,4 +1,5 @@
-// Tests jobs and the cut of the log with the replicas of three nodes.
+// Tests background jobs and Raft log compaction with the replicas of three
+// nodes.
 #include "actors/maintenance/maintenance.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits/files.hpp"
@@ -17,7 +18,7 @@ namespace {
 
 const user_id ann{"ann"};
 
-/// Has no unfinished uploads, and never answers a delete.
+/// A fake file actor that has no partial uploads and never answers a delete.
 caf::behavior
 idle_files(caf::stateful_actor<std::vector<caf::response_promise>>* self) {
   return {[](caf::get_atom) { return mono_ms{0}; },
@@ -77,7 +78,8 @@ struct three_nodes : test::replica_cluster {
   log_index first_entry(std::size_t at) {
     return node(at).disk.load(shard).entries.at(0).index;
   }
-  /// Asks as often as the purger does.
+  /// Requests log compaction repeatedly for `time`, at the purger's polling
+  /// interval.
   void cut_for(std::chrono::milliseconds time, std::size_t at,
                log_index through) {
     for (; time > 0ms; time -= limits::purge_poll) {
@@ -106,11 +108,12 @@ TEST_CASE_FIXTURE(three_nodes,
   CHECK(shown.kind == "conv.delete");
   CHECK(shown.done == 2 * limits::job_step_entries);
   CHECK(shown.total == 5000);
-  CHECK(shown.waiting == 1); // the purge, because the deletion is old
+  // A purge is queued, because the deletion is old enough.
+  CHECK(shown.waiting == 1);
   kill(runners[first]);
   stop(first);
   advance(10s);
-  CHECK(queue(other).size() == 2); // nobody has heard that it leads
+  CHECK(queue(other).size() == 2); // the new leader has not been announced yet
   announce_leader();
   advance(2s);
   CHECK(queue(first).size() == 2);
@@ -161,7 +164,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(three_nodes,
                   "a leader keeps its log for a while for a slow follower") {
   const auto at = leader().value();
-  cut((at + 1) % 3, true); // its link stays up
+  cut((at + 1) % 3, true); // the follower's link stays up
   fill(2);
   const auto through = status(at).applied;
   commit(start_purge{});
@@ -181,7 +184,7 @@ TEST_CASE_FIXTURE(three_nodes, "an idle replica compacts its log after a "
   start(at);
   cut_for(1s, at, last);
   CHECK(first_entry(at) == log_index{1});
-  // The second cut needs no new snapshot.
+  // The second compaction needs no new snapshot.
   for (const auto kept : {last.value() - 1, last.value()}) {
     cut_for(1s, at, log_index{kept - 1});
     CHECK(first_entry(at) == log_index{kept});

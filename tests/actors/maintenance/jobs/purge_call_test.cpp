@@ -17,7 +17,8 @@ node_jobs replica_at(std::uint64_t applied, bool pending) {
   return {.purges = {{shard_id{3}, log_index{applied}, pending}}};
 }
 
-/// Every shard has the purge as its entry 10, and the first node is done.
+/// The purge is Raft log entry 10 in every shard, and the first node has
+/// finished.
 struct started_call : purge_call {
   started_call() : purge_call({one, two}, 0) {
     for (const auto shard : shards_to_start(0))

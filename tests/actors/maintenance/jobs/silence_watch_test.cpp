@@ -1,4 +1,5 @@
-// Tests when the writer of an open message counts as silent.
+// Tests when a streamed message times out because its writer has stopped
+// appending.
 #include "actors/maintenance/jobs/stream_timeouts.hpp"
 #include "tests/fixtures/state_filler.hpp"
 

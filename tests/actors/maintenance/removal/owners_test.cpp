@@ -1,5 +1,6 @@
-// Fills all tables, removes each kind of owner, and compares what is left with
-// the rules of storage/format/table_list.hpp.
+// Fills all tables, deletes each kind of object that owns rows (a user, a
+// conversation, a message), and compares the remaining rows with the rules in
+// storage/format/table_list.hpp.
 #include "actors/conversation/entries.hpp"
 #include "actors/maintenance/removal/shard_sweep.hpp"
 #include "model/limits/jobs.hpp"
@@ -137,8 +138,9 @@ struct node_tables {
   unix_ms ids = 0;
 };
 
-/// Alice's texts contain "secret". Those that belong to a message contain
-/// "secret-message", and the others in the group "secret-group".
+/// A node with rows in all tables. Alice's strings contain "secret". Strings
+/// that belong to a message contain "secret-message", and other strings in the
+/// group contain "secret-group".
 struct full_tables : node_tables {
   full_tables() {
     for (const auto& user : {alice, bruno})
@@ -151,7 +153,8 @@ struct full_tables : node_tables {
       empty_outbox(shard_id{i});
     run(shard_of(alice),
         finish_push{.user = alice, .conv = group, .pushed = pushed_row{}});
-    // Last, because a group that a contact has added has no row in `adder`.
+    // Add the contact last: being added to a group by a contact creates no row
+    // in `adder`.
     run(shard_of(bruno), add_contact{bruno, alice});
   }
 
@@ -251,7 +254,7 @@ struct full_tables : node_tables {
     return id;
   }
 
-  /// Deletes a message with more reactions than one step of a job empties.
+  /// Deletes a message with more reactions than one job step can clear.
   void start_long_job() {
     const auto seq = send({.from = bruno, .body = "{}"});
     for (std::size_t i = 0; i <= limits::job_step_reactions.after; ++i)
@@ -282,7 +285,8 @@ struct full_tables : node_tables {
 } // namespace
 
 TEST_CASE_FIXTURE(full_tables, "owners: the test has a row in every table") {
-  // These rows come only with a removal, or belong to no owner.
+  // The remaining tables get rows only during a deletion, or their rows have no
+  // owner.
   start_long_job();
   const conv_id left{"g:left"};
   run(shard_of(left), delete_conversation{left, alice, true, now});
@@ -333,7 +337,7 @@ TEST_CASE_FIXTURE(full_tables, "owners: messages expire") {
 TEST_CASE_FIXTURE(full_tables, "owners: a user is erased") {
   run(shard_of(alice), remove_user{alice, removal_mode::erase, now});
   finish_work();
-  // Commands that were under way bring nothing back.
+  // Commands that were still in flight must not recreate any rows.
   run(shard_of(alice), count_bytes{alice, 1, 10, 1000});
   filler.membership(alice, group, conv_kind::group);
   check_remains(alice.value(), &ownership::person);

@@ -1,4 +1,4 @@
-// Tests the removal of a person with the real tables, and without actors.
+// Tests account deletion with the real tables, and without actors.
 #include "actors/conversation/entries.hpp"
 #include "actors/maintenance/removal/shard_sweep.hpp"
 #include "model/limits/removals.hpp"
@@ -163,7 +163,7 @@ TEST_CASE_FIXTURE(scene, "sweep: deleted users share a pass, round-robin") {
   CHECK_FALSE(store.sweep(shard, last).has_value());
   CHECK(store.positions(shard, {storage::data_table::sweep}, {}, 9).size()
         == 1);
-  CHECK(store.jobs(shard).size() == 0); // these people have no files
+  CHECK(store.jobs(shard).size() == 0); // these users have no files
 }
 
 TEST_CASE_FIXTURE(

@@ -32,7 +32,8 @@ struct fixture {
                        .id = next_id(),
                        .reply_to = reply_to});
   }
-  /// Takes a whole pass, and returns how many commands it has needed.
+  /// Runs a full expiry pass, and returns the number of Raft commands that it
+  /// needed.
   int expire(std::chrono::seconds keep) {
     int count = 0;
     for (expiry_scan scan{store, shard_of(tea), keep, now};
@@ -100,8 +101,10 @@ TEST_CASE_FIXTURE(fixture, "a retry does not bring an expired message back") {
   const auto retry = fill.put(shard_of(tea), sent);
   REQUIRE(retry.as<duplicate_result>() != nullptr);
   CHECK(retry.as<duplicate_result>()->seq == message_seq{1});
-  CHECK(fill.put(shard_of(tea), imported).fresh); // but a second import does
-  sent.body = R"({"text":"a guess"})"; // nothing is left to compare it with
+  // Unlike a retry, a second import restores the expired message.
+  CHECK(fill.put(shard_of(tea), imported).fresh);
+  // The original body is gone, so a different body is not a conflict.
+  sent.body = R"({"text":"a guess"})";
   CHECK(fill.put(shard_of(tea), sent).as<duplicate_result>() != nullptr);
 }
 

@@ -1,4 +1,4 @@
-// Tests the order of work on one outbox.
+// Tests the order in which the rows of one outbox are processed.
 #include "actors/shard/outbox/outbox_sweep.hpp"
 #include "model/limits.hpp"
 

@@ -47,7 +47,8 @@ struct fixture : replica_node {
     REQUIRE(result);
   }
 
-  /// Like a leader that ends before it sends events and deletes the rows.
+  /// Simulates a leader that stores the memberships, but crashes before it
+  /// sends the events and deletes the outbox rows.
   void put_all_memberships() {
     for (const auto& row : disk.db->state().outbox(home, 0, 10))
       CHECK(ask<apply_result>(
@@ -173,7 +174,8 @@ TEST_CASE_FIXTURE(
   REQUIRE(frames->size() == 2);
   CHECK(frames->at(0).leaves);
   CHECK(*frames->at(0).users == std::vector{bob});
-  CHECK(*frames->at(1).users == std::vector{ann}); // of the group
+  // Ann is notified of the new group.
+  CHECK(*frames->at(1).users == std::vector{ann});
   change(true, 2);
   change(false, 3);
   change(true, 4);
@@ -358,7 +360,7 @@ TEST_CASE_FIXTURE(contacts,
   REQUIRE(rows_of.size() == 2);
   work();
   CHECK(watchers().empty());
-  // A former leader may send the first note again.
+  // A former leader may send the first watcher update again.
   watcher_row late = std::get<watcher_row>(rows_of[0].work);
   late.version = rows_of[0].row;
   const auto done = ask<apply_result>(

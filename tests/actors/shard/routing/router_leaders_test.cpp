@@ -1,4 +1,5 @@
-// Tests how the router learns of leaders and announces its sessions to them.
+// Tests how the router learns of shard leaders and announces its node's
+// connections to them.
 #include "actors/shard/routing/router.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
@@ -28,7 +29,7 @@ public:
     run();
   }
 
-  /// One relay reports that it has announced all its sessions.
+  /// Lets one relay report that it has announced all its connections.
   void told(log_term term) {
     tell(router, sessions_told{shard, node_id{0}, term});
     run();
@@ -38,7 +39,8 @@ public:
 
   const node_id peer{5};
   const shard_id shard{3};
-  std::shared_ptr<record> got = std::make_shared<record>(); // from the link
+  // The messages sent to the link.
+  std::shared_ptr<record> got = std::make_shared<record>();
   link_node here{node_id{0}, boot_id{100},
                  [this](std::string who, std::shared_ptr<record> into) {
                    return spawn<recorder>(std::move(who), std::move(into));
@@ -71,11 +73,13 @@ TEST_CASE_FIXTURE(
   leads(log_term{2});
   link(false);
   link(true);
-  leads(log_term{2}); // the same term: the leader may have lost them
+  // The term is the same, but the leader may have lost the announced
+  // connections.
+  leads(log_term{2});
   CHECK(here.got->all<announce_sessions>().size() == 4);
   told(log_term{2});
   told(log_term{2});
-  CHECK(heard().empty()); // both are from the first time
+  CHECK(heard().empty()); // both reports belong to the first announcement
   told(log_term{2});
   told(log_term{2});
   CHECK(heard().size() == 1);
@@ -98,7 +102,8 @@ TEST_CASE_FIXTURE(
     CHECK(successor_after(limits::link_timeout) == 0);
   }
   SUBCASE("replaced later: resync") {
-    CHECK(successor_after(3 * limits::link_timeout) == 2); // both relays
+    // One resync for each of the two relays.
+    CHECK(successor_after(3 * limits::link_timeout) == 2);
   }
 }
 
@@ -116,7 +121,8 @@ TEST_CASE_FIXTURE(
   link(true);
   tell(router, report);
   run();
-  CHECK(here.got->all<resync_clients>().size() == before + 2); // both relays
+  // One resync for each of the two relays.
+  CHECK(here.got->all<resync_clients>().size() == before + 2);
 }
 
 TEST_CASE_FIXTURE(router_and_peer,
@@ -133,7 +139,8 @@ TEST_CASE_FIXTURE(router_and_peer,
   }
   SUBCASE("it stays dead") {}
   advance(3 * limits::resync_absence);
-  CHECK(here.got->all<resync_clients>().size() == 2); // both relays
+  // One resync for each of the two relays.
+  CHECK(here.got->all<resync_clients>().size() == 2);
 }
 
 } // namespace

@@ -191,7 +191,8 @@ TEST_CASE_FIXTURE(with_router, "users on several nodes are merged") {
   for (const std::uint16_t shard : {5, 6})
     tell(router, leader_change{shard_id{shard}, log_term{2}, node_id{5}, true});
   run();
-  // In shards of this node, as the fake disk has the users of all shards.
+  // These users must belong to local shards, because the fake disk returns the
+  // users of all shards.
   for (const auto* name : {"ann", "cat", "eve"}) {
     REQUIRE(shard_of(user_id{name}) != shard_id{5});
     REQUIRE(shard_of(user_id{name}) != shard_id{6});
@@ -204,7 +205,7 @@ TEST_CASE_FIXTURE(with_router, "users on several nodes are merged") {
   CHECK(page.users[2].user == user_id{"cat"});
   CHECK(page.next == "cat");
   const auto asked = heard->all<read_list>();
-  REQUIRE(asked.size() == 1); // once for both shards
+  REQUIRE(asked.size() == 1); // one request covers both shards
   CHECK(asked[0].shards == std::vector{shard_id{5}, shard_id{6}});
   CHECK(asked[0].limit == 3);
 }
@@ -290,7 +291,7 @@ struct with_histories : with_router {
     };
   }
 
-  /// Whether a reader of this node has answered, and not the shard's leader.
+  /// Whether a local reader served the history, rather than the shard's leader.
   bool answered_here(frame::msg_history request = {}) {
     request.conv = conv;
     const auto got = ask<frame::reply>(
@@ -389,8 +390,8 @@ TEST_CASE_FIXTURE(
   run();
   CHECK(heard->all<shard_moved>().empty()); // this node was the leader
   tell(router, leader_change{shard, log_term{2}, node_id{5}, true});
-  tell(router,
-       leader_change{shard, log_term{1}, node_id{6}, true}); // an old one
+  // A report from an old term.
+  tell(router, leader_change{shard, log_term{1}, node_id{6}, true});
   run();
   CHECK(heard->all<shard_moved>().empty());
   tell(router, leader_change{shard, log_term{3}, node_id{6}, true});

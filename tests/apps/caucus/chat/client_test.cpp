@@ -1,5 +1,5 @@
-// Behaviour of apps/caucus/chat/client.hpp, without a socket: the test is the
-// node.
+// Tests apps/caucus/chat/client.hpp without a socket. The test acts as the
+// server.
 #include "tests/fixtures/cli/chat_rig.hpp"
 
 #include <doctest/doctest.h>
@@ -18,7 +18,8 @@ std::uint64_t seen(chat_rig& rig, const std::string& conv) {
   return one == nullptr ? 0 : one->log.seen();
 }
 
-/// Reconnects after a loss. Returns the question for what was missed.
+/// Reconnects after a lost connection. Returns the client's request for missed
+/// messages.
 json come_back(chat_rig& rig) {
   rig.wait(20s);
   rig.sent.clear();
@@ -289,7 +290,7 @@ TEST_CASE("unanswered messages are sent again with their cid, in order") {
   CHECK(rig.user.client().send("a", "first"));
   CHECK(rig.user.client().send("a", "second"));
   const auto first = rig.next("msg.send");
-  CHECK(rig.sent.empty()); // the second one waits for the first
+  CHECK(rig.sent.empty()); // the second message waits for the first
   rig.lose();
   rig.answer(come_back(rig), {{"conversations", json::array()}});
   const auto again = rig.next("msg.send");
@@ -375,7 +376,7 @@ TEST_CASE(
   CHECK(rig.connected.size() == 1);
   rig.wait(300ms);
   CHECK(rig.connected.back() == "http://other");
-  rig.lose(); // nobody answers there
+  rig.lose(); // the other node is unreachable
   rig.wait(20s);
   CHECK(rig.connected.back() == "http://one");
 }
@@ -445,9 +446,9 @@ TEST_CASE(
   rig.hear(chat_rig::message("a", 4, "bob", "four"));
   rig.hear(chat_rig::message("a", 5, "bob", "five"));
   CHECK(unread() == 4);
-  erase(6, 3); // counted by the node
+  erase(6, 3); // message 3 is part of the server's unread count
   erase(7, 4);
-  erase(8, 1); // read before
+  erase(8, 1); // message 1 was already read
   CHECK(unread() == 2);
   rig.user.client().mark_read(*rig.user.client().registry().at("a"));
   CHECK(unread() == 0);
@@ -470,7 +471,8 @@ TEST_CASE("a new conversation appears in the list") {
   rig.hear({{"ev", "conv.added"}, {"conv", "c"}});
   rig.hear({{"ev", "conv.added"}, {"conv", "c"}}); // the event may come twice
   rig.hear(chat_rig::message("c", 1, "bob", "hello"));
-  CHECK(rig.printed().find("hello") == std::string::npos); // no name yet
+  // The message is held until the conversation's name is known.
+  CHECK(rig.printed().find("hello") == std::string::npos);
   rig.answer(rig.next("conv.info"), chat_rig::row("c", 1, 1));
   rig.wait(0ms);
   rig.answer(

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/chat/line_command.hpp.
+// Tests apps/caucus/chat/line_command.hpp.
 #include "apps/caucus/chat/line_command.hpp"
 
 #include <doctest/doctest.h>

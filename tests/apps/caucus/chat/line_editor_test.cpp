@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/chat/screen/line_editor.hpp.
+// Tests apps/caucus/chat/screen/line_editor.hpp.
 #include "apps/caucus/chat/safe_text.hpp"
 #include "apps/caucus/chat/screen/line_editor.hpp"
 

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/chat/message_log.hpp.
+// Tests apps/caucus/chat/message_log.hpp.
 #include "apps/caucus/chat/message_log.hpp"
 
 #include <doctest/doctest.h>
@@ -109,7 +109,7 @@ TEST_CASE("a page of older entries is added before the known ones") {
   CHECK(log.lines().size() == 3);
   CHECK(log.base() == 2);
   CHECK(log.lines().front().seq == 3);
-  // A page with a gap does not join.
+  // A page that would leave a gap is ignored.
   log.prepend(page(1, 1, {message(1)}));
   CHECK(log.lines().size() == 3);
   CHECK(log.base() == 2);

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/chat/packet.hpp.
+// Tests apps/caucus/chat/packet.hpp.
 #include "apps/caucus/chat/packet.hpp"
 
 #include <doctest/doctest.h>
@@ -69,7 +69,7 @@ TEST_CASE("a field of the wrong type is ignored; a body without text is shown "
 TEST_CASE("an invalid frame is refused") {
   for (const auto* text : {"", "x", "7", "{}", R"({"ok":{}})", R"({"re":1})"})
     CHECK_MESSAGE(!read_frame(text), text);
-  // One message that cannot be read does not cost the others.
+  // An unreadable object does not discard the others in the frame.
   const auto rest = read_frame(R"([{"ev":"a"},{},7,{"ev":"b"}])");
   REQUIRE(rest);
   CHECK(rest->size() == 2);

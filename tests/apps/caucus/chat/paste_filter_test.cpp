@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/chat/screen/paste_filter.hpp.
+// Tests apps/caucus/chat/screen/paste_filter.hpp.
 #include "apps/caucus/chat/screen/paste_filter.hpp"
 
 #include <doctest/doctest.h>
@@ -10,7 +10,8 @@ namespace paste_filter_test {
 using namespace caucus::cli::chat;
 
 struct terminal {
-  /// Brackets mark a paste. In the result, `!` is a key that does something.
+  /// In `input`, brackets enclose a paste. In the result, `!` stands for a key
+  /// that triggers an action.
   std::string read(std::string_view input) {
     static const std::map<char, key> special{{'[', key::paste_start},
                                              {']', key::paste_end},

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/chat/presenter.hpp and apps/caucus/chat/view.hpp.
+// Tests apps/caucus/chat/presenter.hpp and apps/caucus/chat/view.hpp.
 #include "apps/caucus/chat/safe_text.hpp"
 #include "apps/caucus/chat/screen/screen_view.hpp"
 #include "tests/fixtures/cli/chat_rig.hpp"
@@ -134,10 +134,11 @@ TEST_CASE("text is sent to the open conversation") {
   const auto send = rig.next("msg.send");
   CHECK(send["conv"] == "a");
   CHECK(send["body"]["text"] == "hello @bob");
-  CHECK(!send.contains("mentions")); // the node finds them
+  CHECK(!send.contains("mentions")); // the server extracts the mentions
   CHECK_FALSE(rig.user.idle());
   CHECK(rig.user.takes("more"));
-  CHECK_FALSE(rig.user.takes("/react 1 +1")); // its target was not answered yet
+  // The target message has not been acknowledged yet.
+  CHECK_FALSE(rig.user.takes("/react 1 +1"));
   rig.answer(send, {{"conv", "a"}, {"seq", 1}, {"id", "1"}, {"ts", 0}});
   CHECK(rig.user.idle());
   CHECK(has(rig.printed(), "ann: hello @bob\n"));

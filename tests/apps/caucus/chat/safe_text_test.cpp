@@ -1,4 +1,4 @@
-// Behaviour of apps/caucus/chat/safe_text.hpp.
+// Tests apps/caucus/chat/safe_text.hpp.
 #include "apps/caucus/chat/safe_text.hpp"
 #include "support/scripts.hpp"
 

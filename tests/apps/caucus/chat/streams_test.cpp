@@ -11,7 +11,7 @@ using caucus::test::json;
 
 namespace {
 
-/// Bob has begun message 1 of the open group `a`.
+/// Bob has started streaming message 1 in group `a`, which is on screen.
 struct fixture : chat_rig {
   fixture() {
     begin(json::array({row("a", 0)}));

@@ -1,5 +1,5 @@
-// Imports the exports in tests/exports/cases into a fake node. Its README.md
-// says what each is about.
+// Imports each export in tests/exports/cases into a fake node. See
+// tests/exports/README.md.
 #include "tests/fixtures/cli/fake_import_node.hpp"
 
 #include <doctest/doctest.h>
@@ -53,7 +53,8 @@ TEST_CASE("every message of every export is imported") {
         || name == "slack-broken-day")
       continue;
     CAPTURE(name);
-    // Counts them without the readers: each message has one time.
+    // Count the messages independently of the import code: each has exactly one
+    // timestamp.
     std::uint64_t messages = 0;
     for (const auto& file : fs::recursive_directory_iterator{folder}) {
       std::istringstream words{file.is_directory() ? "" : content_of(file)};

@@ -100,7 +100,8 @@ TEST_CASE_FIXTURE(
   users["bob"] = {.origin = "old:another-bob"};
   add_person("cyd");
   CHECK(run_to_error().find("\n  ann\n  bob\n") != std::string::npos);
-  CHECK(calls["user.put"] + calls["conv.put"] == 0); // it has only asked
+  // The import has written nothing.
+  CHECK(calls["user.put"] + calls["conv.put"] == 0);
 }
 
 TEST_CASE_FIXTURE(
@@ -351,7 +352,8 @@ TEST_CASE("an import whose numbers do not add up has failed") {
 
 TEST_CASE_FIXTURE(with_node, "a refused message does not stop the others") {
   posts = {post("c1", "one"), post("c2", "bad"), post("c3", "three")};
-  intercept = [this](const std::string& op) { // the batch, and then the second
+  // Reject the batch, and then the second message when it is sent alone.
+  intercept = [this](const std::string& op) {
     return op == "msg.import" && calls[op] % 2 == 1 ? "forbidden" : "";
   };
   const auto summary = run(from);

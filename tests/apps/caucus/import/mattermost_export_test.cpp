@@ -49,7 +49,8 @@ TEST_CASE("posts and replies are sorted by time") {
 {"type":"post","post":{"team":"home","channel":"tea","user":"ann","message":"one","create_at":1000,"replies":[{"user":"eve","message":"three","create_at":3000},{"type":"system_join_channel"}]}})"};
   CHECK(node.history("a:mm-home:tea")
         == texts{"ann: one", "bob: two \U0001F389", "eve: three"});
-  CHECK(node.users.at("eve").disabled); // the export does not list her
+  // Eve is missing from the export's user list.
+  CHECK(node.users.at("eve").disabled);
   CHECK(node.summary.messages.found == 4);
   CHECK(node.summary.is_complete());
 }

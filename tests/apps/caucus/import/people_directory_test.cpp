@@ -1,4 +1,4 @@
-// Gives ids to the people of an export.
+// Tests how the users of an export get their ids.
 #include "apps/caucus/import/people_directory.hpp"
 #include "model/ids.hpp"
 

@@ -32,8 +32,8 @@ redis_answer list_of(const names& texts) {
   return answer;
 }
 
-/// Knows the commands that an import needs. SCAN and SSCAN answer one element
-/// at a time, and the first one twice, as Redis may.
+/// A fake Redis with the commands that an import needs. SCAN and SSCAN return
+/// one element at a time, and the first one twice, as Redis may.
 struct fake_redis {
   redis_answer operator()(const names& command) {
     const auto& op = command[0];
@@ -120,7 +120,7 @@ struct imported : test::fake_import_node {
   import_summary summary;
 };
 
-/// What `caucus-redis` writes.
+/// Returns the data as `caucus-redis` writes it.
 fake_redis our_chat() {
   fake_redis redis;
   redis.hashes["user:ann"]
@@ -138,7 +138,7 @@ fake_redis our_chat() {
     {1678901234.5, R"({"user":"ann","msg":"Hi","cid":"c1"})"},
     {1678901235.25,
      R"({"user":"bob","msg":"Look","cid":"c2","body":{"x":1,"text":"Look"}})"}};
-  return redis; // nobody has written to `tea`
+  return redis; // the room `tea` has no messages
 }
 
 } // namespace
@@ -251,7 +251,7 @@ TEST_CASE("each name becomes a valid and unique user id") {
   }
   CHECK(ids.size() == 5);
   CHECK(ids.contains("Bob_Jones"));
-  // Somebody takes the id of `Bob Jones` as a name.
+  // Another user's name equals the id that was generated for `Bob Jones`.
   const auto bob = first->people.find("Bob Jones")->user;
   redis.sets["chat:room:1:members"] = {"Bob Jones", bob};
   const auto second = open_chat(redis);

@@ -1,4 +1,4 @@
-// Behaviour of apps/caucusd/api/http_frontend.hpp.
+// Tests apps/caucusd/api/http_frontend.hpp.
 #include "actors/messages/type_ids.hpp"
 #include "apps/caucusd/api/http_frontend.hpp"
 #include "auth/key_registry.hpp"
@@ -19,7 +19,7 @@ namespace {
 
 constexpr unix_ms now = 1'800'000'000'000;
 
-/// What the fake controller answers, and what it was asked.
+/// The fake controller's response, and the calls that it has received.
 struct controller_script {
   std::vector<admin_call> asked;
   admin_answer answer;
@@ -90,7 +90,8 @@ public:
     services->actors.clear();
   }
 
-  /// Runs no actor. The answer arrives in `last`.
+  /// Starts a request without running the actors. The response arrives in
+  /// `last`.
   std::optional<api_answer> begin(const std::string& path,
                                   http_method method = http_method::get,
                                   std::string_view body = {}) {

@@ -1,6 +1,7 @@
-// Makes new password hashes as cheap as argon2id allows. For LD_PRELOAD. A real
-// hash takes 64 MiB and 0.1 s, and the tests create thousands of users. Checks
-// become cheap too, because a hash names its own cost.
+// An LD_PRELOAD library that makes new password hashes as cheap as argon2id
+// allows. A real hash takes 64 MiB and 0.1 s, and the tests create thousands of
+// users. Verification becomes cheap too, because a hash contains its cost
+// parameters.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <sodium.h>
@@ -14,8 +15,8 @@ int crypto_pwhash_str(char out[crypto_pwhash_STRBYTES], const char* password,
               crypto_pwhash_MEMLIMIT_MIN);
 }
 
-// The node checks the password of an unknown user against a hash of full cost
-// that nothing matches. Its salt is all zeros.
+// For an unknown user, the node verifies the password against a full-cost dummy
+// hash with an all-zero salt. Skip that work.
 int crypto_pwhash_str_verify(const char* hash, const char* password,
                              unsigned long long size) {
   __typeof__(crypto_pwhash_str_verify)* real
@@ -24,7 +25,8 @@ int crypto_pwhash_str_verify(const char* hash, const char* password,
                                                   : real(hash, password, size);
 }
 
-// Otherwise each login would replace such a hash.
+// Reports cheap hashes as up to date. Otherwise every login would rehash the
+// password.
 int crypto_pwhash_str_needs_rehash(const char hash[crypto_pwhash_STRBYTES],
                                    unsigned long long passes, size_t memory) {
   __typeof__(crypto_pwhash_str_needs_rehash)* real

@@ -1,6 +1,7 @@
-// Gives names under .test a public address, and leads all connections for the
-// ports 80 and 443 to this machine's $HTTP_PORT and $HTTPS_PORT. That includes
-// private addresses, so a test sees it if the node calls one. For LD_PRELOAD.
+// An LD_PRELOAD library that resolves names under .test to a public address,
+// and redirects all connections to ports 80 and 443 to $HTTP_PORT and
+// $HTTPS_PORT on this machine. Private addresses are redirected too, so that a
+// test notices if the node calls one.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <netinet/in.h>
@@ -26,7 +27,7 @@ int getaddrinfo(const char* name, const char* service,
   return next(name, service, hints, result);
 }
 
-/// 0: the port stays.
+/// Returns the port to redirect to, or 0 for no redirection.
 static in_port_t move_port(in_port_t port) {
   const char* moved = ntohs(port) == 80    ? getenv("HTTP_PORT")
                       : ntohs(port) == 443 ? getenv("HTTPS_PORT")

@@ -1,5 +1,5 @@
-// Sends IPv4 connections for the port $MOVED_FROM to the port $MOVED_TO. For
-// LD_PRELOAD.
+// An LD_PRELOAD library that redirects IPv4 connections from port $MOVED_FROM
+// to port $MOVED_TO.
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>

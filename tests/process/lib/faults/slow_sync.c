@@ -1,6 +1,6 @@
-// A disk that is slow: each sync of the process waits for as many milliseconds
-// as stand in the file $SLOW_SYNC, while that exists. For LD_PRELOAD.
-// While the file $FROZEN_DISK exists, syncs, writes to files and statvfs block.
+// An LD_PRELOAD library that simulates a slow disk. While the file $SLOW_SYNC
+// exists, each sync is delayed by the number of milliseconds in that file.
+// While the file $FROZEN_DISK exists, syncs, file writes and statvfs block.
 #define _GNU_SOURCE
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -50,7 +50,8 @@ ssize_t write(int fd, const void* bytes, size_t size) {
   struct stat file;
   if (fstat(fd, &file) == 0 && S_ISREG(file.st_mode))
     wait_for_thaw();
-  static __thread __typeof__(&write) next; // a lookup per call is slow
+  // Cached, because calling dlsym for every write is slow.
+  static __thread __typeof__(&write) next;
   if (next == NULL)
     next = (__typeof__(&write))dlsym(RTLD_NEXT, "write");
   return next(fd, bytes, size);

@@ -1,10 +1,11 @@
-// Makes the machine appear to have TEST_MEMORY_MIB of memory. For LD_PRELOAD.
-// A real limit would need the permission to create a cgroup.
+// An LD_PRELOAD library that makes the machine appear to have TEST_MEMORY_MIB
+// of memory. A real limit would need permission to create a cgroup.
 #define _GNU_SOURCE
 #include <stdlib.h>
 #include <unistd.h>
 
-// dlsym could allocate, and allocators call sysconf while they start.
+// Used instead of dlsym, which may allocate: allocators call sysconf while they
+// initialise.
 extern long __sysconf(int name);
 
 long sysconf(int name) {

@@ -1,5 +1,6 @@
-// A wall clock that is wrong by as many milliseconds as the 8 bytes of the file
-// $WRONG_CLOCK say, and follows them while the program runs. For LD_PRELOAD.
+// An LD_PRELOAD library that shifts the wall clock. The offset in milliseconds
+// is the 8-byte integer in the file $WRONG_CLOCK, and may change while the
+// process runs.
 #define _GNU_SOURCE
 #include <sys/mman.h>
 #include <sys/time.h>
