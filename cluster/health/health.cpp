@@ -2,7 +2,6 @@
 #include "cluster/health/health.hpp"
 
 #include "cluster/node_label.hpp"
-#include "cluster/rollback/rollback_detector.hpp"
 #include "model/limits.hpp"
 #include "support/counted_noun.hpp"
 
@@ -179,13 +178,10 @@ private:
 
   /// A quarantined node has no links, so only its peers can report it.
   [[nodiscard]] bool is_quarantined(node_id node) const {
-    for (const auto cause :
-         {quarantine_cause::rolled_back, quarantine_cause::contradicted}) {
-      const auto problem = describe_quarantine(node, cause);
-      for (const auto& peer : facts_.nodes)
-        if (std::ranges::count(peer.problems, problem) > 0)
+    for (const auto& peer : facts_.nodes)
+      for (const auto& problem : peer.problems)
+        if (problem.quarantined == node)
           return true;
-    }
     return false;
   }
 

@@ -1,8 +1,10 @@
 // A problem that one node has detected, for `caucus admin status`.
 #pragma once
 
+#include "model/ids.hpp"
 #include "support/version_marks.hpp"
 
+#include <optional>
 #include <string>
 
 namespace caucus {
@@ -15,7 +17,8 @@ struct node_problem {
   /// What does not work, and why. If empty, the status only shows `advice`, and
   /// stays OK.
   std::string text{};
-  std::string advice{}; // what the operator should do
+  std::string advice{};                 // what the operator should do
+  std::optional<node_id> quarantined{}; // set if the problem is a quarantine
 
   bool operator==(const node_problem&) const = default;
 };

@@ -109,7 +109,7 @@ node_problem describe_quarantine(node_id node, quarantine_cause cause) {
     return {name
               + " has committed data that the other nodes have lost, so it is "
                 "quarantined to keep that data",
-            advice_after_lost_commits};
+            advice_after_lost_commits, node};
   return {
     name
       + " was rolled back to an older copy of its disk, so it is "
@@ -117,7 +117,8 @@ node_problem describe_quarantine(node_id node, quarantine_cause cause) {
     "if the other nodes have a quorum, stop " + name
       + ", move its data directory aside, and start it again: it rejoins as a "
         "new node. If they cannot reach a quorum, keep all data directories, "
-        "and run `caucus admin recover` (docs/guides/recover.md)"};
+        "and run `caucus admin recover` (docs/guides/recover.md)",
+    node};
 }
 
 void rollback_detector::start(disk_report stored, disk_run run,
