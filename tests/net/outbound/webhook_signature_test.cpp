@@ -32,8 +32,10 @@ TEST_CASE("secrets and ids are random and well-formed") {
   CHECK(new_webhook_id().size() == 4 + 24);
   CHECK(new_webhook_id() != new_webhook_id());
   // The secret's base64 padding is not part of the key.
-  CHECK(webhook_headers(secret, "a", 1, "b")
-        == webhook_headers(secret, "a", 1, "b"));
+  // The expected value comes from Python's hmac module.
+  CHECK(
+    webhook_headers("whsec_c2VjcmV0IGtleQ==", "a", 1000, "b").back()
+    == "webhook-signature: v1,rn/lWkk3YOKF8DnezUEXeypmeQphTutsJC8Em0/GkPs=");
 }
 
 } // namespace webhook_signature_test
