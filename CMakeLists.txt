@@ -50,6 +50,12 @@ caucus_library(outbound PUBLIC caucus_model
 caucus_library(search PUBLIC caucus_storage
                PRIVATE PkgConfig::sqlite unistring)
 caucus_library(backup PUBLIC caucus_storage caucus_files PRIVATE PkgConfig::sodium)
+target_precompile_headers(caucus_model PRIVATE <model/log/command.hpp> <atomic>
+                          <chrono> <deque> <filesystem> <functional> <map>
+                          <memory> <mutex> <random> <set> <thread>)
+foreach(name cluster storage auth net outbound search backup)
+  target_precompile_headers(caucus_${name} REUSE_FROM caucus_model)
+endforeach()
 caucus_library(actors PUBLIC caucus_model caucus_cluster caucus_replication
                              caucus_storage caucus_net caucus_auth caucus_outbound
                              caucus_search caucus_backup CAF::core CAF::io
@@ -97,6 +103,10 @@ set_source_files_properties(
   apps/caucus/chat/screen/screen_view.cpp net/socket/tcp_progress.cpp
   net/socket/http_session.cpp tests/net/socket/session_rig_test.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Each unity group instantiates the same templates again, so the large libraries
+# use fewer, larger groups.
+set_target_properties(caucus_storage caucus_net caucus_actors caucus_node
+                      PROPERTIES UNITY_BUILD_BATCH_SIZE 48)
 
 include(install)
 if(CAUCUS_TESTS)
