@@ -3,136 +3,143 @@
 
 import type { Body } from "./types.js";
 
-/** The message mentions all members. `here` causes no push. */
+/** Mentions all members. `here` does not trigger push notifications. */
 export type MentionScope = "here" | "everyone";
 
-/** A file of a message. */
+/** A file attached to a message. */
 export interface UploadedFile {
-  /** The last segment of an upload's address. */
+  /** A file id: the last path segment of the upload URL. */
   id: string;
-  /** Never use it as a path. */
+  /** The file name supplied by the sender. Never use it as a file system path. */
   name: string;
   type: string;
-  /** In bytes. */
+  /** The file size in bytes. */
   size: number;
   sha256: string;
-  /** In pixels. */
+  /** The image width in pixels. */
   width?: number;
-  /** In pixels. */
+  /** The image height in pixels. */
   height?: number;
-  /** A ThumbHash in base64. */
+  /** A blurred placeholder image, as a base64-encoded ThumbHash. */
   preview?: string;
-  /** Another upload: a small picture of this file. */
+  /** The id of a separate upload that contains a thumbnail of this file. */
   thumbnail?: string;
 }
 
-/** What a node has read from the page of a link. */
+/** A link preview: metadata that the server fetched from a URL. */
 export interface LinkCard {
   url: string;
-  /** Where the page was, after all redirects. Always show it. */
+  /** The host that served the page, after all redirects. Always display it. */
   host: string;
   title: string;
   description?: string;
-  /** A file, for `file.link`. */
+  /** The file id of the preview image. Pass it to `file.link` to get a download URL. */
   picture?: string;
 }
 
-/** Only streamed messages have it. */
+/** The state of a streamed message. Omitted for other messages. */
 export type StreamStatus = "open" | "done" | "cancelled" | "failed";
 
-/** A button of a message. */
+/** A button attached to a message. */
 export interface Action {
-  /** Clicks keep it even after the message is deleted. */
+  /** Identifies the button. Click entries retain this id even after the message is deleted. */
   id: string;
   label: string;
 }
 
-/** How the deciding click was authenticated: a password or SSO `login`, a `token` from a back
- * end or an external issuer, or an API `key`. */
+/** How the deciding click was authenticated: a password or SSO `login`, a `token` from a
+ * backend or an external issuer, or an API `key`. */
 export type CredentialKind = "login" | "token" | "key";
 
-/** The click that has won. */
+/** The first click on an approval (a message with `once`), which decides the outcome. */
 export interface Decision<B = Body> {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   by: string;
-  /** The `id` of a button. An empty one takes the vote back. */
+  /** The `id` of a button. An empty string retracts the vote. */
   action: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** How the deciding click was authenticated: a password or SSO `login`, a `token` from a back
-   * end or an external issuer, or an API `key`. */
+  /** How the deciding click was authenticated: a password or SSO `login`, a `token` from a
+   * backend or an external issuer, or an API `key`. */
   credential?: CredentialKind;
-  /** The API key or service that sent the deciding click, or created its token. */
+  /** The API key or service that sent the deciding click, or that issued the token used for the
+   * click. */
   key?: string;
-  /** The message's `edited` at the deciding click. */
+  /** The message's `edited` timestamp at the time of the deciding click. */
   edited?: number;
-  /** The body that was decided on, if the message was edited afterwards. */
+  /** The message body at the time of the decision. Present only if the message was edited
+   * afterwards. */
   body?: B;
 }
 
-/** A message. */
+/** A message was sent. */
 export interface MessageEvent<B = Body> {
   ev: "message";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** The client's own id of a message. */
+  /** A client-generated idempotency key for a message. */
   cid: string;
-  /** Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it
-   * byte for byte. */
+  /** The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed or imported.
+   * The server stores it byte for byte. */
   body?: B;
   mentions?: string[];
-  /** The message mentions all members. `here` causes no push. */
+  /** Mentions all members. `here` does not trigger push notifications. */
   mentions_all?: MentionScope;
   files?: UploadedFile[];
-  /** What a node has read from the page of a link. */
+  /** A link preview: metadata that the server fetched from a URL. */
   link_preview?: LinkCard;
-  /** An incoming hook has posted the message, under this name. Show it as a program. */
+  /** The name of the incoming webhook that posted the message. Display the sender as a bot. */
   hook?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   hook_creator?: string;
-  /** From `msg.import`. Such a message is never unread. */
+  /** True if the message was added by `msg.import`. Imported messages never count as unread. */
   imported?: true;
-  /** Only streamed messages have it. */
+  /** The state of a streamed message. Omitted for other messages. */
   stream?: StreamStatus;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   edited?: number;
-  /** A deleted message has no body, mentions, reactions, pin, buttons or card. */
+  /** When the message was deleted. A deleted message has no body, mentions, reactions, pin,
+   * buttons or link preview. */
   deleted?: number;
-  /** Who put each reaction on the message. At most 20 different ones. */
+  /** Maps each reaction to the users who added it. A message has at most 20 distinct reactions. */
   reactions?: Record<string, string[]>;
   pinned?: true;
-  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** Only the first click succeeds. */
+  /** If true, the message is an approval: only the first click succeeds. */
   once?: true;
-  /** Who may click. Absent: every member. */
+  /** The users who may click a button. Defaults to all members. */
   for?: string[];
-  /** The votes for each of `actions`. Absent before the first one. */
+  /** The vote count for each button in `actions`. Omitted until the first vote. */
   counts?: number[];
-  /** The click that has won. */
+  /** The first click on an approval (a message with `once`), which decides the outcome. */
   decided?: Decision<B>;
-  /** The caller's vote. Lists of search results, mentions and reports leave it out. */
+  /** The button that the caller voted for. Omitted in search results, mention lists and
+   * reports. */
   chosen?: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   reply_to?: number;
-  /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
+  /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
+   * if the author is `from`. */
   reply_to_user?: string;
-  /** The thread's first message. */
+  /** The seq of the thread's root message. */
   thread?: number;
   reply_number?: number;
-  /** Show the reply only in its thread. */
+  /** If true, display the reply only in its thread. */
   thread_only?: true;
-  /** With `thread_only`: who took part in the thread when this reply came. */
+  /** The thread's participants at the time of this reply. Present only with `thread_only`. */
   participants?: string[];
   replies?: number;
 }
@@ -140,647 +147,686 @@ export interface MessageEvent<B = Body> {
 /** A message was edited. */
 export interface MessageEditedEvent<B = Body> {
   ev: "message.edited";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   target: number;
-  /** The message's body now. Absent if it was deleted since. */
+  /** The current message body. Omitted if the message has since been deleted. */
   body?: B;
-  /** If present, this and `mentions_all` replace those of the message. */
+  /** If present, `mentions` and `mentions_all` replace the message's previous values. */
   mentions?: string[];
-  /** The message mentions all members. `here` causes no push. */
+  /** Mentions all members. `here` does not trigger push notifications. */
   mentions_all?: MentionScope;
-  /** The message has lost its card, because its link has gone. */
+  /** True if the edit removed the previewed URL, and therefore the link preview. */
   link_preview_removed?: true;
 }
 
 /** A message was deleted. */
 export interface MessageDeletedEvent {
   ev: "message.deleted";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   target: number;
 }
 
-/** A reaction was put on a message, or taken off. */
+/** A reaction was added to or removed from a message. */
 export interface MessageReactionEvent {
   ev: "message.reaction";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   target: number;
-  /** Usually an emoji. A text that shows nothing is refused. */
+  /** A reaction, usually an emoji. Strings without visible characters are rejected. */
   reaction: string;
   on: boolean;
 }
 
-/** A message was pinned, or its pin taken off. */
+/** A message was pinned or unpinned. */
 export interface MessagePinnedEvent {
   ev: "message.pinned";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   target: number;
   on: boolean;
 }
 
-/** Members were added. */
+/** Members were added to a group. */
 export interface ConvMemberAddedEvent {
   ev: "conv.member_added";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
   members: string[];
 }
 
-/** Members were removed. */
+/** Members were removed from a group. */
 export interface ConvMemberRemovedEvent {
   ev: "conv.member_removed";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
   members: string[];
-  /** How many members stay, if the group had more than 100. */
+  /** The number of remaining members. Present only if the group had more than 100. */
   remaining?: number;
 }
 
-/** What a member may do in a group. */
+/** A member's role in a group. */
 export type MemberRole = "owner" | "admin" | "member";
 
-/** A named right. See permissions.md. */
+/** A named permission. See permissions.md. */
 export type Right = "start" | "find" | "profile" | "account" | "send" | "invite" | "leave" | "edit" | "delete" | "react" | "pin" | "upload" | "custom" | "stream" | "cancel" | "mention_all" | "link_preview";
 
-/** The rights that a back end has given or taken. */
+/** Permission overrides: the permissions that a backend has granted or denied. */
 export type RightsOverrides = Partial<Record<Right, boolean>>;
 
-/** Who cannot write. Services always can. */
+/** Which members the conversation is read-only for. Services can always write. */
 export type ReadOnly = "off" | "members" | "all";
 
-/** Whether new members can read earlier messages. */
+/** Whether new members can read messages sent before they joined. */
 export type HistoryMode = "shared" | "joined";
 
-/** The product's own object, of at most 4 KiB. */
+/** Custom application data: a JSON object of at most 4 KiB. */
 export type Data = Record<string, unknown>;
 
-/** The group has changed, or its members' roles. */
+/** A group's settings or member roles changed. */
 export interface ConvUpdatedEvent {
   ev: "conv.updated";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** What a member may do in a group. */
+  /** A member's role in a group. */
   role?: MemberRole;
   members?: string[];
   /** A group's title. */
   title?: string;
-  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
   topic?: string;
-  /** Everyone who knows the group's id may join. */
+  /** If true, any user who knows the group's id may join. */
   open?: boolean;
-  /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
+  /** The message retention period in seconds. Older messages are deleted. In `conv.update`, 0
+   * removes the group's own retention period. */
   keep_messages_s?: number;
-  /** The rights that a back end has given or taken. */
+  /** Permission overrides: the permissions that a backend has granted or denied. */
   right_overrides?: RightsOverrides;
-  /** Who cannot write. Services always can. */
+  /** Which members the conversation is read-only for. Services can always write. */
   read_only?: ReadOnly;
-  /** Whether new members can read earlier messages. */
+  /** Whether new members can read messages sent before they joined. */
   history?: HistoryMode;
-  /** The webhook that checks messages. Empty removes it. */
+  /** The name of the conversation's moderation webhook. An empty string removes the webhook
+   * from the conversation. */
   check?: string;
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
-  /** The product's own object, of at most 4 KiB. */
+  /** Custom application data: a JSON object of at most 4 KiB. */
   data?: Data;
 }
 
-/** A member was muted or unmuted. */
+/** A member was timed out, or their timeout was lifted. */
 export interface ConvMemberMutedEvent {
   ev: "conv.member_muted";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
   members: string[];
-  /** The end of the mute, in ms since 1970. 0 ends it now. */
+  /** When the member's timeout ends, in Unix milliseconds. 0 lifts the timeout immediately. */
   until: number;
 }
 
-/** Somebody has clicked a button of a message. */
+/** A user clicked a button on a message. */
 export interface MessageActedEvent {
   ev: "message.acted";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   target: number;
-  /** The `id` of a button. An empty one takes the vote back. */
+  /** The `id` of a button. An empty string retracts the vote. */
   action: string;
-  /** This click has decided. */
+  /** True if this click decided an approval (a message with `once`). */
   once?: true;
-  /** How the deciding click was authenticated: a password or SSO `login`, a `token` from a back
-   * end or an external issuer, or an API `key`. */
+  /** How the deciding click was authenticated: a password or SSO `login`, a `token` from a
+   * backend or an external issuer, or an API `key`. */
   credential?: CredentialKind;
-  /** The API key or service that sent the deciding click, or created its token. */
+  /** The API key or service that sent the deciding click, or that issued the token used for the
+   * click. */
   key?: string;
-  /** The message's `edited` at the deciding click. */
+  /** The message's `edited` timestamp at the time of the deciding click. */
   edited?: number;
-  /** The counts that the poll has now. Absent if it is gone. */
+  /** The poll's current vote counts. Omitted if the poll no longer exists. */
   counts?: number[];
 }
 
-/** How a streamed message has ended. */
+/** The final status of a streamed message. */
 export type ClosedStatus = "done" | "cancelled" | "failed";
 
 /** A streamed message has ended. */
 export interface MessageClosedEvent<B = Body> {
   ev: "message.closed";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   target: number;
-  /** The message's body now. Absent if it was deleted since. */
+  /** The current message body. Omitted if the message has since been deleted. */
   body?: B;
-  /** How a streamed message has ended. */
+  /** The final status of a streamed message. */
   stream: ClosedStatus;
-  /** If present, this and `mentions_all` replace those of the message. */
+  /** If present, `mentions` and `mentions_all` replace the message's previous values. */
   mentions?: string[];
-  /** The message mentions all members. `here` causes no push. */
+  /** Mentions all members. `here` does not trigger push notifications. */
   mentions_all?: MentionScope;
-  /** The message has lost its card, because its link has gone. */
+  /** True if the edit removed the previewed URL, and therefore the link preview. */
   link_preview_removed?: true;
 }
 
-/** A member's marks have moved. */
+/** A read or delivery receipt: a member's read or delivery position advanced. */
 export interface MarkEvent {
   ev: "mark";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   delivered: number;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   read: number;
 }
 
-/** The user's rights have changed. */
+/** The user's permissions changed. */
 export interface RightsChangedEvent {
   ev: "rights.changed";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
   rights: Right[];
 }
 
-/** A user's presence. */
+/** A user's presence status. */
 export interface PresenceEvent {
   ev: "presence";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   status: "offline" | "online" | "away" | "busy" | "invisible";
-  /** Milliseconds since 1970-01-01 UTC; 0 for someone who was never online. */
+  /** When the user was last online, in Unix milliseconds. 0 if the user has never been online. */
   last_seen: number;
 }
 
-/** A member is typing, or has stopped. */
+/** A member started or stopped typing. */
 export interface TypingEvent {
   ev: "typing";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   on: boolean;
 }
 
-/** The kind of a conversation. */
+/** The conversation type. */
 export type Kind = "direct" | "group";
 
-/** The caller is in a new conversation. */
+/** The user became a member of a conversation. */
 export interface ConvAddedEvent {
   ev: "conv.added";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** The kind of a conversation. */
+  /** The conversation type. */
   kind: Kind;
   /** A group's title. */
   title: string;
-  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
   topic?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   creator: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
-  /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
+  /** The message retention period in seconds. Older messages are deleted. In `conv.update`, 0
+   * removes the group's own retention period. */
   keep_messages_s?: number;
-  /** The rights that a back end has given or taken. */
+  /** Permission overrides: the permissions that a backend has granted or denied. */
   right_overrides?: RightsOverrides;
-  /** Who cannot write. Services always can. */
+  /** Which members the conversation is read-only for. Services can always write. */
   read_only?: ReadOnly;
-  /** Whether new members can read earlier messages. */
+  /** Whether new members can read messages sent before they joined. */
   history?: HistoryMode;
-  /** The webhook that checks messages. Empty removes it. */
+  /** The name of the conversation's moderation webhook. An empty string removes the webhook
+   * from the conversation. */
   check?: string;
-  /** Everyone who knows the group's id may join. */
+  /** If true, any user who knows the group's id may join. */
   open?: boolean;
-  /** As in `conv.put`. */
+  /** True if the group was created with `public`. See `conv.put`. */
   public?: true;
   members?: string[];
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
-  /** The product's own object, of at most 4 KiB. */
+  /** Custom application data: a JSON object of at most 4 KiB. */
   data?: Data;
 }
 
-/** The newest seq of conversations whose messages were left out. */
+/** Reports the latest seq of each conversation for which the server skipped events. */
 export interface HeadsEvent {
   ev: "heads";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
   heads: Record<string, number>;
 }
 
-/** Something may have been missed. */
+/** The client may have missed events. */
 export interface ResyncEvent {
   ev: "resync";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
   within_ms: number;
 }
 
-/** The node is stopping. */
+/** The node is shutting down. */
 export interface GoawayEvent {
   ev: "goaway";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
   delay_ms: number;
   url?: string;
 }
 
-/** Why a request was refused. */
+/** A machine-readable error code. */
 export type ErrorCode = "bad_request" | "unknown_op" | "hello_required" | "already_hello" | "bad_token" | "token_expired" | "bad_credentials" | "user_exists" | "user_not_found" | "conv_not_found" | "not_member" | "conflict" | "too_large" | "rate_limited" | "too_many_in_flight" | "timeout" | "unavailable" | "internal" | "shutting_down" | "too_many_members" | "forbidden" | "node_not_found" | "message_not_found" | "quota_exceeded" | "cursor_expired" | "upgrade_pending" | "refused" | "gap" | "closed" | "otp_required" | "bad_otp" | "second_factor_required";
 
-/** Why the token is not accepted. `login_too_old` comes with `forbidden`, the others with
- * `bad_token`. */
-export type TokenReason = "password_reset" | "removal_pending" | "account_removed" | "login_too_old";
+/** A machine-readable refinement of the error code. `login_too_old` and `muted` refine
+ * `forbidden`, `bad_new_otp` refines `bad_otp`, and the others refine `bad_token`. Ignore
+ * unknown values. */
+export type TokenReason = "password_reset" | "removal_pending" | "account_removed" | "login_too_old" | "muted" | "bad_new_otp";
 
-/** A command without `rid` was refused. */
+/** A command without a request id (`rid`) was rejected. */
 export interface ErrorEvent {
   ev: "error";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** Why a request was refused. */
+  /** A machine-readable error code. */
   code: ErrorCode;
-  /** Why the token is not accepted. `login_too_old` comes with `forbidden`, the others with
-   * `bad_token`. */
+  /** A machine-readable refinement of the error code. `login_too_old` and `muted` refine
+   * `forbidden`, `bad_new_otp` refines `bad_otp`, and the others refine `bad_token`. Ignore
+   * unknown values. */
   reason?: TokenReason;
-  /** For people and logs. */
+  /** A human-readable message. The wording may change, so use `code` and `reason` to handle
+   * errors. */
   text: string;
-  /** The same command may succeed later. */
+  /** True if retrying the same command may succeed. */
   retry: boolean;
   retry_after_ms: number;
-  /** How a streamed message has ended. */
+  /** The final status of a streamed message. */
   status?: ClosedStatus;
-  /** Of the streamed text, in bytes of UTF-8. */
+  /** The length of the streamed text, in UTF-8 bytes. */
   length?: number;
 }
 
-/** The caller is no longer in a conversation. */
+/** The user is no longer a member of a conversation. */
 export interface ConvRemovedEvent {
   ev: "conv.removed";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
 }
 
-/** A user's status as others see it. */
+/** A user's presence status, as shown to other users. */
 export type Status = "offline" | "online" | "away" | "busy";
 
-/** A user's presence. */
+/** A user's presence status. */
 export interface Presence {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** A user's status as others see it. */
+  /** A user's presence status, as shown to other users. */
   status: Status;
-  /** Milliseconds since 1970-01-01 UTC; 0 for someone who was never online. */
+  /** When the user was last online, in Unix milliseconds. 0 if the user has never been online. */
   last_seen: number;
 }
 
-/** Changes of presence in a watched group. */
+/** Presence changes in a watched group. */
 export interface PresenceBatchEvent {
   ev: "presence.batch";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** At most 500 rows. */
+  /** The changed statuses, at most 500. */
   presence: Presence[];
 }
 
-/** What a user may do on the server. `admin`: what an owner may do, in every group.
- * `service`: a program, which may also act for others. */
+/** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
+ * a bot or backend, and may also act on behalf of other users. */
 export type UserRole = "member" | "admin" | "service";
 
-/** What becomes of the messages of a removed person. */
+/** Whether a deleted user's messages are kept or erased. */
 export type RemovalMode = "keep" | "erase";
 
-/** The user was removed. */
+/** The progress of an account deletion. */
 export interface Removal {
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   ts: number;
-  /** What becomes of the messages of a removed person. */
+  /** Whether a deleted user's messages are kept or erased. */
   messages: RemovalMode;
-  /** Shards that have finished. */
+  /** The number of shards that have finished processing the deletion. */
   done: number;
-  /** The removal has ended when `done` reaches this. */
+  /** The total number of shards. The deletion is complete when `done` equals `total`. */
   total: number;
 }
 
-/** A user is new or has changed. */
+/** A user was created or updated. */
 export interface UserChangedEvent {
   ev: "user.changed";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   /** A display name. */
   name: string;
-  /** A line that users write about themselves. */
+  /** A one-line bio in the user's profile. */
   about?: string;
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
-  /** What a user may do on the server. `admin`: what an owner may do, in every group.
-   * `service`: a program, which may also act for others. */
+  /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
+   * a bot or backend, and may also act on behalf of other users. */
   role: UserRole;
-  /** This admin is also an operator. */
+  /** True if the user is an operator as well as an admin. */
   operator?: true;
-  /** The user cannot log in. */
+  /** If true, the user cannot log in. */
   disabled: boolean;
-  /** The account has been given a way to log in. */
+  /** True once a login method has been set up for the account. */
   claimed: boolean;
-  /** The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is
-   * finished. */
+  /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
+   * from 1.0 is finished. */
   second_factor?: true;
-  /** The user has only the right `send` by default, and is not in the directory. */
+  /** If true, the user has only the `send` permission by default, and is hidden from the user
+   * directory. */
   restricted?: true;
-  /** The rights that a back end has given or taken. */
+  /** Permission overrides: the permissions that a backend has granted or denied. */
   right_overrides?: RightsOverrides;
-  /** Who created the account. With it, `user.put` changes no account of another origin or none. */
+  /** A label for the system that created the account. If set, `user.put` updates an existing
+   * account only if its origin matches. */
   origin?: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
-  /** Milliseconds since 1970-01-01 UTC; 0 for someone who was never online. */
+  /** When the user was last online, in Unix milliseconds. 0 if the user has never been online. */
   last_seen: number;
-  /** The product's own object, of at most 4 KiB. */
+  /** Custom application data: a JSON object of at most 4 KiB. */
   data?: Data;
-  /** The user was removed. */
+  /** The progress of an account deletion. */
   removal?: Removal;
 }
 
-/** Where the user keeps a conversation. The default is `main`. */
+/** The folder that contains the conversation in the user's conversation list. Defaults to
+ * `main`. */
 export type Folder = "main" | "favourites" | "archive";
 
-/** What the user has begun to write: any object of at most 8 KiB. */
+/** The user's unsent draft: any JSON object of at most 8 KiB. */
 export type Draft = Record<string, unknown>;
 
-/** Which messages notify the user. */
+/** Which messages trigger a notification for the user. */
 export type NotifyLevel = "all" | "mentions" | "nothing";
 
-/** The level is `level` before `until`, and `then` afterwards. */
+/** A conversation's notification setting. `level` applies until the time `until`, and `then`
+ * applies afterwards. */
 export interface Notify {
-  /** Which messages notify the user. */
+  /** Which messages trigger a notification for the user. */
   level: NotifyLevel;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   until?: number;
-  /** Which messages notify the user. */
+  /** Which messages trigger a notification for the user. */
   then?: NotifyLevel;
 }
 
-/** An unread reply in a thread in which the caller takes part. */
+/** An unread reply in a thread that the caller participates in. */
 export interface UnreadReply {
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   thread: number;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** The reply, if `seq` is an edit that has added the mention. */
+  /** The seq of the edited reply, if `seq` refers to an edit that added the mention. */
   target?: number;
-  /** It mentions the caller. */
+  /** True if the reply mentions the caller. */
   mention?: true;
 }
 
-/** The user's own level, folder, draft or unread mark has changed. */
+/** The user changed a conversation's notification level, folder, draft or unread marker. */
 export interface ConvPreferencesEvent {
   ev: "conv.preferences";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** Where the user keeps a conversation. The default is `main`. */
+  /** The folder that contains the conversation in the user's conversation list. Defaults to
+   * `main`. */
   folder?: Folder;
-  /** What the user has begun to write: any object of at most 8 KiB. */
+  /** The user's unsent draft: any JSON object of at most 8 KiB. */
   draft?: Draft;
-  /** The level is `level` before `until`, and `then` afterwards. */
+  /** A conversation's notification setting. `level` applies until the time `until`, and `then`
+   * applies afterwards. */
   notify?: Notify;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   unread_from?: number;
   unread: number;
   unread_replies?: UnreadReply[];
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   head: number;
 }
 
-/** The user has started or ended a block. */
+/** The user blocked or unblocked another user. */
 export interface BlockEvent {
   ev: "block";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   on: boolean;
 }
 
-/** A profile has changed. */
+/** A user's profile changed. */
 export interface ProfileEvent {
   ev: "profile";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   /** A display name. */
   name: string;
-  /** A line that users write about themselves. */
+  /** A one-line bio in the user's profile. */
   about: string;
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
-  /** Show this person as a former member. */
+  /** True if the account was deleted. Display the user as a former member. */
   removed?: true;
-  /** This person cannot log in. */
+  /** True if the account is disabled and cannot log in. */
   disabled?: true;
 }
 
-/** Old entries were removed. */
+/** Old entries were deleted by the retention policy. */
 export interface ConvExpiredEvent {
   ev: "conv.expired";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** The conversation has no entry before this seq. */
+  /** The oldest seq that is still available in the conversation. */
   first_seq: number;
 }
 
-/** An open message has grown. */
+/** Text was appended to a streamed message. */
 export interface MsgAppendedEvent {
   ev: "msg.appended";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** In bytes of UTF-8. */
+  /** The position of the appended text, in UTF-8 bytes. */
   offset: number;
   text: string;
 }
 
-/** A large group has new members. */
+/** Members joined a large group. */
 export interface ConvJoinedEvent {
   ev: "conv.joined";
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
   members: string[];
 }
 
-/** Any event. `ev` says which one. */
+/** Any event. `ev` holds the event type. */
 export type Event<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B> | MarkEvent | RightsChangedEvent | PresenceEvent | TypingEvent | ConvAddedEvent | HeadsEvent | ResyncEvent | GoawayEvent | ErrorEvent | ConvRemovedEvent | PresenceBatchEvent | UserChangedEvent | ConvPreferencesEvent | BlockEvent | ProfileEvent | ConvExpiredEvent | MsgAppendedEvent | ConvJoinedEvent;
 
-/** The status that a user chooses. Others see `invisible` as `offline`. */
+/** The presence status that a user sets. Other users see `invisible` as `offline`. */
 export type OwnStatus = "online" | "away" | "busy" | "invisible";
 
-/** Logs in with a token. */
+/** Authenticates the connection with an access token. */
 export interface HelloFields {
-  /** From `POST /api/v1/login`, or from a trusted issuer. */
+  /** An access token from `POST /api/v1/login` or from a trusted JWT issuer. */
   token: string;
-  /** The client's own name for this device. */
+  /** A client-chosen name for this device. */
   device?: string;
-  /** The client program. */
+  /** The name of the client software, like an HTTP `User-Agent`. */
   agent?: string;
-  /** As `presence.set`, but before anyone learns of the session. */
+  /** The initial presence status. Works like `presence.set`, but takes effect before the user
+   * appears online. */
   status?: OwnStatus;
-  /** As `session.set`. */
+  /** Whether the user is actively using this connection. See `session.set`. */
   active?: boolean;
 }
 
-/** The limits of this node that a client needs to know. In the rates, the burst and
- * `user_connections`, 0 means no limit. */
+/** The limits that this node enforces on clients. For the rates, the burst size and
+ * `user_connections`, 0 means unlimited. */
 export interface Limits {
   frame_bytes: number;
   frame_commands: number;
@@ -804,1434 +850,1518 @@ export interface Limits {
   stream_body_bytes?: number;
 }
 
-/** Whom members can find. Absent: the server has no profiles. */
+/** Which users are visible in the user directory. Omitted if the server does not support
+ * profiles. */
 export type DirectoryMode = "all" | "shared" | "off";
 
-/** Either `off`, or the limits of uploads. */
+/** The server's upload limits, or `off` if uploads are disabled. */
 export interface UploadTerms {
-  /** Why there are no uploads. */
+  /** The reason why uploads are disabled. */
   off?: string;
-  /** In bytes. */
+  /** The maximum file size in bytes. */
   max_file?: number;
-  /** In bytes. 0 is no limit. */
+  /** The per-user file storage quota in bytes. 0 means unlimited. */
   quota?: number;
-  /** A file may have a `thumbnail`. Absent until an upgrade from 1.0.0-rc.1 is finished. */
+  /** Whether a file may have a `thumbnail`. */
   thumbnails?: boolean;
 }
 
-/** A reset link has replaced the password in the last 30 days. Show it to the user. */
+/** Present if the password was changed through a reset link in the last 30 days. Inform the
+ * user. */
 export interface PasswordReset {
-  /** Who made the link. Absent: an operator at a terminal. */
+  /** The user who created the reset link. Omitted if an operator created it on the command
+   * line. */
   by?: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   ts: number;
 }
 
-/** The answer to `hello`. */
+/** The response to `hello`. */
 export interface Hello {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   session: string;
   node: number;
-  /** Seconds between two pings of the node. */
+  /** The interval between the server's pings, in seconds. */
   ping_s: number;
-  /** The limits of this node that a client needs to know. In the rates, the burst and
-   * `user_connections`, 0 means no limit. */
+  /** The limits that this node enforces on clients. For the rates, the burst size and
+   * `user_connections`, 0 means unlimited. */
   limits: Limits;
-  /** Seconds until the session's token expires, and the session with it. */
+  /** Seconds until the access token expires, at which point the server closes the connection. */
   token_s: number;
-  /** The status that the user chose, on any device. */
+  /** The presence status that the user last set on any device. */
   status: OwnStatus;
-  /** Whom members can find. Absent: the server has no profiles. */
+  /** Which users are visible in the user directory. Omitted if the server does not support
+   * profiles. */
   directory?: DirectoryMode;
-  /** What a user may do on the server. `admin`: what an owner may do, in every group.
-   * `service`: a program, which may also act for others. */
+  /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
+   * a bot or backend, and may also act on behalf of other users. */
   role: UserRole;
-  /** The user may invite people to the server. */
+  /** True if the user may invite new users to the server. */
   may_invite: boolean;
-  /** The rights that the user has now. */
+  /** The user's current permissions. */
   rights?: Right[];
-  /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
+  /** The message retention period in seconds. Older messages are deleted. In `conv.update`, 0
+   * removes the group's own retention period. */
   keep_messages_s?: number;
   /** A display name. */
   server_name?: string;
-  /** The groups that new people join. Only with the right `find`. */
+  /** The groups that new users join automatically. Present only if the user has the `find`
+   * permission. */
   default_groups?: string[];
-  /** Either `off`, or the limits of uploads. */
+  /** The server's upload limits, or `off` if uploads are disabled. */
   uploads?: UploadTerms;
-  /** `msg.search` works. */
+  /** True if message search (`msg.search`) is enabled. */
   search?: true;
-  /** This admin is also an operator. */
+  /** True if the user is an operator as well as an admin. */
   operator?: true;
-  /** A reset link has replaced the password in the last 30 days. Show it to the user. */
+  /** Present if the password was changed through a reset link in the last 30 days. Inform the
+   * user. */
   password_reset?: PasswordReset;
-  /** Tells which commands and fields the cluster accepts. Absent: at most 3. */
+  /** The cluster version, which determines the accepted commands and fields. If omitted, the
+   * version is 3 or lower. */
   cluster_version?: number;
-  /** The commands that this server knows. Absent: all of them. */
+  /** The commands that this server supports. If omitted, it supports all commands. */
   commands?: string[];
 }
 
-/** Says whether a person is using this session. */
+/** Reports whether the user is actively using this connection. */
 export interface SessionSetFields {
   active: boolean;
 }
 
-/** Done. There is nothing to report. */
+/** An empty response, which indicates success. */
 export interface Empty {
 }
 
-/** Replaces the session's token. */
+/** Replaces the connection's access token. */
 export interface TokenRenewFields {
-  /** From `POST /api/v1/login`, or from a trusted issuer. */
+  /** An access token from `POST /api/v1/login` or from a trusted JWT issuer. */
   token: string;
 }
 
-/** The answer to `token.renew`. */
+/** The response to `token.renew`. */
 export interface TokenRenewed {
-  /** Seconds until the session's token expires, and the session with it. */
+  /** Seconds until the access token expires, at which point the server closes the connection. */
   token_s: number;
 }
 
-/** Returns the conversations that have changed. */
+/** Returns the conversations that changed since the client last synced. */
 export interface SyncFields {
-  /** For each conversation, the highest seq up to which the client has everything; 0 if it has
-   * nothing. */
+  /** Maps each conversation to the seq up to which the client has all entries, or to 0 if the
+   * client has none. */
   since?: Record<string, number>;
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** What a client knows of all its conversations. Pass the newest one to `sync`. */
+  /** An opaque cursor that records which changes a client has received, across all
+   * conversations. Pass the most recent cursor to `sync`. */
   cursor?: string;
 }
 
 /** An unread message that mentions the caller. */
 export interface Mention {
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** The message, if `seq` is an edit that has added the mention. */
+  /** The seq of the edited message, if `seq` refers to an edit that added the mention. */
   target?: number;
 }
 
-/** A message as it is now. */
+/** A message in its current state, with all edits applied. */
 export interface Message<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** The client's own id of a message. */
+  /** A client-generated idempotency key for a message. */
   cid: string;
-  /** Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it
-   * byte for byte. */
+  /** The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed or imported.
+   * The server stores it byte for byte. */
   body?: B;
   mentions?: string[];
-  /** The message mentions all members. `here` causes no push. */
+  /** Mentions all members. `here` does not trigger push notifications. */
   mentions_all?: MentionScope;
   files?: UploadedFile[];
-  /** What a node has read from the page of a link. */
+  /** A link preview: metadata that the server fetched from a URL. */
   link_preview?: LinkCard;
-  /** An incoming hook has posted the message, under this name. Show it as a program. */
+  /** The name of the incoming webhook that posted the message. Display the sender as a bot. */
   hook?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   hook_creator?: string;
-  /** From `msg.import`. Such a message is never unread. */
+  /** True if the message was added by `msg.import`. Imported messages never count as unread. */
   imported?: true;
-  /** Only streamed messages have it. */
+  /** The state of a streamed message. Omitted for other messages. */
   stream?: StreamStatus;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   edited?: number;
-  /** A deleted message has no body, mentions, reactions, pin, buttons or card. */
+  /** When the message was deleted. A deleted message has no body, mentions, reactions, pin,
+   * buttons or link preview. */
   deleted?: number;
-  /** Who put each reaction on the message. At most 20 different ones. */
+  /** Maps each reaction to the users who added it. A message has at most 20 distinct reactions. */
   reactions?: Record<string, string[]>;
   pinned?: true;
-  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** Only the first click succeeds. */
+  /** If true, the message is an approval: only the first click succeeds. */
   once?: true;
-  /** Who may click. Absent: every member. */
+  /** The users who may click a button. Defaults to all members. */
   for?: string[];
-  /** The votes for each of `actions`. Absent before the first one. */
+  /** The vote count for each button in `actions`. Omitted until the first vote. */
   counts?: number[];
-  /** The click that has won. */
+  /** The first click on an approval (a message with `once`), which decides the outcome. */
   decided?: Decision<B>;
-  /** The caller's vote. Lists of search results, mentions and reports leave it out. */
+  /** The button that the caller voted for. Omitted in search results, mention lists and
+   * reports. */
   chosen?: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   reply_to?: number;
-  /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
+  /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
+   * if the author is `from`. */
   reply_to_user?: string;
-  /** The thread's first message. */
+  /** The seq of the thread's root message. */
   thread?: number;
   reply_number?: number;
-  /** Show the reply only in its thread. */
+  /** If true, display the reply only in its thread. */
   thread_only?: true;
-  /** With `thread_only`: who took part in the thread when this reply came. */
+  /** The thread's participants at the time of this reply. Present only with `thread_only`. */
   participants?: string[];
   replies?: number;
 }
 
-/** A row of `messages`. Without `ev`, it is a message as it is now. With `ev`, it is another
- * entry: that event again. */
+/** An item in `messages`: either a message in its current state (without `ev`), or another
+ * conversation entry, in the format of the event named by `ev`. */
 export type Entry<B = Body> = Message<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B>;
 
-/** A conversation that changed. It covers the entries from `from_seq` to `to_seq`. */
+/** The changes to one conversation, covering the entries from `from_seq` to `to_seq`. */
 export interface SyncRow<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** The kind of a conversation. */
+  /** The conversation type. */
   kind: Kind;
   /** A group's title. */
   title: string;
-  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
   topic?: string;
-  /** The other user of a direct conversation. */
+  /** The other user in a direct conversation. */
   peer?: string;
-  /** Everyone who knows the group's id may join. */
+  /** If true, any user who knows the group's id may join. */
   open?: boolean;
-  /** As in `conv.put`. */
+  /** True if the group was created with `public`. See `conv.put`. */
   public?: true;
-  /** What a member may do in a group. */
+  /** A member's role in a group. */
   role?: MemberRole;
-  /** A deleted conversation had this id. Entries before this seq were its own. */
+  /** Present if the id was reused after a conversation was deleted. Entries before this seq
+   * belonged to the deleted conversation. */
   start?: number;
-  /** The caller became a member after this entry. */
+  /** The seq after which the caller became a member. */
   joined_after?: number;
-  /** The conversation has no entry before this seq. */
+  /** The oldest seq that is still available in the conversation. */
   first_seq: number;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   head: number;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   delivered: number;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   read: number;
   unread: number;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   muted_until?: number;
-  /** Where the user keeps a conversation. The default is `main`. */
+  /** The folder that contains the conversation in the user's conversation list. Defaults to
+   * `main`. */
   folder?: Folder;
-  /** What the user has begun to write: any object of at most 8 KiB. */
+  /** The user's unsent draft: any JSON object of at most 8 KiB. */
   draft?: Draft;
-  /** The level is `level` before `until`, and `then` afterwards. */
+  /** A conversation's notification setting. `level` applies until the time `until`, and `then`
+   * applies afterwards. */
   notify?: Notify;
-  /** From `mark.unread`. */
+  /** The seq of the first message that the caller marked as unread with `mark.unread`. */
   unread_from?: number;
-  /** The newest unread mention by each of the last few authors. */
+  /** The latest unread mention from each of the last few users who mentioned the caller. */
   mentioned?: Mention[];
-  /** The oldest first. `unread` does not count them. */
+  /** Unread thread replies, oldest first. They are not included in `unread`. */
   unread_replies?: UnreadReply[];
   members: number;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
-  /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
+  /** The message retention period in seconds. Older messages are deleted. In `conv.update`, 0
+   * removes the group's own retention period. */
   keep_messages_s?: number;
-  /** The rights that a back end has given or taken. */
+  /** Permission overrides: the permissions that a backend has granted or denied. */
   right_overrides?: RightsOverrides;
-  /** Who cannot write. Services always can. */
+  /** Which members the conversation is read-only for. Services can always write. */
   read_only?: ReadOnly;
-  /** Whether new members can read earlier messages. */
+  /** Whether new members can read messages sent before they joined. */
   history?: HistoryMode;
-  /** The webhook that checks messages. Empty removes it. */
+  /** The name of the conversation's moderation webhook. An empty string removes the webhook
+   * from the conversation. */
   check?: string;
-  /** Only in `conv.info`: the rights that the caller has here now. */
+  /** The caller's current permissions in this conversation. Returned only by `conv.info`. */
   rights?: Right[];
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
-  /** The product's own object, of at most 4 KiB. */
+  /** Custom application data: a JSON object of at most 4 KiB. */
   data?: Data;
-  /** The newest message. Only for members, and in `sync` only if the client may lack it. */
+  /** The latest message. Returned only to members. `sync` includes it only if the client may
+   * not have it yet. */
   last?: Message<B>;
-  /** As in `msg.history`. */
+  /** See the field of the same name in the response to `msg.history`. */
   messages: Entry<B>[];
-  /** As in `msg.history`. */
+  /** See the field of the same name in the response to `msg.history`. */
   changed?: Message<B>[];
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   from_seq: number;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   to_seq: number;
-  /** The row covers all entries after `since` up to `head`. */
+  /** True if the result covers all entries after `since`, up to the latest seq (`head`). */
   complete: boolean;
-  /** The open messages that are in neither list, with their text so far. */
+  /** Messages that are still streaming and are in neither `messages` nor `changed`, with their
+   * text so far. */
   unfinished?: Message<B>[];
-  /** Not all of them fit. */
+  /** True if `unfinished` was truncated. */
   more_unfinished?: true;
-  /** Marks in `conv.members` have moved since the cursor. */
+  /** True if members' read or delivery positions changed since the cursor. Call `conv.members`
+   * to refresh them. */
   marks_changed?: true;
 }
 
-/** The answer to `sync`. */
+/** The response to `sync`. */
 export interface SyncPage<B = Body> {
   conversations: SyncRow<B>[];
-  /** The page is full. */
+  /** True if the page is full, so more results may follow. */
   more: boolean;
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
-  /** Conversations that the caller has left or that were deleted: since the cursor, or among
-   * those in `since`. */
+  /** Conversations that the caller left or that were deleted. Covers changes since the cursor,
+   * and the conversations listed in `since`. */
   gone?: string[];
-  /** What a client knows of all its conversations. Pass the newest one to `sync`. */
+  /** An opaque cursor that records which changes a client has received, across all
+   * conversations. Pass the most recent cursor to `sync`. */
   cursor?: string;
-  /** A shard did not answer. Call `sync` again soon. */
+  /** True if the results are incomplete because a shard did not respond. Call `sync` again
+   * soon. */
   partial?: true;
 }
 
-/** Returns the caller's settings for notifications. */
+/** Retrieves the caller's notification settings. */
 export interface NotificationsGetFields {
 }
 
-/** A time of each day in which notifications wait. */
+/** A daily period during which notifications are deferred. */
 export interface QuietHours {
-  /** In minutes after midnight. */
+  /** The start time, in minutes after midnight. */
   from: number;
-  /** If less than `from`, on the next day. */
+  /** The end time, in minutes after midnight. If less than `from`, the period ends on the next
+   * day. */
   to: number;
-  /** An IANA name, such as `Europe/Berlin`. */
+  /** An IANA time zone name, such as `Europe/Berlin`. */
   time_zone: string;
 }
 
-/** The answer to `notifications.get`. */
+/** The response to `notifications.get`. */
 export interface NotificationSettings {
-  /** A time of each day in which notifications wait. */
+  /** A daily period during which notifications are deferred. */
   quiet_hours?: QuietHours;
-  /** Notifications leave out the text of messages. */
+  /** If true, notifications omit the message text. */
   hide_text?: true;
-  /** Notifications wait now, for quiet hours or the status `busy`. */
+  /** True if notifications are currently paused by quiet hours or the `busy` status. */
   paused?: true;
 }
 
-/** Replaces the caller's settings for notifications. */
+/** Replaces the caller's notification settings. */
 export interface NotificationsSetFields {
-  /** A time of each day in which notifications wait. */
+  /** A daily period during which notifications are deferred. */
   quiet_hours?: QuietHours;
-  /** Notifications leave out the text of messages. */
+  /** If true, notifications omit the message text. */
   hide_text?: boolean;
 }
 
-/** The service that reaches a device. */
+/** The push service that delivers notifications to the device. */
 export type PushKind = "webhook" | "webpush" | "fcm" | "apns";
 
-/** Registers a device for pushes. */
+/** Registers a device for push notifications. */
 export interface PushRegisterFields {
   device: string;
-  /** The service that reaches a device. */
+  /** The push service that delivers notifications to the device. */
   kind: PushKind;
-  /** For `webhook` and `webpush`. */
+  /** The endpoint URL. Required for `webhook` and `webpush`. */
   url?: string;
-  /** For `webhook`: signs the requests. */
+  /** The secret used to sign requests. Required for `webhook`. */
   secret?: string;
-  /** For `webpush`: from the browser's PushSubscription. */
+  /** The value from the browser's PushSubscription. Required for `webpush`. */
   p256dh?: string;
-  /** For `webpush`: from the browser's PushSubscription. */
+  /** The value from the browser's PushSubscription. Required for `webpush`. */
   auth?: string;
-  /** For `fcm` and `apns`: the service's token. That of `apns` has at most 128 hexadecimal
-   * digits. */
+  /** The device token from the push service. Required for `fcm` and `apns`. An APNs token has
+   * at most 128 hexadecimal digits. */
   token?: string;
-  /** Also sends the device a silent push of the type `clear` when a notification's messages
-   * have been read. */
+  /** If true, the device also receives a silent push of type `clear` once the messages in a
+   * notification have been read. */
   clears?: boolean;
-  /** For `fcm` and `apns`: what the phone shows instead of our English text. The node replaces
-   * `{unread}` with the number of unread messages. */
+  /** For `fcm` and `apns`, the notification text to show instead of the default English text.
+   * The server replaces `{unread}` with the number of unread messages. */
   notification_body?: string;
 }
 
-/** Ends a device's pushes. */
+/** Unregisters a device from push notifications. */
 export interface PushUnregisterFields {
   device: string;
 }
 
-/** Sends a test to the caller's devices. */
+/** Sends a test notification to the caller's devices. */
 export interface PushTestFields {
-  /** Only to this device, which must exist. */
+  /** Sends the test only to this device, which must be registered. */
   device?: string;
 }
 
-/** What the sender says about a file. */
+/** A reference to an uploaded file, with metadata supplied by the sender. */
 export interface FileRef {
-  /** The last segment of an upload's address. */
+  /** A file id: the last path segment of the upload URL. */
   id: string;
-  /** In pixels. */
+  /** The image width in pixels. */
   width?: number;
-  /** In pixels. */
+  /** The image height in pixels. */
   height?: number;
-  /** A ThumbHash in base64. */
+  /** A blurred placeholder image, as a base64-encoded ThumbHash. */
   preview?: string;
-  /** Another upload: a small picture of this file. */
+  /** The id of a separate upload that contains a thumbnail of this file. */
   thumbnail?: string;
 }
 
 /** Sends a message. */
 export interface MsgSendFields<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** The client's own id of a message. */
+  /** A client-generated idempotency key for a message. */
   cid: string;
-  /** Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it
-   * byte for byte. */
+  /** The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed or imported.
+   * The server stores it byte for byte. */
   body: B;
-  /** Absent: the node finds them in `body.text`. */
+  /** The mentioned users. If omitted, the server extracts mentions from `body.text`. */
   mentions?: string[];
-  /** The message mentions all members. `here` causes no push. */
+  /** Mentions all members. `here` does not trigger push notifications. */
   mentions_all?: MentionScope;
-  /** In whose name a service writes. The user need not be a member. Others may not use it. */
+  /** The user to record as the author, who does not have to be a member. Only services may set
+   * this field. */
   from?: string;
-  /** The message that this one answers. */
+  /** The seq of the message to reply to. */
   reply_to?: number;
-  /** A precondition: the `id` of the message at that seq. If it differs, the error is
-   * `message_not_found`. Needs cluster version 4. */
+  /** The expected `id` of the referenced message. If the id differs, the command fails with
+   * `message_not_found`. Requires cluster version 4. */
   reply_to_id?: string;
-  /** The reply stays in its thread. Only those who take part have it as unread. */
+  /** If true, the reply appears only in its thread, and counts as unread only for the thread's
+   * participants. */
   thread_only?: boolean;
-  /** Finished uploads for this conversation. */
+  /** The files to attach. Each must be a completed upload to this conversation. */
   files?: FileRef[];
-  /** The `code` from `link.preview`. The message gets no card if `body.text` lacks the link, or
-   * with `stream`. */
+  /** The `code` returned by `link.preview`. Ignored if `body.text` does not contain the URL, or
+   * if `stream` is set. */
   link_preview?: string;
-  /** The message stays open for `msg.append`. */
+  /** Starts a streamed message, which stays open for `msg.append`. */
   stream?: boolean;
-  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** Only the first click succeeds. */
+  /** If true, the message is an approval: only the first click succeeds. */
   once?: boolean;
-  /** Who may click. Absent: every member. */
+  /** The users who may click a button. Defaults to all members. */
   for?: string[];
 }
 
-/** The answer to `msg.send`. */
+/** The response to `msg.send`. */
 export interface Ack {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   ts: number;
-  /** A check may have replaced the body. */
+  /** If true, a moderation webhook may have replaced the message body. */
   checked?: true;
 }
 
-/** Replaces a message's body. */
+/** Edits a message by replacing its body. */
 export interface MsgEditFields<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A precondition: the `id` of the message at that seq. If it differs, the error is
-   * `message_not_found`. Needs cluster version 4. */
+  /** The expected `id` of the referenced message. If the id differs, the command fails with
+   * `message_not_found`. Requires cluster version 4. */
   id?: string;
-  /** Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it
-   * byte for byte. */
+  /** The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed or imported.
+   * The server stores it byte for byte. */
   body: B;
-  /** An idempotency key: a retry with the same one gets the first answer. */
+  /** An idempotency key. A retry with the same key returns the original response. */
   cid?: string;
-  /** Absent: the node follows what has changed in `body.text`. */
+  /** The mentioned users. If omitted, the server updates the mentions according to the changes
+   * in `body.text`. */
   mentions?: string[];
-  /** The message mentions all members. `here` causes no push. */
+  /** Mentions all members. `here` does not trigger push notifications. */
   mentions_all?: MentionScope;
 }
 
-/** The answer to a command that adds an entry to the conversation. */
+/** The response to a command that adds an entry to the conversation. */
 export interface Entered {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   /** False if there was nothing to change. */
   changed: boolean;
-  /** Absent, like `id` and `ts`, if nothing has changed or people have come into a large group. */
+  /** The seq of the new entry. `seq`, `id` and `ts` are omitted if nothing changed, or if
+   * members were added to a large group. */
   seq?: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id?: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   ts?: number;
 }
 
 /** Deletes a message. */
 export interface MsgDeleteFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A precondition: the `id` of the message at that seq. If it differs, the error is
-   * `message_not_found`. Needs cluster version 4. */
+  /** The expected `id` of the referenced message. If the id differs, the command fails with
+   * `message_not_found`. Requires cluster version 4. */
   id?: string;
 }
 
-/** Puts a reaction on a message, or takes it off. */
+/** Adds or removes a reaction. */
 export interface MsgReactFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A precondition: the `id` of the message at that seq. If it differs, the error is
-   * `message_not_found`. Needs cluster version 4. */
+  /** The expected `id` of the referenced message. If the id differs, the command fails with
+   * `message_not_found`. Requires cluster version 4. */
   id?: string;
-  /** Usually an emoji. A text that shows nothing is refused. */
+  /** A reaction, usually an emoji. Strings without visible characters are rejected. */
   reaction: string;
   on?: boolean;
-  /** An idempotency key: a retry with the same one gets the first answer. */
+  /** An idempotency key. A retry with the same key returns the original response. */
   cid?: string;
 }
 
-/** Pins a message, or takes the pin off. */
+/** Pins or unpins a message. */
 export interface MsgPinFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A precondition: the `id` of the message at that seq. If it differs, the error is
-   * `message_not_found`. Needs cluster version 4. */
+  /** The expected `id` of the referenced message. If the id differs, the command fails with
+   * `message_not_found`. Requires cluster version 4. */
   id?: string;
   on?: boolean;
 }
 
-/** Reads a page of messages. */
+/** Retrieves a page of message history. */
 export interface MsgHistoryFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** Only messages before this seq. */
+  /** Returns only messages before this seq. */
   before?: number;
-  /** Only what came after this seq. */
+  /** Returns only messages and changes after this seq. */
   after?: number;
-  /** Messages of a page; 50 by default. Values above 100 count as 100. */
+  /** The maximum number of messages per page. Defaults to 50. Values above 100 are treated as
+   * 100. */
   limit?: number;
-  /** The answer comes from a replica that has at least this seq. */
+  /** The highest seq that the client has seen. The read is served by a replica that has reached
+   * at least this seq. */
   seen?: number;
-  /** The page has everything that any node confirmed before the question. */
+  /** If true, the page reflects every write that any node acknowledged before this request. */
   linearizable?: boolean;
-  /** Returns the log itself, with each edit, deletion, reaction, pin and click. */
+  /** If true, returns the raw conversation log, with a separate entry for each edit, deletion,
+   * reaction, pin and button click. */
   entries?: boolean;
-  /** Only the replies in the thread that begins with this message. */
+  /** Returns only replies in the thread whose root message has this seq. */
   thread?: number;
 }
 
-/** The answer to `msg.history`. It covers the entries from `from_seq` to `to_seq`. */
+/** The response to `msg.history`. It covers the entries from `from_seq` to `to_seq`. */
 export interface Page<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** Messages as they are now, and notices, in rising seq. With `entries`, also edits,
-   * deletions, reactions, pins and clicks. */
+  /** Messages in their current state, and system messages, in ascending seq order. With
+   * `entries`, also includes edits, deletions, reactions, pins and button clicks. */
   messages: Entry<B>[];
-  /** Only when catching up. Messages before `from_seq` that changed in the page's range, as
-   * they are now, in rising seq. */
+  /** The current state of messages before `from_seq` that were changed by entries in this
+   * page's range, in ascending seq order. Present only when catching up. */
   changed?: Message<B>[];
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   from_seq: number;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   to_seq: number;
-  /** The conversation has no entry before this seq. */
+  /** The oldest seq that is still available in the conversation. */
   first_seq: number;
-  /** There are further messages in the direction asked for. */
+  /** True if more messages exist in the requested direction. */
   more: boolean;
 }
 
-/** Reads certain messages, in the order of `seqs`. */
+/** Retrieves messages by seq, in the order given in `seqs`. */
 export interface MsgGetFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   seqs: number[];
-  /** The answer comes from a replica that has at least this seq. */
+  /** The highest seq that the client has seen. The read is served by a replica that has reached
+   * at least this seq. */
   seen?: number;
 }
 
-/** The answer to `msg.get` and `conv.pins`. */
+/** The response to `msg.get` and `conv.pins`. */
 export interface MessageList<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   messages: Message<B>[];
-  /** There are further messages in the direction asked for. */
+  /** True if more messages exist in the requested direction. */
   more: boolean;
 }
 
-/** Reads the pinned messages, the newest first. */
+/** Lists pinned messages, newest first. */
 export interface ConvPinsFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** Only older messages than this one, which need not be pinned. */
+  /** Returns only messages before this seq, which does not have to refer to a pinned message. */
   before?: number;
-  /** The answer comes from a replica that has at least this seq. */
+  /** The highest seq that the client has seen. The read is served by a replica that has reached
+   * at least this seq. */
   seen?: number;
 }
 
-/** Moves the caller's delivered mark. */
+/** Sends a delivery receipt, which advances the caller's delivery position. */
 export interface MarkDeliveredFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   seq: number;
 }
 
-/** Moves the caller's read mark, and delivered with it. */
+/** Sends a read receipt, which advances the caller's read and delivery positions. */
 export interface MarkReadFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   seq: number;
 }
 
-/** Says that the caller is typing, or has stopped. */
+/** Starts or stops the caller's typing indicator. */
 export interface TypingFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   on: boolean;
 }
 
-/** Adds text to an open message. */
+/** Appends text to a streamed message. */
 export interface MsgAppendFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A precondition: the `id` of the message at that seq. If it differs, the error is
-   * `message_not_found`. Needs cluster version 4. */
+  /** The expected `id` of the referenced message. If the id differs, the command fails with
+   * `message_not_found`. Requires cluster version 4. */
   id?: string;
   offset: number;
-  /** At most 16 KiB. */
+  /** The text to append, at most 16 KiB. */
   text: string;
-  /** In whose name a service writes. The user need not be a member. Others may not use it. */
+  /** The user to record as the author, who does not have to be a member. Only services may set
+   * this field. */
   from?: string;
 }
 
-/** The answer to `msg.append`. */
+/** The response to `msg.append`. */
 export interface StreamLength {
-  /** Of the text, in bytes of UTF-8. */
+  /** The final length of the text, in UTF-8 bytes. */
   length: number;
 }
 
-/** Ends a streamed message. */
+/** Closes a streamed message. */
 export interface MsgCloseFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A precondition: the `id` of the message at that seq. If it differs, the error is
-   * `message_not_found`. Needs cluster version 4. */
+  /** The expected `id` of the referenced message. If the id differs, the command fails with
+   * `message_not_found`. Requires cluster version 4. */
   id?: string;
-  /** How a streamed message has ended. */
+  /** The final status of a streamed message. */
   status?: ClosedStatus;
-  /** Closes the message only if its text has so many bytes. */
+  /** The expected text length in bytes. The message is closed only if the length matches. */
   length?: number;
-  /** In whose name a service writes. The user need not be a member. Others may not use it. */
+  /** The user to record as the author, who does not have to be a member. Only services may set
+   * this field. */
   from?: string;
 }
 
-/** The answer to `msg.close`. */
+/** The response to `msg.close`. */
 export interface StreamClosed {
-  /** How a streamed message has ended. */
+  /** The final status of a streamed message. */
   status: ClosedStatus;
-  /** Of the text, in bytes of UTF-8. */
+  /** The final length of the text, in UTF-8 bytes. */
   length: number;
 }
 
-/** Clicks a button of a message. */
+/** Clicks a button on a message. */
 export interface MsgActFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A precondition: the `id` of the message at that seq. If it differs, the error is
-   * `message_not_found`. Needs cluster version 4. */
+  /** The expected `id` of the referenced message. If the id differs, the command fails with
+   * `message_not_found`. Requires cluster version 4. */
   id?: string;
-  /** The `id` of a button. An empty one takes the vote back. */
+  /** The `id` of a button. An empty string retracts the vote. */
   action: string;
-  /** The client's own id of a message. */
+  /** A client-generated idempotency key for a message. */
   cid: string;
-  /** The `edited` of the message that the caller saw. Absent: it had none. */
+  /** The `edited` timestamp of the message version that the caller saw. Omit it if that version
+   * was unedited. */
   edited?: number;
 }
 
 /** Creates a conversation. */
 export interface ConvCreateFields {
-  /** The kind of a conversation. */
+  /** The conversation type. */
   kind: Kind;
   members?: string[];
   /** A group's title. */
   title?: string;
-  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
   topic?: string;
-  /** Everyone who knows the group's id may join. */
+  /** If true, any user who knows the group's id may join. */
   open?: boolean;
-  /** An idempotency key: a retry with the same one gets the first answer. */
+  /** An idempotency key. A retry with the same key returns the original response. */
   cid?: string;
-  /** The product's own object, of at most 4 KiB. `{}` and `null` remove it. */
+  /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
   data?: Record<string, unknown> | null;
 }
 
-/** The answer to `conv.create` and `conv.put`. */
+/** The response to `conv.create` and `conv.put`. */
 export interface ConvCreated {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** False if it existed. */
+  /** False if the conversation already existed. */
   created: boolean;
 }
 
-/** Adds people to a group. */
+/** Adds users to a group. */
 export interface ConvAddFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   members: string[];
 }
 
-/** Removes people from a group. */
+/** Removes members from a group. */
 export interface ConvRemoveFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   members: string[];
 }
 
-/** Joins an open group. */
+/** Joins a public (`open`) group. */
 export interface ConvJoinFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
 }
 
 /** Leaves a group. */
 export interface ConvLeaveFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
 }
 
-/** Changes a group. */
+/** Updates a group. */
 export interface ConvUpdateFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   /** A group's title. */
   title?: string;
-  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
   topic?: string;
-  /** Everyone who knows the group's id may join. */
+  /** If true, any user who knows the group's id may join. */
   open?: boolean;
-  /** The product's own object, of at most 4 KiB. `{}` and `null` remove it. */
+  /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
   data?: Record<string, unknown> | null;
-  /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
+  /** The message retention period in seconds. Older messages are deleted. In `conv.update`, 0
+   * removes the group's own retention period. */
   keep_messages_s?: number;
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
-  /** Who cannot write. Services always can. */
+  /** Which members the conversation is read-only for. Services can always write. */
   read_only?: ReadOnly;
-  /** Whether new members can read earlier messages. */
+  /** Whether new members can read messages sent before they joined. */
   history?: HistoryMode;
   members?: string[];
-  /** What a member may do in a group. */
+  /** A member's role in a group. */
   role?: MemberRole;
 }
 
-/** Returns one conversation. */
+/** Retrieves a conversation. */
 export interface ConvInfoFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
 }
 
-/** A conversation as the caller sees it. */
+/** A conversation, including the caller's own state in it. */
 export interface ConversationRow<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** The kind of a conversation. */
+  /** The conversation type. */
   kind: Kind;
   /** A group's title. */
   title: string;
-  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
   topic?: string;
-  /** The other user of a direct conversation. */
+  /** The other user in a direct conversation. */
   peer?: string;
-  /** Everyone who knows the group's id may join. */
+  /** If true, any user who knows the group's id may join. */
   open?: boolean;
-  /** As in `conv.put`. */
+  /** True if the group was created with `public`. See `conv.put`. */
   public?: true;
-  /** What a member may do in a group. */
+  /** A member's role in a group. */
   role?: MemberRole;
-  /** A deleted conversation had this id. Entries before this seq were its own. */
+  /** Present if the id was reused after a conversation was deleted. Entries before this seq
+   * belonged to the deleted conversation. */
   start?: number;
-  /** The caller became a member after this entry. */
+  /** The seq after which the caller became a member. */
   joined_after?: number;
-  /** The conversation has no entry before this seq. */
+  /** The oldest seq that is still available in the conversation. */
   first_seq: number;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   head: number;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   delivered: number;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   read: number;
   unread: number;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   muted_until?: number;
-  /** Where the user keeps a conversation. The default is `main`. */
+  /** The folder that contains the conversation in the user's conversation list. Defaults to
+   * `main`. */
   folder?: Folder;
-  /** What the user has begun to write: any object of at most 8 KiB. */
+  /** The user's unsent draft: any JSON object of at most 8 KiB. */
   draft?: Draft;
-  /** The level is `level` before `until`, and `then` afterwards. */
+  /** A conversation's notification setting. `level` applies until the time `until`, and `then`
+   * applies afterwards. */
   notify?: Notify;
-  /** From `mark.unread`. */
+  /** The seq of the first message that the caller marked as unread with `mark.unread`. */
   unread_from?: number;
-  /** The newest unread mention by each of the last few authors. */
+  /** The latest unread mention from each of the last few users who mentioned the caller. */
   mentioned?: Mention[];
-  /** The oldest first. `unread` does not count them. */
+  /** Unread thread replies, oldest first. They are not included in `unread`. */
   unread_replies?: UnreadReply[];
   members: number;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
-  /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
+  /** The message retention period in seconds. Older messages are deleted. In `conv.update`, 0
+   * removes the group's own retention period. */
   keep_messages_s?: number;
-  /** The rights that a back end has given or taken. */
+  /** Permission overrides: the permissions that a backend has granted or denied. */
   right_overrides?: RightsOverrides;
-  /** Who cannot write. Services always can. */
+  /** Which members the conversation is read-only for. Services can always write. */
   read_only?: ReadOnly;
-  /** Whether new members can read earlier messages. */
+  /** Whether new members can read messages sent before they joined. */
   history?: HistoryMode;
-  /** The webhook that checks messages. Empty removes it. */
+  /** The name of the conversation's moderation webhook. An empty string removes the webhook
+   * from the conversation. */
   check?: string;
-  /** Only in `conv.info`: the rights that the caller has here now. */
+  /** The caller's current permissions in this conversation. Returned only by `conv.info`. */
   rights?: Right[];
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
-  /** The product's own object, of at most 4 KiB. */
+  /** Custom application data: a JSON object of at most 4 KiB. */
   data?: Data;
-  /** The newest message. Only for members, and in `sync` only if the client may lack it. */
+  /** The latest message. Returned only to members. `sync` includes it only if the client may
+   * not have it yet. */
   last?: Message<B>;
 }
 
-/** `id` is the default. `recent` begins with the newest message, and its first page has a
- * `cursor`. */
+/** The sort order. Defaults to `id`. `recent` sorts by latest message, newest first, and its
+ * first page includes a `cursor` for `sync`. */
 export type ListOrder = "id" | "recent";
 
-/** Reads a page of the caller's conversations. */
+/** Lists the caller's conversations. */
 export interface ConvListFields {
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
   limit?: number;
-  /** `id` is the default. `recent` begins with the newest message, and its first page has a
-   * `cursor`. */
+  /** The sort order. Defaults to `id`. `recent` sorts by latest message, newest first, and its
+   * first page includes a `cursor` for `sync`. */
   order?: ListOrder;
-  /** Only favourites, and those with a draft or with unread messages that are meant for the
-   * caller. */
+  /** If true, returns only favourites, conversations with a draft, and conversations with
+   * unread messages that match the caller's notification level. */
   important?: boolean;
 }
 
-/** The answer to `conv.list`. */
+/** The response to `conv.list`. */
 export interface ConversationPage<B = Body> {
   conversations: ConversationRow<B>[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
-  /** What a client knows of all its conversations. Pass the newest one to `sync`. */
+  /** An opaque cursor that records which changes a client has received, across all
+   * conversations. Pass the most recent cursor to `sync`. */
   cursor?: string;
-  /** Rows are missing, because a shard did not answer. */
+  /** True if the results are incomplete because a shard did not respond. */
   partial?: true;
 }
 
-/** Reads a page of a conversation's members. */
+/** Lists a conversation's members. */
 export interface ConvMembersFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
   limit?: number;
-  /** Only the members among these. */
+  /** Returns only members with these user ids. */
   users?: string[];
 }
 
-/** A member of a conversation, with marks and presence. */
+/** A conversation member, with their presence and their read and delivery positions. */
 export interface Member {
-  /** What a member may do in a group. */
+  /** A member's role in a group. */
   role: MemberRole;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   delivered: number;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   read: number;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   muted_until?: number;
-  /** The member cannot read earlier entries. */
+  /** The oldest seq that this member may read. */
   first_seq?: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** A user's status as others see it. */
+  /** A user's presence status, as shown to other users. */
   status: Status;
-  /** Milliseconds since 1970-01-01 UTC; 0 for someone who was never online. */
+  /** When the user was last online, in Unix milliseconds. 0 if the user has never been online. */
   last_seen: number;
 }
 
-/** The answer to `conv.members`. */
+/** The response to `conv.members`. */
 export interface MemberPage {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   members: Member[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Keeps a member from writing for a time. */
+/** Times out a member, who then cannot write until the given time. */
 export interface ConvMuteFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** The end of the mute, in ms since 1970. 0 ends it now. */
+  /** When the member's timeout ends, in Unix milliseconds. 0 lifts the timeout immediately. */
   until: number;
 }
 
-/** Reads a page of the people who are kept out of a group. */
+/** Lists the users who are banned from a group. */
 export interface ConvBansFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
   limit?: number;
 }
 
-/** Somebody who cannot join a group, unless an admin adds them. */
+/** A banned user, who cannot rejoin the group unless an admin adds them. */
 export interface Ban {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** An admin has removed them. That outlasts a mute. */
+  /** True if an admin removed the user. Such a ban remains after a timeout ends. */
   removed?: true;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   muted_until?: number;
 }
 
-/** The answer to `conv.bans`. */
+/** The response to `conv.bans`. */
 export interface BanPage {
   bans: Ban[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Chooses the caller's status. */
+/** Sets the caller's presence status. */
 export interface PresenceSetFields {
-  /** The status that a user chooses. Others see `invisible` as `offline`. */
+  /** The presence status that a user sets. Other users see `invisible` as `offline`. */
   status: OwnStatus;
 }
 
-/** Returns the presence of users, and reports changes. */
+/** Subscribes to presence changes of users or of a group's members. */
 export interface PresenceWatchFields {
   users?: string[];
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv?: string;
 }
 
-/** The answer to `presence.get` and `presence.watch`. */
+/** The response to `presence.get` and `presence.watch`. */
 export interface PresenceList {
-  /** Rows for `users`. */
+  /** The presence of the users requested in `users`. */
   presence?: Presence[];
 }
 
-/** Stops watching users or a group. */
+/** Unsubscribes from the presence of users or of a group. */
 export interface PresenceUnwatchFields {
   users?: string[];
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv?: string;
 }
 
 /** Adds a contact. */
 export interface ContactAddFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
 }
 
 /** Removes a contact. */
 export interface ContactRemoveFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
 }
 
-/** Reads a page of the caller's contacts. */
+/** Lists the caller's contacts. */
 export interface ContactListFields {
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
   limit?: number;
 }
 
-/** The answer to `contact.list`. */
+/** The response to `contact.list`. */
 export interface ContactPage {
   contacts: Presence[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Returns the presence of some users. */
+/** Retrieves the presence of the given users. */
 export interface PresenceGetFields {
   users: string[];
-  /** Leaves out the users who have this status. After a reconnect, name the status that you
-   * knew. */
+  /** Omits users who have this status. After reconnecting, pass the last known status to
+   * receive only changes. */
   unless?: Status;
 }
 
-/** Blocks a person. */
+/** Blocks a user. */
 export interface BlockAddFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
 }
 
-/** Ends a block. */
+/** Unblocks a user. */
 export interface BlockRemoveFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
 }
 
-/** Reads a page of the people whom the caller blocks. */
+/** Lists the users that the caller has blocked. */
 export interface BlockListFields {
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
   limit?: number;
 }
 
-/** The answer to `block.list`. */
+/** The response to `block.list`. */
 export interface BlockPage {
   users: string[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Sets which messages notify the caller. */
+/** Sets the caller's notification level for a conversation. */
 export interface ConvNotifyFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** Which messages notify the user. */
+  /** Which messages trigger a notification for the user. */
   level: NotifyLevel;
-  /** When the level ends, in ms since 1970. */
+  /** When the notification level expires, in Unix milliseconds. */
   until?: number;
 }
 
-/** Moves a conversation to the caller's favourites or archive, or back. */
+/** Moves a conversation between the caller's main list, favourites and archive. */
 export interface ConvMoveFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** Where the user keeps a conversation. The default is `main`. */
+  /** The folder that contains the conversation in the user's conversation list. Defaults to
+   * `main`. */
   folder: Folder;
 }
 
-/** Stores the caller's draft for all devices. Without `draft`, deletes it. */
+/** Saves the caller's draft and syncs it to all their devices. Omit `draft` to delete it. */
 export interface ConvDraftFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** What the user has begun to write: any object of at most 8 KiB. */
+  /** The user's unsent draft: any JSON object of at most 8 KiB. */
   draft?: Draft;
 }
 
 /** Marks messages as unread for the caller. */
 export interface MarkUnreadFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** The first message that counts as unread. */
+  /** The seq of the first message to mark as unread. */
   seq: number;
 }
 
-/** Marks the caller's `unread_replies` as read, up to `seq`. */
+/** Marks the caller's unread thread replies (`unread_replies`) as read, up to `seq`. */
 export interface MarkThreadFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   seq: number;
-  /** The thread's first message. Absent: all threads. */
+  /** The seq of the thread's root message. Defaults to all threads. */
   thread?: number;
 }
 
-/** Changes the caller's display name, line or picture. */
+/** Updates the caller's display name, bio or avatar. */
 export interface ProfileSetFields {
   name?: string;
-  /** A line that users write about themselves. */
+  /** A one-line bio in the user's profile. */
   about?: string;
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
 }
 
-/** What everybody may know about a user. */
+/** A user's public profile. */
 export interface Profile {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   /** A display name. */
   name: string;
-  /** A line that users write about themselves. */
+  /** A one-line bio in the user's profile. */
   about: string;
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
-  /** Show this person as a former member. */
+  /** True if the account was deleted. Display the user as a former member. */
   removed?: true;
-  /** This person cannot log in. */
+  /** True if the account is disabled and cannot log in. */
   disabled?: true;
 }
 
-/** Returns the profiles of some users. */
+/** Retrieves the profiles of the given users. */
 export interface ProfileGetFields {
   users: string[];
 }
 
-/** The answer to `profile.get`. */
+/** The response to `profile.get`. */
 export interface ProfileList {
   profiles: Profile[];
 }
 
-/** Completes a name or an id. */
+/** Searches for users by name or id prefix, for autocompletion. */
 export interface UserSearchFields {
-  /** The beginning of an id, or of a word of a name. Case and accents do not matter. */
+  /** A prefix of an id, or of any word in a name. Matching ignores case and accents. */
   text?: string;
-  /** Finds only its members. */
+  /** Restricts the search to members of this conversation. */
   conv?: string;
-  /** With `conv`: also finds disabled members. */
+  /** If true, a search with `conv` also returns disabled members. */
   with_disabled?: boolean;
-  /** Rows of the page; 20 by default. */
+  /** The maximum number of results per page. Defaults to 20. */
   limit?: number;
 }
 
-/** The answer to `user.search`. */
+/** The response to `user.search`. */
 export interface ProfilePage {
   profiles: Profile[];
   more: boolean;
 }
 
-/** Returns a page of the open groups. */
+/** Lists public groups. */
 export interface GroupListFields {
-  /** The beginning of an id, or of a word of a name. Case and accents do not matter. */
+  /** A prefix of an id, or of any word in a name. Matching ignores case and accents. */
   text?: string;
-  /** All groups. For services and admins. */
+  /** If true, also lists private groups. Only services and admins may set this field. */
   all?: boolean;
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
   limit?: number;
-  /** Every conversation, by id. Only for services. */
+  /** If true, lists all conversations, including direct conversations, sorted by id. Only
+   * services may set this field. */
   with_direct?: boolean;
 }
 
-/** A group in the directory. */
+/** A group in the group directory. */
 export interface ListedGroup {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   /** A group's title. */
   title: string;
-  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
   topic?: string;
   members: number;
-  /** Everyone who knows the group's id may join. */
+  /** If true, any user who knows the group's id may join. */
   open: boolean;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
 }
 
-/** The answer to `group.list`. */
+/** The response to `group.list`. */
 export interface GroupPage {
   groups: ListedGroup[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Finds messages by their words, author, time or files. */
+/** Searches messages by text, author, time or attachments. */
 export interface MsgSearchFields {
   text?: string;
-  /** Absent: all conversations of the caller. */
+  /** The conversation to search. Defaults to all of the caller's conversations. */
   conv?: string;
-  /** Only messages of this author. */
+  /** Returns only messages from this author. */
   from?: string;
-  /** Only messages from this time on. */
+  /** Returns only messages sent at or after this time. */
   since?: number;
-  /** Only messages before this time. */
+  /** Returns only messages sent before this time. */
   until?: number;
-  /** Only messages with files. */
+  /** If true, returns only messages with attachments. */
   has_files?: boolean;
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   before?: string;
-  /** Rows of the page; 20 by default. */
+  /** The maximum number of results per page. Defaults to 20. */
   limit?: number;
 }
 
-/** The UTF-8 bytes [start, end) of `body.text`, or of the name of `files[file]`. */
+/** The position of a search match: the UTF-8 byte range [start, end) in `body.text`, or in
+ * the name of `files[file]`. */
 export interface Match {
   start: number;
   end: number;
   file?: number;
 }
 
-/** A message that `msg.search` has found. */
+/** A search result from `msg.search`. */
 export interface MatchedMessage<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** The client's own id of a message. */
+  /** A client-generated idempotency key for a message. */
   cid: string;
-  /** Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it
-   * byte for byte. */
+  /** The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed or imported.
+   * The server stores it byte for byte. */
   body?: B;
   mentions?: string[];
-  /** The message mentions all members. `here` causes no push. */
+  /** Mentions all members. `here` does not trigger push notifications. */
   mentions_all?: MentionScope;
   files?: UploadedFile[];
-  /** What a node has read from the page of a link. */
+  /** A link preview: metadata that the server fetched from a URL. */
   link_preview?: LinkCard;
-  /** An incoming hook has posted the message, under this name. Show it as a program. */
+  /** The name of the incoming webhook that posted the message. Display the sender as a bot. */
   hook?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   hook_creator?: string;
-  /** From `msg.import`. Such a message is never unread. */
+  /** True if the message was added by `msg.import`. Imported messages never count as unread. */
   imported?: true;
-  /** Only streamed messages have it. */
+  /** The state of a streamed message. Omitted for other messages. */
   stream?: StreamStatus;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   edited?: number;
-  /** A deleted message has no body, mentions, reactions, pin, buttons or card. */
+  /** When the message was deleted. A deleted message has no body, mentions, reactions, pin,
+   * buttons or link preview. */
   deleted?: number;
-  /** Who put each reaction on the message. At most 20 different ones. */
+  /** Maps each reaction to the users who added it. A message has at most 20 distinct reactions. */
   reactions?: Record<string, string[]>;
   pinned?: true;
-  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** Only the first click succeeds. */
+  /** If true, the message is an approval: only the first click succeeds. */
   once?: true;
-  /** Who may click. Absent: every member. */
+  /** The users who may click a button. Defaults to all members. */
   for?: string[];
-  /** The votes for each of `actions`. Absent before the first one. */
+  /** The vote count for each button in `actions`. Omitted until the first vote. */
   counts?: number[];
-  /** The click that has won. */
+  /** The first click on an approval (a message with `once`), which decides the outcome. */
   decided?: Decision<B>;
-  /** The caller's vote. Lists of search results, mentions and reports leave it out. */
+  /** The button that the caller voted for. Omitted in search results, mention lists and
+   * reports. */
   chosen?: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   reply_to?: number;
-  /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
+  /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
+   * if the author is `from`. */
   reply_to_user?: string;
-  /** The thread's first message. */
+  /** The seq of the thread's root message. */
   thread?: number;
   reply_number?: number;
-  /** Show the reply only in its thread. */
+  /** If true, display the reply only in its thread. */
   thread_only?: true;
-  /** With `thread_only`: who took part in the thread when this reply came. */
+  /** The thread's participants at the time of this reply. Present only with `thread_only`. */
   participants?: string[];
   replies?: number;
-  /** At most 32. None without `text`. */
+  /** The positions of up to 32 matches. A search without `text` has none. */
   matches: Match[];
 }
 
-/** The answer to `msg.search`. */
+/** The response to `msg.search`. */
 export interface MatchPage<B = Body> {
-  /** The newest first. */
+  /** The matching messages, newest first. */
   messages: MatchedMessage<B>[];
-  /** Present if more rows follow. Pass it as `before`. */
+  /** The cursor for the next page, to pass as `before`. Omitted on the last page. */
   next?: string;
-  /** Messages may be missing from this page. */
+  /** True if matching messages may be missing from this page. */
   incomplete?: true;
 }
 
-/** Lists the messages that mention the caller or reply to them. */
+/** Lists messages that mention or reply to the caller. */
 export interface MentionListFields {
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   before?: string;
-  /** Rows of the page; 20 by default. */
+  /** The maximum number of results per page. Defaults to 20. */
   limit?: number;
 }
 
-/** A message of any conversation. */
+/** A message in a list that spans conversations. */
 export interface ListedMessage<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A 64-bit number as a decimal string. That of a message rises with `seq`. */
+  /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** The client's own id of a message. */
+  /** A client-generated idempotency key for a message. */
   cid: string;
-  /** Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it
-   * byte for byte. */
+  /** The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed or imported.
+   * The server stores it byte for byte. */
   body?: B;
   mentions?: string[];
-  /** The message mentions all members. `here` causes no push. */
+  /** Mentions all members. `here` does not trigger push notifications. */
   mentions_all?: MentionScope;
   files?: UploadedFile[];
-  /** What a node has read from the page of a link. */
+  /** A link preview: metadata that the server fetched from a URL. */
   link_preview?: LinkCard;
-  /** An incoming hook has posted the message, under this name. Show it as a program. */
+  /** The name of the incoming webhook that posted the message. Display the sender as a bot. */
   hook?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   hook_creator?: string;
-  /** From `msg.import`. Such a message is never unread. */
+  /** True if the message was added by `msg.import`. Imported messages never count as unread. */
   imported?: true;
-  /** Only streamed messages have it. */
+  /** The state of a streamed message. Omitted for other messages. */
   stream?: StreamStatus;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   edited?: number;
-  /** A deleted message has no body, mentions, reactions, pin, buttons or card. */
+  /** When the message was deleted. A deleted message has no body, mentions, reactions, pin,
+   * buttons or link preview. */
   deleted?: number;
-  /** Who put each reaction on the message. At most 20 different ones. */
+  /** Maps each reaction to the users who added it. A message has at most 20 distinct reactions. */
   reactions?: Record<string, string[]>;
   pinned?: true;
-  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** Only the first click succeeds. */
+  /** If true, the message is an approval: only the first click succeeds. */
   once?: true;
-  /** Who may click. Absent: every member. */
+  /** The users who may click a button. Defaults to all members. */
   for?: string[];
-  /** The votes for each of `actions`. Absent before the first one. */
+  /** The vote count for each button in `actions`. Omitted until the first vote. */
   counts?: number[];
-  /** The click that has won. */
+  /** The first click on an approval (a message with `once`), which decides the outcome. */
   decided?: Decision<B>;
-  /** The caller's vote. Lists of search results, mentions and reports leave it out. */
+  /** The button that the caller voted for. Omitted in search results, mention lists and
+   * reports. */
   chosen?: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   reply_to?: number;
-  /** Who wrote `reply_to`, unless it was `from`. It counts as a mention. */
+  /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
+   * if the author is `from`. */
   reply_to_user?: string;
-  /** The thread's first message. */
+  /** The seq of the thread's root message. */
   thread?: number;
   reply_number?: number;
-  /** Show the reply only in its thread. */
+  /** If true, display the reply only in its thread. */
   thread_only?: true;
-  /** With `thread_only`: who took part in the thread when this reply came. */
+  /** The thread's participants at the time of this reply. Present only with `thread_only`. */
   participants?: string[];
   replies?: number;
 }
 
-/** The answer to `mention.list`. */
+/** The response to `mention.list`. */
 export interface MentionPage<B = Body> {
-  /** The newest first. */
+  /** The matching messages, newest first. */
   messages: ListedMessage<B>[];
-  /** Present if more rows follow. Pass it as `before`. */
+  /** The cursor for the next page, to pass as `before`. Omitted on the last page. */
   next?: string;
 }
 
-/** Begins an upload, as the POST of tus does. */
+/** Starts an upload. Equivalent to the POST request of the tus resumable upload protocol. */
 export interface FileBeginFields {
-  /** Absent: the file is the caller's picture. */
+  /** The conversation that the file is for. Omit it to upload the caller's avatar. */
   conv?: string;
-  /** In bytes. */
+  /** The file size in bytes. */
   size: number;
   name?: string;
-  /** The media type. */
+  /** The file's MIME type. */
   type?: string;
-  /** An idempotency key: a retry with the same one gets the first answer. */
+  /** An idempotency key. A retry with the same key returns the original response. */
   cid?: string;
 }
 
-/** A file, as its owner sees it. */
+/** The state of an upload, as returned to its owner. */
 export interface UploadState {
-  /** The last segment of an upload's address. */
+  /** A file id: the last path segment of the upload URL. */
   id: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** Absent: the file is the owner's picture. */
+  /** The conversation that the file was uploaded to. Omitted for the owner's avatar. */
   conv?: string;
-  /** The entry that has the file. */
+  /** The seq of the entry that the file is attached to. */
   seq?: number;
   name?: string;
-  /** In bytes. */
+  /** The file size in bytes. */
   size: number;
   stored: boolean;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   expires?: number;
 }
 
-/** Returns the state of an own upload. */
+/** Retrieves the state of one of the caller's uploads. */
 export interface FileInfoFields {
-  /** The last segment of an upload's address. */
+  /** A file id: the last path segment of the upload URL. */
   id: string;
 }
 
-/** Deletes an own upload that is not in use. */
+/** Deletes one of the caller's uploads, unless it is in use. */
 export interface FileCancelFields {
-  /** The last segment of an upload's address. */
+  /** A file id: the last path segment of the upload URL. */
   id: string;
 }
 
-/** Returns a page of the caller's files, by id. */
+/** Lists the caller's files, sorted by id. */
 export interface FileListFields {
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
   limit?: number;
 }
 
-/** The answer to `file.list`. */
+/** The response to `file.list`. */
 export interface UploadPage {
   files: UploadState[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Returns signed addresses of files. */
+/** Returns signed download URLs for files. */
 export interface FileLinkFields {
   ids: string[];
 }
 
-/** An address that needs no token. */
+/** A signed download URL, which works without an access token. */
 export interface FileLink {
-  /** The last segment of an upload's address. */
+  /** A file id: the last path segment of the upload URL. */
   id: string;
   path: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   expires: number;
 }
 
-/** The answer to `file.link`. */
+/** The response to `file.link`. */
 export interface FileLinkList {
   links: FileLink[];
 }
 
-/** Makes an invite link to the server or to a group. */
+/** Creates an invite link to the server or to a group. */
 export interface InviteCreateFields {
-  /** Absent: a link to the server. */
+  /** The group to invite users to. Omit it to invite users to the server. */
   conv?: string;
-  /** Seconds until the link ends. Absent: never. */
+  /** Seconds until the link expires. By default, the link never expires. */
   expires_s?: number;
   max_uses?: number;
-  /** An idempotency key: a retry with the same one gets the first answer. */
+  /** An idempotency key. A retry with the same key returns the original response. */
   cid?: string;
 }
 
-/** `revoked` also if the group is gone, or the creator has lost the right. */
+/** The link's state. A link also counts as `revoked` if its group was deleted, or if its
+ * creator may no longer invite users. */
 export type InviteState = "active" | "used" | "expired" | "revoked";
 
 /** An invite link. */
 export interface Invite {
-  /** Names the link, but lets nobody in. */
+  /** The link's id. The id cannot be used to accept the invite. */
   id: string;
-  /** The link is `BASE/#i=CODE`. Only its creator gets this. */
+  /** The secret code in the link `BASE/#i=CODE`. Returned only to the link's creator. */
   code?: string;
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv?: string;
   /** A group's title. */
   title?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   creator: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   expires?: number;
   max_uses?: number;
   uses: number;
-  /** `revoked` also if the group is gone, or the creator has lost the right. */
+  /** The link's state. A link also counts as `revoked` if its group was deleted, or if its
+   * creator may no longer invite users. */
   state: InviteState;
 }
 
-/** Reads a page of invite links. */
+/** Lists invite links. */
 export interface InviteListFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv?: string;
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
   limit?: number;
 }
 
-/** The answer to `invite.list`. */
+/** The response to `invite.list`. */
 export interface InvitePage {
   invites: Invite[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
@@ -2240,675 +2370,710 @@ export interface InviteRevokeFields {
   id: string;
 }
 
-/** Joins the group of an invite link. */
+/** Accepts an invite link and joins its group. */
 export interface InviteAcceptFields {
   code: string;
 }
 
-/** The answer to `invite.accept`. */
+/** The response to `invite.accept`. */
 export interface InviteAccepted {
-  /** Absent: the link leads to the server. */
+  /** The group that the caller joined. Omitted for a server invite. */
   conv?: string;
 }
 
-/** Creates an incoming hook. */
+/** Creates an incoming webhook. */
 export interface HookCreateFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** Unique in the group, so a retry gets the same hook. */
+  /** The webhook's name. Names are unique within a group, so a retry returns the same webhook. */
   name: string;
 }
 
-/** An incoming hook. */
+/** An incoming webhook: a secret URL for posting messages to a group. */
 export interface Hook {
   id: string;
   name: string;
-  /** `/hooks/TOKEN`. Only the creator gets it. */
+  /** The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator. */
   path?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   creator: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
-  /** False if the creator has lost the right to it. */
+  /** False if the creator no longer has the permissions that the webhook requires. */
   active: boolean;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   refused?: number;
-  /** Why a post was last refused, at the time `refused`. */
+  /** The error message of the most recently rejected post. `refused` holds its timestamp. */
   refusal?: string;
 }
 
-/** Reads the incoming hooks of a group. */
+/** Lists a group's incoming webhooks. */
 export interface HookListFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
 }
 
-/** The answer to `hook.list`. */
+/** The response to `hook.list`. */
 export interface HookList {
   hooks: Hook[];
 }
 
-/** Revokes an incoming hook. */
+/** Revokes an incoming webhook. */
 export interface HookRevokeFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   id: string;
 }
 
-/** Reports a message to the admins of the server. */
+/** Reports a message to the server admins. */
 export interface MsgReportFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A precondition: the `id` of the message at that seq. If it differs, the error is
-   * `message_not_found`. Needs cluster version 4. */
+  /** The expected `id` of the referenced message. If the id differs, the command fails with
+   * `message_not_found`. Requires cluster version 4. */
   id?: string;
   reason?: string;
 }
 
-/** Reads a page of open reports. */
+/** Lists open message reports. */
 export interface ReportListFields {
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
   limit?: number;
 }
 
-/** One person's report, with the message as it was reported. */
+/** A user's report, with a copy of the message at the time it was reported. */
 export interface Report<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
   /** A group's title. */
   title?: string;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   reporter: string;
   reason?: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   ts: number;
-  /** A message as it is now. */
+  /** A message in its current state, with all edits applied. */
   message: Message<B>;
 }
 
-/** The answer to `report.list`. */
+/** The response to `report.list`. */
 export interface ReportPage<B = Body> {
   reports: Report<B>[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Counts the open reports, for a badge. */
+/** Returns the number of open message reports, for example to show in a badge. */
 export interface ReportCountFields {
 }
 
-/** The answer to `report.count`. */
+/** The response to `report.count`. */
 export interface ReportCount {
   count: number;
-  /** The node has stopped counting early. */
+  /** True if the server stopped counting early, so the actual number may be higher. */
   more?: true;
 }
 
-/** Deletes the reports of a message. */
+/** Closes and deletes all reports about a message. */
 export interface ReportCloseFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** A precondition: the `id` of the message at that seq. If it differs, the error is
-   * `message_not_found`. Needs cluster version 4. */
+  /** The expected `id` of the referenced message. If the id differs, the command fails with
+   * `message_not_found`. Requires cluster version 4. */
   id?: string;
-  /** Also deletes the message if it has an open report. */
+  /** If true, also deletes the message, provided that it has an open report. */
   delete_message?: boolean;
 }
 
-/** Removes a person for good. */
+/** Permanently deletes a user's account. */
 export interface UserRemoveFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** What becomes of the messages of a removed person. */
+  /** Whether a deleted user's messages are kept or erased. */
   messages: RemovalMode;
 }
 
-/** The answer to a command about one user. */
+/** The response to a command that reads or updates one user. */
 export interface UserInfo {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   /** A display name. */
   name: string;
-  /** A line that users write about themselves. */
+  /** A one-line bio in the user's profile. */
   about?: string;
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
-  /** What a user may do on the server. `admin`: what an owner may do, in every group.
-   * `service`: a program, which may also act for others. */
+  /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
+   * a bot or backend, and may also act on behalf of other users. */
   role: UserRole;
-  /** This admin is also an operator. */
+  /** True if the user is an operator as well as an admin. */
   operator?: true;
-  /** The user cannot log in. */
+  /** If true, the user cannot log in. */
   disabled: boolean;
-  /** The account has been given a way to log in. */
+  /** True once a login method has been set up for the account. */
   claimed: boolean;
-  /** The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is
-   * finished. */
+  /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
+   * from 1.0 is finished. */
   second_factor?: true;
-  /** The user has only the right `send` by default, and is not in the directory. */
+  /** If true, the user has only the `send` permission by default, and is hidden from the user
+   * directory. */
   restricted?: true;
-  /** The rights that a back end has given or taken. */
+  /** Permission overrides: the permissions that a backend has granted or denied. */
   right_overrides?: RightsOverrides;
-  /** Who created the account. With it, `user.put` changes no account of another origin or none. */
+  /** A label for the system that created the account. If set, `user.put` updates an existing
+   * account only if its origin matches. */
   origin?: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
-  /** Milliseconds since 1970-01-01 UTC; 0 for someone who was never online. */
+  /** When the user was last online, in Unix milliseconds. 0 if the user has never been online. */
   last_seen: number;
-  /** The product's own object, of at most 4 KiB. */
+  /** Custom application data: a JSON object of at most 4 KiB. */
   data?: Data;
-  /** The user was removed. */
+  /** The progress of an account deletion. */
   removal?: Removal;
-  /** This `user.put` created the user. */
+  /** True if this `user.put` call created the user. */
   is_new?: true;
 }
 
-/** Removes the caller for good. */
+/** Permanently deletes the caller's account. */
 export interface AccountRemoveFields {
-  /** What becomes of the messages of a removed person. */
+  /** Whether a deleted user's messages are kept or erased. */
   messages: RemovalMode;
 }
 
-/** Gives or takes rights; `null` restores the default. */
+/** Grants (`true`) or denies (`false`) permissions. `null` restores the default. */
 export type RightsPatch = Partial<Record<Right, boolean | null>>;
 
-/** Creates a user, or changes the fields that are set. */
+/** Creates a user, or updates the specified fields of an existing user. */
 export interface UserPutFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** The product's own object, of at most 4 KiB. `{}` and `null` remove it. */
+  /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
   data?: Record<string, unknown> | null;
   /** A display name. */
   name?: string;
-  /** What a user may do on the server. `admin`: what an owner may do, in every group.
-   * `service`: a program, which may also act for others. */
+  /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
+   * a bot or backend, and may also act on behalf of other users. */
   role?: UserRole;
-  /** The user cannot log in. */
+  /** If true, the user cannot log in. */
   disabled?: boolean;
-  /** The user has only the right `send` by default, and is not in the directory. */
+  /** If true, the user has only the `send` permission by default, and is hidden from the user
+   * directory. */
   restricted?: boolean;
-  /** Gives or takes rights; `null` restores the default. */
+  /** Grants (`true`) or denies (`false`) permissions. `null` restores the default. */
   rights?: RightsPatch;
-  /** Only operators may set it. True also gives the role admin. */
+  /** Whether the user is an operator. True also assigns the `admin` role. Only operators may
+   * set this field. */
   operator?: boolean;
-  /** An Argon2id hash such as `$argon2id$v=19$m=65536,t=2,p=1$...`. Empty: the user has no
+  /** An Argon2id hash such as `$argon2id$v=19$m=65536,t=2,p=1$...`. An empty string removes the
    * password. */
   password_hash?: string;
-  /** Who created the account. With it, `user.put` changes no account of another origin or none. */
+  /** A label for the system that created the account. If set, `user.put` updates an existing
+   * account only if its origin matches. */
   origin?: string;
 }
 
-/** Returns one user. */
+/** Retrieves a user. */
 export interface UserInfoFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
 }
 
-/** Returns a page of all users. */
+/** Lists all users. */
 export interface UserListFields {
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
   limit?: number;
-  /** The beginning of an id, or of a word of a name. Case and accents do not matter. */
+  /** A prefix of an id, or of any word in a name. Matching ignores case and accents. */
   text?: string;
 }
 
-/** A user, as services and admins see it. */
+/** A user account, as returned to services and admins. */
 export interface User {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   /** A display name. */
   name: string;
-  /** A line that users write about themselves. */
+  /** A one-line bio in the user's profile. */
   about?: string;
-  /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
   avatar?: string;
-  /** What a user may do on the server. `admin`: what an owner may do, in every group.
-   * `service`: a program, which may also act for others. */
+  /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
+   * a bot or backend, and may also act on behalf of other users. */
   role: UserRole;
-  /** This admin is also an operator. */
+  /** True if the user is an operator as well as an admin. */
   operator?: true;
-  /** The user cannot log in. */
+  /** If true, the user cannot log in. */
   disabled: boolean;
-  /** The account has been given a way to log in. */
+  /** True once a login method has been set up for the account. */
   claimed: boolean;
-  /** The user has two-factor authentication (2FA). Always absent until an upgrade from 1.0 is
-   * finished. */
+  /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
+   * from 1.0 is finished. */
   second_factor?: true;
-  /** The user has only the right `send` by default, and is not in the directory. */
+  /** If true, the user has only the `send` permission by default, and is hidden from the user
+   * directory. */
   restricted?: true;
-  /** The rights that a back end has given or taken. */
+  /** Permission overrides: the permissions that a backend has granted or denied. */
   right_overrides?: RightsOverrides;
-  /** Who created the account. With it, `user.put` changes no account of another origin or none. */
+  /** A label for the system that created the account. If set, `user.put` updates an existing
+   * account only if its origin matches. */
   origin?: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
-  /** Milliseconds since 1970-01-01 UTC; 0 for someone who was never online. */
+  /** When the user was last online, in Unix milliseconds. 0 if the user has never been online. */
   last_seen: number;
-  /** The product's own object, of at most 4 KiB. */
+  /** Custom application data: a JSON object of at most 4 KiB. */
   data?: Data;
-  /** The user was removed. */
+  /** The progress of an account deletion. */
   removal?: Removal;
 }
 
-/** The answer to `user.list`. */
+/** The response to `user.list`. */
 export interface UserPage {
   users: User[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Makes a token with which a front end logs in. */
+/** Issues an access token that a client can use to connect as the user. */
 export interface UserTokenFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** How many seconds the token and its session are valid; a week by default. Values above
-   * 604800 count as 604800. */
+  /** The token's lifetime in seconds. Defaults to one week. Values above 604800 are treated as
+   * 604800. */
   ttl_s?: number;
 }
 
-/** A new token, and when it expires. */
+/** A new access token and its expiry time. */
 export interface Token {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** From `POST /api/v1/login`, or from a trusted issuer. */
+  /** An access token from `POST /api/v1/login` or from a trusted JWT issuer. */
   token: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   expires_ms: number;
 }
 
-/** Makes a link with which the user chooses a new password. */
+/** Creates a password reset link for a user. */
 export interface UserResetFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
 }
 
-/** The answer to `user.reset`. */
+/** The response to `user.reset`. */
 export interface ResetCode {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** The link is `PAGE/#reset=CODE`. */
+  /** The secret code in the reset link `BASE/#reset=CODE`, where `BASE` is the web client's
+   * URL. */
   code: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   expires: number;
 }
 
-/** Ends all tokens and sessions of a user. */
+/** Revokes all of a user's tokens and closes their connections. */
 export interface UserLogoutFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
 }
 
-/** Creates the group with this id, or changes what is set. */
+/** Creates a group with the given id, or updates the specified fields of an existing group. */
 export interface ConvPutFields {
-  /** A new one begins with `a:`, such as `a:order-1234`. Without other fields, a service can
-   * also create a direct conversation such as `d:ann:bob`. */
+  /** The conversation id. The id of a new group starts with `a:`, such as `a:order-1234`. A
+   * service can also create a direct conversation, such as `d:ann:bob`, by sending no other
+   * fields. */
   conv: string;
   members?: string[];
-  /** The product's own object, of at most 4 KiB. `{}` and `null` remove it. */
+  /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
   data?: Record<string, unknown> | null;
-  /** Only for a new group: everybody can find and join it while it is open. */
+  /** If true, any user can find and join the group while `open` is set. Applies only when the
+   * group is created. */
   public?: boolean;
-  /** Also creates a group with an id `g:...` from an export. Only for services. */
+  /** Allows creating a group with a `g:...` id, to restore an export. Only services may set
+   * this field. */
   restore?: boolean;
   /** A group's title. */
   title?: string;
-  /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+  /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
   topic?: string;
-  /** Everyone who knows the group's id may join. */
+  /** If true, any user who knows the group's id may join. */
   open?: boolean;
-  /** A conversation cannot set `start`, `find`, `profile` or `account`. */
+  /** Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot
+   * be set per conversation. */
   rights?: RightsPatch;
-  /** The webhook that checks messages. Empty removes it. */
+  /** The name of the conversation's moderation webhook. An empty string removes the webhook
+   * from the conversation. */
   check?: string;
-  /** Who cannot write. Services always can. */
+  /** Which members the conversation is read-only for. Services can always write. */
   read_only?: ReadOnly;
-  /** Whether new members can read earlier messages. */
+  /** Whether new members can read messages sent before they joined. */
   history?: HistoryMode;
 }
 
-/** Deletes a conversation with all its messages. */
+/** Deletes a conversation and all its messages. */
 export interface ConvDeleteFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
 }
 
-/** Returns a page of the event feed. */
+/** Lists events from the event feed. */
 export interface EventListFields {
-  /** Without it, the feed begins now. `@1790000000000` begins at that time, and `@0` at the
-   * oldest event. */
+  /** The cursor to resume from. Defaults to the current end of the feed. `@1790000000000`
+   * starts at that Unix time in milliseconds, and `@0` at the oldest event. */
   after?: string;
-  /** Events of a page: at most 500, and 100 by default. */
+  /** The maximum number of events to return, up to 500. Defaults to 100. */
   limit?: number;
-  /** Only events with these names. */
+  /** Returns only events of these types. */
   types?: string[];
-  /** How many seconds to wait for an event. Values above 30 count as 30. */
+  /** The long-polling timeout: how many seconds to wait for an event. Values above 30 are
+   * treated as 30. */
   wait_s?: number;
 }
 
-/** The answer to `event.list`. */
+/** The response to `event.list`. */
 export interface EventPage<B = Body> {
   events: Event<B>[];
-  /** A position in the event feed. Events that come from there have it, others do not. */
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
   next: string;
 }
 
-/** Who put one reaction on an imported message. */
+/** A reaction to an imported message, and the users who added it. */
 export interface ImportedReaction {
-  /** Usually an emoji. A text that shows nothing is refused. */
+  /** A reaction, usually an emoji. Strings without visible characters are rejected. */
   reaction: string;
   users: string[];
 }
 
-/** A message of the past. Its author need not be a member. */
+/** A historical message to import. Its author does not have to be a member. */
 export interface ImportedMessage<B = Body> {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** The client's own id of a message. */
+  /** A client-generated idempotency key for a message. */
   cid: string;
-  /** Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The node keeps it
-   * byte for byte. */
+  /** The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed or imported.
+   * The server stores it byte for byte. */
   body: B;
   mentions?: string[];
-  /** The message mentions all members. `here` causes no push. */
+  /** Mentions all members. `here` does not trigger push notifications. */
   mentions_all?: MentionScope;
-  /** When it was written, in ms since 1970. */
+  /** When the message was originally sent, in Unix milliseconds. */
   ts: number;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   reply_to?: number;
-  /** Ignored without `reply_to`. */
+  /** If true, the reply appears only in its thread. Ignored without `reply_to`. */
   thread_only?: boolean;
   reactions?: ImportedReaction[];
   pinned?: boolean;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   edited?: number;
-  /** The body must then be `{}`. */
+  /** When the message was deleted. If set, `body` must be `{}`. */
   deleted?: number;
   files?: FileRef[];
-  /** The name of the incoming hook that has posted it. */
+  /** The name of the incoming webhook that posted the message. */
   hook?: string;
-  /** How a streamed message has ended. */
+  /** The final status of a streamed message. */
   stream?: ClosedStatus;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   hook_creator?: string;
-  /** Buttons for `msg.act`. Without `once`, they are a poll. */
+  /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** Only the first click succeeds. */
+  /** If true, the message is an approval: only the first click succeeds. */
   once?: boolean;
-  /** Who may click. Absent: every member. */
+  /** The users who may click a button. Defaults to all members. */
   for?: string[];
-  /** The votes for each of `actions`. Absent before the first one. */
+  /** The vote count for each button in `actions`. Omitted until the first vote. */
   counts?: number[];
-  /** The click that has won. */
+  /** The first click on an approval (a message with `once`), which decides the outcome. */
   decided?: Decision<B>;
 }
 
-/** Adds messages of the past. */
+/** Imports historical messages. */
 export interface MsgImportFields<B = Body> {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   messages: ImportedMessage<B>[];
 }
 
-/** The answer to `msg.import`. */
+/** The response to `msg.import`. */
 export interface ImportResult {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** How many messages were new. */
+  /** The number of messages added, excluding duplicates. */
   added: number;
 }
 
-/** Fetches the card of a link, for `msg.send`. */
+/** Fetches a link preview to attach with `msg.send`. */
 export interface LinkPreviewFields {
-  /** Where the message will go. */
+  /** The conversation that the message will be sent to. */
   conv: string;
   url: string;
-  /** A repeat with the same one stores no second picture. */
+  /** An idempotency key. A retry with the same key does not store the image again. */
   cid?: string;
 }
 
-/** The answer to `link.preview`. Empty if the link has no card. */
+/** The response to `link.preview`. Empty if no preview is available for the URL. */
 export interface LinkPreviewed {
-  /** What a node has read from the page of a link. */
+  /** A link preview: metadata that the server fetched from a URL. */
   card?: LinkCard;
-  /** The signed card: `link_preview` of `msg.send`. */
+  /** The signed preview. Pass it as `link_preview` to `msg.send`. */
   code?: string;
 }
 
-/** Says who may register. */
+/** Retrieves the server's registration and login options. */
 export interface RegistrationInfoFields {
 }
 
-/** The server has single sign-on. */
+/** The single sign-on (SSO) provider, if one is configured. */
 export interface SignOnProvider {
   label: string;
 }
 
-/** What a login page can offer. */
+/** The registration and login options to offer on a login page. */
 export interface Registration {
-  /** `open`: everyone may register. `invite`: people with an invite link or an activation link.
-   * `closed`: nobody. */
+  /** Who may register: anyone (`open`), only users with an invite or activation link
+   * (`invite`), or no one (`closed`). */
   registration: "open" | "invite" | "closed";
   /** A display name. */
   server_name?: string;
-  /** Nobody has used the setup link yet. */
+  /** True if the server's initial setup link has not been used yet. */
   setup?: true;
-  /** The server has single sign-on. */
+  /** The single sign-on (SSO) provider, if one is configured. */
   oidc?: SignOnProvider;
 }
 
-/** Creates a user. */
+/** Registers a new user. */
 export interface AccountRegisterFields {
-  /** 1 to 64 of `a-z 0-9 _ . -`, the first a letter or a digit. With an activation link, any
-   * id. */
+  /** The username: 1 to 64 characters from `a-z 0-9 _ . -`, starting with a letter or digit.
+   * With an activation link, any valid user id is allowed. */
   user: string;
-  /** 8 to 256 bytes. Not a common password, and not the user's name. */
+  /** The new password, 8 to 256 bytes long. Must not be a common password or the user's name. */
   password: string;
   /** A display name. */
   name?: string;
-  /** The code of the setup link. It makes this user an operator, whoever may register. */
+  /** The code from the setup link. Registers the user as an operator, regardless of the
+   * registration mode. */
   setup?: string;
-  /** The code of an invite link. It never claims an existing account. */
+  /** The code from an invite link. An invite cannot be used to claim an existing account. */
   invite?: string;
-  /** An operator's activation link for this user name. It also claims an unclaimed account. */
+  /** The activation link that an operator created for this username. It can also claim an
+   * existing account that has no login method yet. */
   activation?: string;
 }
 
-/** The user whom the request was about. */
+/** The account that the request applied to. */
 export interface Account {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** The group that an invite link has led to. */
+  /** The group that the user joined through an invite link. */
   conv?: string;
-  /** Who made the reset link. Absent: an operator at a terminal. */
+  /** The user who created the reset link. Omitted if an operator created it on the command
+   * line. */
   by?: string;
 }
 
-/** Logs in, and returns a token for `hello`. */
+/** Logs in with a password and returns an access token for `hello`. */
 export interface AccountLoginFields {
   user: string;
   password: string;
-  /** The code from the authenticator app, or a recovery code. Each works once. */
+  /** A one-time code from the authenticator app, or a recovery code. Each code can be used
+   * once. */
   otp?: string;
-  /** A valid token of this user. The new token continues its login, with its push devices and
-   * reset links. */
+  /** A valid token for the same user. If set, the new token continues that token's session, and
+   * keeps its push devices and reset links. */
   token?: string;
 }
 
-/** A token, and when it expires. */
+/** An access token and its expiry time. */
 export interface Login {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** The group that an invite link has led to. */
+  /** The group that the user joined through an invite link. */
   conv?: string;
-  /** From `POST /api/v1/login`, or from a trusted issuer. */
+  /** An access token from `POST /api/v1/login` or from a trusted JWT issuer. */
   token: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   expires_ms: number;
 }
 
-/** Returns a new token in exchange for a valid one. */
+/** Exchanges a valid access token for a new one. */
 export interface TokenRefreshFields {
 }
 
-/** Ends this token's login, with its sessions and pushes. */
+/** Logs out the current session, closes its connections and unregisters its push devices. */
 export interface AccountLogoutFields {
-  /** Revokes all tokens of the user. */
+  /** If true, revokes all of the user's tokens. */
   everywhere?: boolean;
 }
 
-/** Lists the caller's logins. */
+/** Lists the caller's sessions. */
 export interface LoginListFields {
 }
 
-/** One login, with all its tokens. */
+/** A session: one login, including all its renewed tokens. */
 export interface ListedLogin {
-  /** A decimal number. `0` stands for any logins from before the server kept this list. */
+  /** The session id, as a decimal string. `0` represents all sessions that began before the
+   * server tracked sessions. */
   id: string;
-  /** The caller's token belongs to it. */
+  /** True if the caller's token belongs to this session. */
   current?: true;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   began_ms?: number;
-  /** When it got its newest token. */
+  /** When the session's latest token was issued. */
   renewed_ms?: number;
-  /** An expired login is listed only while it has `pushes`. */
+  /** When the session expires. An expired session is listed only while it has a push device
+   * (`pushes`). */
   expires_ms: number;
-  /** Who asked for the newest token: an IPv4 address, or an IPv6 /64. */
+  /** The IPv4 address or IPv6 /64 prefix that requested the latest token. */
   address?: string;
-  /** The `User-Agent` of that request. A client can send any text. */
+  /** The `User-Agent` header of the latest token request. The value is client-supplied and
+   * unverified. */
   agent?: string;
-  /** It has registered a push device. */
+  /** True if the session has registered a push device. */
   pushes?: true;
 }
 
-/** The last renewed login comes first. */
+/** The caller's sessions, most recently renewed first. */
 export interface LoginList {
   logins: ListedLogin[];
 }
 
-/** Ends a login of the caller, with its sessions and pushes. */
+/** Logs out one of the caller's sessions, closes its connections and unregisters its push
+ * devices. */
 export interface LoginEndFields {
-  /** The `id` in the list, or `others` for all but the current one. */
+  /** A session `id` from `login.list`, or `others` for all sessions except the current one. */
   id: string;
 }
 
-/** Changes the password, and revokes all older tokens. */
+/** Changes the password and revokes all existing tokens. */
 export interface PasswordChangeFields {
   password: string;
-  /** 8 to 256 bytes. Not a common password, and not the user's name. */
+  /** The new password, 8 to 256 bytes long. Must not be a common password or the user's name. */
   new_password: string;
 }
 
-/** Says whose reset link this is. */
+/** Validates a password reset link and returns the user that it belongs to. */
 export interface ResetCheckFields {
   code: string;
 }
 
-/** Sets a new password, revokes all tokens, and logs in. */
+/** Sets a new password through a reset link, revokes all tokens, and logs the user in. */
 export interface PasswordResetFields {
   code: string;
-  /** 8 to 256 bytes. Not a common password, and not the user's name. */
+  /** The new password, 8 to 256 bytes long. Must not be a common password or the user's name. */
   password: string;
-  /** The code from the authenticator app, or a recovery code. Each works once. */
+  /** A one-time code from the authenticator app, or a recovery code. Each code can be used
+   * once. */
   otp?: string;
 }
 
-/** Says who invites, and where to. */
+/** Retrieves an invite link's creator and destination. */
 export interface InvitePreviewFields {
   code: string;
 }
 
-/** Only an active link to a group has `title` and `members`. */
+/** Public details of an invite link. `title` and `members` are present only for an active
+ * group invite. */
 export interface InvitePreview {
   state: "active" | "used" | "expired" | "revoked";
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   creator: string;
   creator_name: string;
   title?: string;
   members?: number;
-  /** The link creates accounts. */
+  /** True if the link can be used to register a new account. */
   may_register: boolean;
 }
 
-/** Starts a single sign-on. */
+/** Starts a single sign-on (SSO) login. */
 export interface OidcStartFields {
   redirect_uri: string;
-  /** Random letters and digits (RFC 7636), the same in both steps. */
+  /** The PKCE code verifier (RFC 7636): random letters and digits. Use the same value to start
+   * and to finish the login. */
   verifier: string;
-  /** Choose it at random, and keep it. */
+  /** A random OAuth `state` value. Store it to verify the provider's redirect. */
   state: string;
 }
 
-/** Where the client goes next. */
+/** The URL that the client should open or connect to next. */
 export interface Address {
   url: string;
 }
 
-/** Exchanges the provider's code for a token, at any node. */
+/** Completes an SSO login by exchanging the authorisation code for an access token. Any node
+ * can handle the request. */
 export interface OidcFinishFields {
   redirect_uri: string;
-  /** Random letters and digits (RFC 7636), the same in both steps. */
+  /** The PKCE code verifier (RFC 7636): random letters and digits. Use the same value to start
+   * and to finish the login. */
   verifier: string;
   code: string;
-  /** The code of an invite link. */
+  /** The code from an invite link. */
   invite?: string;
-  /** Names the account for a first login. */
+  /** An activation link, which selects the account on the user's first login. */
   activation?: string;
 }
 
-/** Returns the best node for this user's clients. */
+/** Returns the preferred node for this user's clients to connect to. */
 export interface NodeRouteFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
 }
 
-/** Returns other nodes that a page of this node may use. */
+/** Lists other nodes that a web client served by this node can fail over to. */
 export interface NodeFallbacksFields {
 }
 
-/** The addresses of up to 4 nodes. */
+/** The URLs of up to 4 nodes. */
 export interface NodeUrls {
-  /** Empty unless the request went to this node's own `--client-url`. */
+  /** The node URLs. Empty unless the request was sent to this node's own `--client-url`. */
   urls: string[];
 }
 
-/** Returns the key with which a browser subscribes to pushes. */
+/** Returns the public key that browsers use to subscribe to Web Push. */
 export interface PushKeyFields {
 }
 
-/** The `applicationServerKey`, the same on all nodes. */
+/** The Web Push `applicationServerKey` (VAPID public key). It is the same on all nodes. */
 export interface PushKey {
   key: string;
 }
 
-/** Returns the state of the cluster. */
+/** Retrieves the cluster status. */
 export interface ClusterStatusFields {
 }
 
-/** How many more may fail now, whichever they are, while every shard keeps a majority that is
- * up to date. */
+/** Fault tolerance: how many more nodes or zones can fail, in the worst case, while every
+ * shard keeps an up-to-date quorum. */
 export interface Survives {
   nodes: number;
-  /** Missing if no node has a zone. */
+  /** Absent if no node has a zone. */
   zones?: number;
 }
 
-/** The cluster versions that a node's program knows. */
+/** The range of cluster versions that a node's binary supports. */
 export interface Versions {
   lowest: number;
   highest: number;
 }
 
-/** A node, as the leading controller sees it. */
+/** The state of a node, as reported by the cluster controller. */
 export interface Node {
   node: number;
   state: "active" | "draining" | "removed";
@@ -2916,129 +3081,134 @@ export interface Node {
   cluster_address: string;
   client_url: string;
   since: number;
-  /** Whether the controller has a link to the node. */
+  /** Whether the cluster controller is connected to the node. */
   up: boolean;
   connections: number;
   leaders: number;
-  /** Replicas that the node has. */
+  /** The number of replicas on the node. */
   replicas: number;
-  /** Replicas that the node should have. */
+  /** The number of replicas that the shard placement assigns to the node. */
   placed: number;
-  /** Committed entries that the node's replicas lack or have not applied, without the newest
-   * ones. */
+  /** Replication lag: committed Raft log entries that the node has not received or applied,
+   * excluding the most recent entries. */
   lag: number;
-  /** Shards that the node has yet to purge. */
+  /** The number of shards from which the node has yet to purge deleted data. */
   purging: number;
-  /** Missing while the node is down. */
+  /** Absent while the node is down. */
   versions?: Versions;
-  /** What the node finds wrong with the file store. */
+  /** The file store error that the node reports. */
   files_problem?: string;
 }
 
-/** A shard's oldest long job, or other background work. */
+/** A shard's oldest long-running job, or other background work. */
 export interface Job {
   shard: number;
-  /** Such as `conv.delete`, `purge`, `removal` or `retention`. */
+  /** The type of job, such as `conv.delete`, `purge`, `removal` (account deletion) or
+   * `retention`. */
   kind: string;
   done: number;
-  /** 0: unknown. */
+  /** The total amount of work, or 0 if unknown. */
   total: number;
-  /** Jobs behind it. */
+  /** The number of jobs queued behind this job. */
   waiting: number;
 }
 
-/** A folder or a bucket with files. */
+/** A directory or S3 bucket that holds uploaded files. */
 export interface FileStore {
   url?: string;
-  /** Without `url`: the files are in this node's data folder. */
+  /** The node whose data directory holds the files. Present only if there is no `url`. */
   node?: number;
 }
 
-/** Where the uploaded files are. */
+/** Where uploaded files are stored. */
 export interface FileStores {
-  /** New files go to the last one. The files of the others are moving there. */
+  /** New uploads go to the last store in the list. Files in the other stores are being migrated
+   * there. */
   stores: FileStore[];
-  /** Files that the running nodes have moved to the last store. */
+  /** The number of files that the running nodes have migrated to the last store. */
   moved: number;
 }
 
 /** The state of the cluster after the request. */
 export interface Cluster {
   cluster: string;
-  /** `critical`: some people cannot send, or may be in another cluster. */
+  /** `critical` means that some users cannot send messages, or may be connected to a second
+   * cluster with the same name. */
   health: "ok" | "warning" | "critical";
-  /** How many more may fail now, whichever they are, while every shard keeps a majority that is
-   * up to date. */
+  /** Fault tolerance: how many more nodes or zones can fail, in the worst case, while every
+   * shard keeps an up-to-date quorum. */
   survives: Survives;
-  /** The same for people. */
+  /** A human-readable summary of the cluster's fault tolerance. */
   summary: string;
-  /** For people, the worst first. */
+  /** Human-readable problems, most severe first. */
   problems: string[];
-  /** What to do, the most urgent first. */
+  /** Recommended actions, most urgent first. */
   advice: string[];
-  /** Says which commands and fields the nodes may use. */
+  /** The active cluster version, which determines the commands and fields that nodes may use. */
   cluster_version: number;
   shards: number;
-  /** Rises with each change of the map. */
+  /** Increases with each change to the cluster map. */
   map_version: number;
-  /** The node that leads the control group. If it is missing, the answer has the asked node's
-   * view: all groups count as unsettled, and clients, lag and jobs are unknown. */
+  /** The node that leads the control group. If absent, the response shows only the responding
+   * node's view: all Raft groups count as `unsettled`, and clients, lag and jobs are unknown. */
   controller?: number;
-  /** Groups with replicas that are not where they should be. */
+  /** The number of Raft groups that are still rebalancing. */
   unsettled: number;
   nodes: Node[];
   jobs: Job[];
-  /** Where the uploaded files are. */
+  /** Where uploaded files are stored. */
   files: FileStores;
-  /** When the newest complete backup began. */
+  /** When the latest complete backup started. */
   last_backup?: number;
 }
 
-/** Moves leaders, then clients, then replicas to other nodes. */
+/** Drains a node: moves its shard leadership, then its clients, then its replicas to other
+ * nodes. */
 export interface NodeDrainFields {
   node: number;
 }
 
-/** Makes the node active again. */
+/** Returns a draining or drained node to service. */
 export interface NodeUndrainFields {
   node: number;
 }
 
-/** Removes a node that is drained or down. It can never return. */
+/** Permanently removes a node that is drained or down. The node cannot rejoin. */
 export interface NodeRemoveFields {
   node: number;
 }
 
-/** Says whether a node may be stopped now. */
+/** Checks whether a node can be stopped safely now. */
 export interface UpgradeCheckFields {
-  /** Default: any one node. */
+  /** The node to check. If omitted, checks whether any single node can be stopped. */
   node?: number;
 }
 
-/** A node may be stopped if every shard keeps a majority of replicas that are up to date. */
+/** Whether a node can be stopped safely: every shard must keep a quorum of up-to-date
+ * replicas. */
 export interface StopCheck {
   may_stop: boolean;
-  /** For people. */
+  /** Human-readable reasons why stopping the node is unsafe. */
   obstacles: string[];
-  /** Only replicas that synced a probe write were counted. Missing if the node runs 1.0.0. */
+  /** Only replicas that synced a probe write were counted. Absent if the node runs 1.0.0. */
   probed?: true;
 }
 
-/** Raises the cluster version to the one that all nodes know. */
+/** Raises the cluster version to the highest version that all nodes support. */
 export interface UpgradeFinishFields {
 }
 
-/** Lists the settings of the whole server. Shows no secret. */
+/** Lists the cluster-wide settings. Secrets are not returned. */
 export interface SettingListFields {
 }
 
-/** The value that a node's options give a setting. */
+/** The value of a setting in one node's startup options. */
 export interface NodeOption {
   node: number;
   value: string;
 }
 
-/** A setting of the whole server. */
+/** A cluster-wide setting. */
 export interface Setting {
   name: string;
   value: string;
@@ -3047,7 +3217,8 @@ export interface Setting {
   help: string;
   choices: string[];
   takes_files: boolean;
-  /** The nodes that ignore their option, or all if the setting is undecided. */
+  /** The nodes whose startup option differs from the setting and is ignored. Lists all nodes if
+   * the setting is `undecided`. */
   options: NodeOption[];
   /** Why this node cannot use the value. */
   problem?: string;
@@ -3058,7 +3229,7 @@ export interface Settings {
   settings: Setting[];
 }
 
-/** The content of a file. */
+/** The content of a file that a setting refers to. */
 export interface SettingFile {
   base64: string;
 }
@@ -3066,178 +3237,183 @@ export interface SettingFile {
 /** Changes a setting on all nodes. */
 export interface SettingPutFields {
   name: string;
-  /** As for the option of caucusd. */
+  /** The new value, in the same format as the corresponding caucusd option. */
   value: string;
-  /** The files that `value` names, in its order. */
+  /** The files that `value` refers to, in order of appearance. */
   files?: SettingFile[];
-  /** The change may remove data. */
+  /** Set to true to confirm a change that deletes data. */
   confirm?: boolean;
 }
 
-/** Makes this node back up the whole cluster now. */
+/** Runs a backup of the whole cluster on this node. */
 export interface BackupFields {
-  /** An absolute path on the node's machine. Default: its `--backup-to`. */
+  /** The destination, as an absolute path on the node's host. Defaults to the node's
+   * `--backup-to`. */
   dir?: string;
 }
 
 /** A backup that can be restored. */
 export interface Backup {
-  /** The folder or bucket. */
+  /** The destination directory or bucket. */
   to: string;
   name: string;
-  /** Whether it has all that was confirmed before it began. */
+  /** Whether the backup contains every write that was acknowledged before it started. */
   complete: boolean;
   sent_bytes: number;
-  /** What it lacks, or what is wrong with older ones. */
+  /** What is missing from the backup, or what is wrong with older backups. */
   problem?: string;
 }
 
-/** Moves the files from their folder to another store. */
+/** Moves uploaded files from their directory to another file store. */
 export interface FilesMoveFields {
-  /** An absolute path, or a bucket as for `--files`. */
+  /** The destination: an absolute path, or a bucket URL in the format of `--files`. */
   to: string;
-  /** Without it, each node uses the key in its environment. */
+  /** The bucket's access key id. If omitted, each node uses the credentials in its environment. */
   key_id?: string;
-  /** Goes with `key_id`. */
+  /** The secret access key. Required with `key_id`. */
   secret?: string;
-  /** Use the store although it is a copy, or belongs to another cluster. */
+  /** If true, uses the file store even if it is a copy or belongs to another cluster. */
   take_over?: boolean;
 }
 
-/** Takes deleted text out of the files of all nodes. */
+/** Purges deleted text from the disks of all nodes. */
 export interface PurgeFields {
 }
 
-/** How far a node is. */
+/** The progress of a purge on one node. */
 export interface NodePurge {
   node: number;
   state: "done" | "away" | "working" | "failed";
-  /** Why it has failed. */
+  /** Why the purge failed on this node. */
   problem?: string;
 }
 
-/** How far the nodes are. */
+/** The progress of a purge of deleted data on each node. */
 export interface Purge {
   nodes: NodePurge[];
   /** Shards whose purge could not be started. */
   missing: number[];
 }
 
-/** Returns a page of the people who were removed. */
+/** Lists deleted accounts. */
 export interface ErasureListFields {
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
 }
 
-/** A person who was removed. */
+/** A deleted account. */
 export interface Erasure {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   ts: number;
-  /** What becomes of the messages of a removed person. */
+  /** Whether a deleted user's messages are kept or erased. */
   messages: RemovalMode;
-  /** Shards that have finished. */
+  /** The number of shards that have finished processing the deletion. */
   done: number;
-  /** The removal has ended when `done` reaches this. */
+  /** The total number of shards. The deletion is complete when `done` equals `total`. */
   total: number;
 }
 
-/** By id. A page may be empty and still have a `next`. */
+/** A page of deleted accounts, sorted by user id. An empty page can still have a `next`
+ * cursor. */
 export interface ErasurePage {
   erasures: Erasure[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Returns what all nodes together have done, as this node has seen it since its start. */
+/** Retrieves the cluster-wide activity statistics that this node has collected since it
+ * started. */
 export interface ClusterActivityFields {
   period: "hour" | "day";
 }
 
-/** Estimated milliseconds from a send to its delivery. */
+/** Estimated delivery latency, in milliseconds. */
 export interface DeliveryTimes {
   p50: number;
   p99: number;
 }
 
-/** What all nodes have done in one step. */
+/** Cluster-wide activity during one interval. */
 export interface ActivityPoint {
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   ts: number;
-  /** Seconds of the step after `ts` that were measured. */
+  /** How many seconds of the interval starting at `ts` were measured. */
   duration_s: number;
-  /** The fewest nodes that were up. */
+  /** The minimum number of nodes that were up. */
   nodes: number;
   /** Messages stored. */
   messages: number;
-  /** Commands that got `internal`, `timeout` or `unavailable`. */
+  /** Commands that failed with `internal`, `timeout` or `unavailable`. */
   errors: number;
-  /** The most open connections. */
+  /** The peak number of open connections. */
   connections: number;
-  /** The least free disk space of any node. */
+  /** The minimum free disk space on any node. */
   free_bytes: number;
-  /** Absent without deliveries. */
+  /** Absent if no message was delivered. */
   delivery_ms?: DeliveryTimes;
 }
 
-/** The oldest point first. A time without samples has no point. */
+/** A time series of cluster activity, oldest point first. Intervals without samples are
+ * omitted. */
 export interface Activity {
-  /** The node that answers. */
+  /** The responding node. */
   node: number;
   /** Seconds from one point to the next. */
   step_s: number;
   points: ActivityPoint[];
 }
 
-/** Says where a message is stored, and how far it has come to each member. */
+/** Reports where a message is stored, and its delivery status for each member. */
 export interface MsgExplainFields {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A seq, or 0 for none. */
+  /** A sequence number, or 0 for none. */
   seq: number;
-  /** Only this member. */
+  /** Restricts the report to this member. */
   user?: string;
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
 }
 
-/** A copy of the conversation's shard. */
+/** A replica of the conversation's shard. */
 export interface Replica {
   node: number;
   state: "ready" | "down" | "behind" | "low_disk";
 }
 
-/** A push about the message that was given up. */
+/** A push notification for the message that failed permanently. */
 export interface FailedPush {
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   ts: number;
   device: string;
   reason: string;
 }
 
-/** If the member's shard does not answer, `push` is `unknown` and the optional fields are
- * missing. */
+/** The delivery status for one member. If the member's shard does not respond, `push` is
+ * `unknown` and the optional fields are absent. */
 export interface MemberDelivery {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   delivered: boolean;
   read: boolean;
-  /** The message is in the member's hidden history. */
+  /** The message is older than the history that the member can read. */
   hidden: boolean;
-  /** Which messages notify the user. */
+  /** Which messages trigger a notification for the user. */
   notify: NotifyLevel;
-  /** The member cannot write. */
+  /** The member is timed out and cannot send messages. */
   muted: boolean;
-  /** Why the message is meant for the member. */
+  /** Why the message should notify the member. */
   attention: "none" | "message" | "thread" | "mention";
-  /** `sent`: it is unread, and a push has named it or a later message. */
+  /** The push notification status. `sent` means that the message is unread, and a notification
+   * was sent for it or for a later message. */
   push: "unknown" | "no_device" | "waits" | "given_up" | "none_waits" | "sent";
-  /** Pushes wait until the member leaves. */
+  /** The member is active, so push notifications are deferred. */
   active?: true;
-  /** Pushes wait for the end of `busy` or of quiet hours. */
+  /** Push notifications are paused until the `busy` status or quiet hours end. */
   paused?: true;
-  /** Marks then say nothing, so `delivered` and `read` are false. */
+  /** The member joined after the message was sent, so `delivered` and `read` are always false. */
   joined_later?: boolean;
   blocks_author?: boolean;
   connected?: boolean;
@@ -3245,199 +3421,206 @@ export interface MemberDelivery {
   given_up?: FailedPush[];
 }
 
-/** A message, and a page of up to 100 members, by id. */
+/** The delivery status of a message, for a page of up to 100 members sorted by user id. */
 export interface Delivery {
-  /** A conversation's id, opaque to clients. */
+  /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** An entry's position in its conversation's log. */
+  /** A sequence number: the position of an entry, such as a message or an edit, in its
+   * conversation. */
   seq: number;
-  /** `no_message`: a notice or a change. An `expired` message has no `from` and no `ts`. */
+  /** `no_message` means that the seq belongs to a system message or to a change such as an
+   * edit. An `expired` message has no `from` and no `ts`. */
   state: "stored" | "streaming" | "imported" | "deleted" | "expired" | "no_message";
   shard: number;
   leader: number;
   replicas: Replica[];
   members: MemberDelivery[];
   from?: string;
-  /** Milliseconds since 1970-01-01 UTC. An imported message keeps its old time. */
+  /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts?: number;
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Returns the pushes that this node gave up. */
+/** Lists the push notifications that this node failed to deliver and no longer retries. */
 export interface PushListFields {
 }
 
-/** A push that was given up. */
+/** A push notification that failed permanently. */
 export interface DeadPush {
   ts: number;
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   conv: string;
   device: string;
   reason: string;
 }
 
-/** The latest since the node started, the newest last. */
+/** The most recent push notifications that failed permanently since the node started, newest
+ * last. */
 export interface DeadPushes {
   given_up: DeadPush[];
 }
 
-/** Lists the service keys. */
+/** Lists API keys. */
 export interface KeyListFields {
 }
 
-/** The key of a program, without its secret. */
+/** An API key, without its secret. */
 export interface ServiceKey {
   name: string;
   role: "admin" | "service";
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
-  /** Absent: never. */
+  /** When the key expires. Absent if it never expires. */
   expires?: number;
-  /** The day (UTC) of the last use. Absent: never used. */
+  /** The day (UTC) on which the key was last used. Absent if it was never used. */
   used?: number;
-  /** How many secrets wait for `key.retire`. */
+  /** The number of previous secrets that stay valid until `key.retire`. */
   old_secrets?: number;
 }
 
-/** All keys after the request, by name. */
+/** All API keys after the request, sorted by name. */
 export interface ServiceKeys {
   keys: ServiceKey[];
 }
 
-/** Makes a service key. Only this answer shows it. */
+/** Creates an API key. The secret is returned only in this response. */
 export interface KeyAddFields {
-  /** Also the user as whom the program acts. */
+  /** The key's name, which is also the user id that the API client acts as. */
   name: string;
-  /** Default: `service`. */
+  /** The key's role. Defaults to `service`. */
   role?: "admin" | "service";
-  /** How many seconds the key is valid. 0 or absent: until it is removed. */
+  /** The key's lifetime in seconds. If 0 or omitted, the key does not expire. */
   expires_s?: number;
 }
 
-/** A key with its secret. */
+/** An API key, including its secret. */
 export interface NewServiceKey {
   name: string;
   role: "admin" | "service";
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   created: number;
-  /** Absent: never. */
+  /** When the key expires. Absent if it never expires. */
   expires?: number;
-  /** The day (UTC) of the last use. Absent: never used. */
+  /** The day (UTC) on which the key was last used. Absent if it was never used. */
   used?: number;
-  /** How many secrets wait for `key.retire`. */
+  /** The number of previous secrets that stay valid until `key.retire`. */
   old_secrets?: number;
-  /** The token of the program. */
+  /** The secret, which the API client sends as its token. */
   key: string;
 }
 
-/** Removes a service key, and ends its sessions on all nodes. */
+/** Deletes an API key and closes its connections on all nodes. */
 export interface KeyRemoveFields {
   name: string;
 }
 
-/** Gives a service key a new secret. Only this answer shows it. */
+/** Generates a new secret for an API key. The secret is returned only in this response. */
 export interface KeyRotateFields {
   name: string;
-  /** How many seconds the new secret is valid. 0 or absent: it expires with the old one. */
+  /** The new secret's lifetime in seconds. If 0 or omitted, it expires at the same time as the
+   * previous secret. */
   expires_s?: number;
 }
 
-/** Ends the old secrets of a service key, and their sessions. */
+/** Revokes an API key's previous secrets and closes the connections that use them. */
 export interface KeyRetireFields {
   name: string;
 }
 
-/** Lists what keys with this name have made, also after their removal. */
+/** Lists the access granted through API keys with this name, including deleted keys. */
 export interface KeyTraceFields {
   name: string;
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
 }
 
-/** A webhook that a key has made or redirected. */
+/** A webhook that the API key created, or whose URL it changed. */
 export interface TracedWebhook {
   name: string;
   url: string;
 }
 
-/** The ways into an account that a key has made. */
+/** An account for which the API key created credentials or other access. */
 export interface TracedAccount {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   made: ("claim" | "tokens" | "password" | "role" | "enabled" | "reset")[];
   devices: string[];
 }
 
-/** One page. Only the first has webhooks. */
+/** One page of what an API key has created. Only the first page lists webhooks. */
 export interface KeyTrace {
   webhooks: TracedWebhook[];
   accounts: TracedAccount[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Removes the key, and revokes one page of what it has made. */
+/** Deletes an API key and revokes the access granted through it, one page per call. */
 export interface KeyRevokeFields {
   name: string;
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
 }
 
-/** Gives all nodes a new key of tokens. */
+/** Rotates the token signing key on all nodes. */
 export interface TokenKeyRotateFields {
-  /** Ends the older keys at once, with all their tokens and sessions. */
+  /** If true, revokes the previous keys immediately, which invalidates their tokens and closes
+   * the connections that use those tokens. */
   now?: boolean;
 }
 
-/** The key itself never leaves the nodes. */
+/** The result of a signing key rotation. The key itself is never returned. */
 export interface NewTokenKey {
-  /** Nodes that have not stored the key. They get it when they are back. */
+  /** Nodes that have not stored the new key yet. They receive it when they reconnect. */
   missing: number[];
 }
 
-/** Makes a link with which the user chooses a new password. */
+/** Creates a password reset link for a user. */
 export interface ResetCreateFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
 }
 
-/** As `user.reset`, and the link to this node's page. */
+/** The response of `user.reset`, plus a password reset link to this node's web client. */
 export interface ResetLink {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   code: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   expires: number;
   link: string;
 }
 
-/** Lists the programs that get the event feed as HTTP requests. */
+/** Lists webhooks, which receive the event feed as HTTP requests. */
 export interface WebhookListFields {
 }
 
-/** The webhook decides about messages, and gets no events. */
+/** The policy of a moderation webhook, which reviews messages before they are stored and
+ * receives no events. */
 export interface Check {
   timeout_ms: number;
   on_failure: "refuse" | "allow";
 }
 
-/** A program that gets events, or checks messages. */
+/** An HTTP endpoint that receives events or moderates messages. */
 export interface Webhook {
   name: string;
   url: string;
   types: string[];
   conversations: string[];
-  /** The webhook decides about messages, and gets no events. */
+  /** The policy of a moderation webhook, which reviews messages before they are stored and
+   * receives no events. */
   check?: Check;
-  /** When the webhook last had everything. A check has none. */
+  /** When the webhook was last up to date with the event feed. Absent for moderation webhooks. */
   caught_up?: number;
-  /** Why the last request failed. Names that request's first event. */
+  /** Why the last request failed, including the first event in that request. */
   error?: string;
-  /** Signs the requests. It is shown only when it is new. */
+  /** The secret that signs webhook requests. Returned only when it is created or rotated. */
   secret?: string;
-  /** How many secrets wait for `webhook.retire`. */
+  /** The number of previous secrets that stay in use until `webhook.retire`. */
   old_secrets?: number;
 }
 
@@ -3446,107 +3629,113 @@ export interface Webhooks {
   webhooks: Webhook[];
 }
 
-/** The webhook gets no events. It decides about messages before they are stored. */
+/** Options for a moderation webhook, which allows, rejects or replaces messages before they
+ * are stored. A moderation webhook receives no events. */
 export interface CheckOptions {
-  /** Default: 2000. */
+  /** How long to wait for the webhook's response, in milliseconds. Defaults to 2000. */
   timeout_ms?: number;
-  /** Default: `refuse`. */
+  /** What happens to a message if the webhook fails. Defaults to `refuse`. */
   on_failure?: "refuse" | "allow";
 }
 
-/** Creates a webhook, or changes it. */
+/** Creates or updates a webhook. */
 export interface WebhookPutFields {
   name: string;
   url: string;
-  /** Names of stored events. Without it, all are sent. */
+  /** The event types to deliver. Only stored events are supported. Defaults to all types. */
   types?: string[];
-  /** Without it, the events of all are sent. */
+  /** The conversations whose events are delivered. Defaults to all conversations. */
   conversations?: string[];
-  /** The webhook gets no events. It decides about messages before they are stored. */
+  /** Options for a moderation webhook, which allows, rejects or replaces messages before they
+   * are stored. A moderation webhook receives no events. */
   check?: CheckOptions;
 }
 
-/** Removes a webhook. */
+/** Deletes a webhook. */
 export interface WebhookRemoveFields {
   name: string;
 }
 
-/** Gives a webhook a new secret. Only this answer shows it. */
+/** Generates a new signing secret for a webhook. The secret is returned only in this
+ * response. */
 export interface WebhookRotateFields {
   name: string;
 }
 
-/** Stops signing with the old secrets of a webhook. */
+/** Stops signing a webhook's requests with its previous secrets. */
 export interface WebhookRetireFields {
   name: string;
 }
 
-/** Sends all events since a time again. */
+/** Redelivers all events since the given time to a webhook. */
 export interface WebhookRewindFields {
   name: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   to: number;
 }
 
-/** Says whether the caller has a second factor. */
+/** Retrieves the caller's two-factor authentication (2FA) status. */
 export interface SecondFactorInfoFields {
 }
 
-/** Whether a login needs a one-time code. */
+/** The account's two-factor authentication (2FA) status. */
 export interface SecondFactor {
   enabled: boolean;
-  /** False: the account has no password here. */
+  /** False if the account has no password on this server, and therefore cannot use 2FA. */
   available: boolean;
-  /** The user cannot turn it off. */
+  /** True if the server requires 2FA for this user, who therefore cannot disable it. */
   required: boolean;
   recovery_codes_left: number;
 }
 
-/** Makes a random secret for `second_factor.enable`. */
+/** Generates a random TOTP secret for `second_factor.enable`. */
 export interface SecondFactorStartFields {
-  /** The name that the app shows. */
+  /** The account name to display in the authenticator app. */
   user: string;
 }
 
-/** What an authenticator app needs. */
+/** The TOTP secret for setting up an authenticator app. */
 export interface TotpSecret {
-  /** In base32, for typing. */
+  /** The base32-encoded secret, for manual entry. */
   secret: string;
-  /** The `otpauth:` address, for a QR code. */
+  /** The `otpauth:` URL, to display as a QR code. */
   url: string;
 }
 
-/** Turns the second factor on, revokes all tokens, and logs in. */
+/** Enables 2FA, revokes all tokens, and logs the user in. */
 export interface SecondFactorEnableFields {
   user: string;
   password: string;
-  /** The code from the authenticator app, or a recovery code. Each works once. */
+  /** A one-time code from the authenticator app, or a recovery code. Each code can be used
+   * once. */
   otp?: string;
-  /** From `second_factor.start`. */
+  /** The TOTP secret returned by `second_factor.start`. */
   secret: string;
-  /** The app's code for `secret`. */
+  /** The authenticator app's current code for `secret`. An incorrect code fails with `bad_otp`
+   * and the reason `bad_new_otp`. */
   new_otp: string;
 }
 
-/** A token, and the recovery codes. */
+/** The result of enabling 2FA: a new access token and the recovery codes. */
 export interface Enrollment {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** The group that an invite link has led to. */
+  /** The group that the user joined through an invite link. */
   conv?: string;
-  /** From `POST /api/v1/login`, or from a trusted issuer. */
+  /** An access token from `POST /api/v1/login` or from a trusted JWT issuer. */
   token: string;
-  /** Milliseconds since 1970-01-01 UTC. */
+  /** Unix time in milliseconds. */
   expires_ms: number;
-  /** Each works once, as `otp`. */
+  /** Single-use recovery codes, which are accepted as `otp`. */
   recovery_codes: string[];
 }
 
-/** Turns the second factor off. */
+/** Disables 2FA. */
 export interface SecondFactorDisableFields {
   user: string;
   password: string;
-  /** The code from the authenticator app, or a recovery code. Each works once. */
+  /** A one-time code from the authenticator app, or a recovery code. Each code can be used
+   * once. */
   otp?: string;
 }
 
@@ -3554,54 +3743,56 @@ export interface SecondFactorDisableFields {
 export interface SecondFactorRenewFields {
   user: string;
   password: string;
-  /** The code from the authenticator app, or a recovery code. Each works once. */
+  /** A one-time code from the authenticator app, or a recovery code. Each code can be used
+   * once. */
   otp?: string;
 }
 
-/** Only this answer shows them. */
+/** New recovery codes. They are returned only in this response. */
 export interface RecoveryCodes {
-  /** Each works once, as `otp`. */
+  /** Single-use recovery codes, which are accepted as `otp`. */
   recovery_codes: string[];
 }
 
-/** Lists who has two-factor authentication (2FA), and who does not. */
+/** Lists users with their two-factor authentication (2FA) status. */
 export interface SecondFactorListFields {
-  /** The `next` of the previous page. */
+  /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
 }
 
-/** Whether a person has two-factor authentication. */
+/** A user's 2FA status. */
 export interface SecondFactorUser {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** What a user may do on the server. `admin`: what an owner may do, in every group.
-   * `service`: a program, which may also act for others. */
+  /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
+   * a bot or backend, and may also act on behalf of other users. */
   role: UserRole;
   enabled: boolean;
 }
 
-/** By id. A page may be empty and still have a `next`. */
+/** A page of users with their 2FA status, sorted by id. An empty page may still have a `next`
+ * cursor. */
 export interface SecondFactorPage {
   users: SecondFactorUser[];
-  /** Present if more rows follow. Pass it as `after`. */
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
 }
 
-/** Removes the second factor of an account, and revokes its tokens. */
+/** Removes 2FA from a user's account and revokes the user's tokens. */
 export interface SecondFactorRemoveFields {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
 }
 
-/** The user has no second factor now. */
+/** The result of removing a user's 2FA. */
 export interface RemovedSecondFactor {
-  /** A user's id. Case matters. `.` and `..` are not allowed. */
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** False: there was none. */
+  /** False if the user did not have 2FA enabled. */
   removed: boolean;
 }
 
-/** The events that the feed can have. */
+/** The events that can appear in the event feed. */
 export type EventOfFeed<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B> | MarkEvent | PresenceEvent | TypingEvent | ConvAddedEvent | ConvRemovedEvent | UserChangedEvent | ConvJoinedEvent;
 
 /** name -> [fields, answer] */
@@ -3725,828 +3916,888 @@ export interface Events<B = Body> {
   "conv.joined": ConvJoinedEvent;
 }
 
-/** The methods of both CaucusClient and CaucusServer. */
+/** The methods shared by CaucusClient and CaucusServer. */
 export interface Methods<B = Body> {
-  /** Returns the conversations that have changed.
+  /** Returns the conversations that changed since the client last synced.
    *
-   * Rows are ordered by `conv` (its bytes), and each conversation comes at most once. One that
-   * neither `cursor` nor `since` covers comes with its newest messages, at most 50.
+   * Results are sorted bytewise by `conv`, and each conversation appears at most once. A
+   * conversation that neither `cursor` nor `since` covers is returned with up to 50 of its
+   * latest messages.
    *
-   * Fails with `cursor_expired`: The cursor predates a restore or an upgrade. Forget
-   * everything.
-   * @param since For each conversation, the highest seq up to which the client has everything;
-   * 0 if it has nothing. */
+   * Fails with `cursor_expired`: The cursor predates a restore or an upgrade. Discard all
+   * cached state, and sync again without a cursor.
+   * @param since Maps each conversation to the seq up to which the client has all entries, or
+   * to 0 if the client has none. */
   sync(since?: Record<string, number>, options?: {
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** What a client knows of all its conversations. Pass the newest one to `sync`. */
+    /** An opaque cursor that records which changes a client has received, across all
+     * conversations. Pass the most recent cursor to `sync`. */
     cursor?: string;
   }): Promise<SyncPage<B>>;
-  /** Returns the caller's settings for notifications. */
+  /** Retrieves the caller's notification settings. */
   notifications(): Promise<NotificationSettings>;
-  /** Replaces the caller's settings for notifications.
+  /** Replaces the caller's notification settings.
    *
-   * They hold on all devices. A field that is left out is turned off. */
+   * The settings apply to all devices. Omitting a field turns that setting off. */
   setNotifications(options?: {
-    /** A time of each day in which notifications wait. */
+    /** A daily period during which notifications are deferred. */
     quiet_hours?: QuietHours;
-    /** Notifications leave out the text of messages. */
+    /** If true, notifications omit the message text. */
     hide_text?: boolean;
   }): Promise<Empty>;
-  /** Registers a device for pushes.
+  /** Registers a device for push notifications.
    *
-   * Replaces a device with the same name. A logout of the login that has registered a device
-   * removes it.
+   * Replaces any device with the same name. The device is unregistered when the session that
+   * registered it logs out.
    *
    * Fails with `too_large`: The caller has too many devices.
-   * Fails with `forbidden`: The operator has no account at that service. */
+   * Fails with `forbidden`: This push service is not configured on the server. */
   registerPush(options: {
     device: string;
-    /** The service that reaches a device. */
+    /** The push service that delivers notifications to the device. */
     kind: PushKind;
-    /** For `webhook` and `webpush`. */
+    /** The endpoint URL. Required for `webhook` and `webpush`. */
     url?: string;
-    /** For `webhook`: signs the requests. */
+    /** The secret used to sign requests. Required for `webhook`. */
     secret?: string;
-    /** For `webpush`: from the browser's PushSubscription. */
+    /** The value from the browser's PushSubscription. Required for `webpush`. */
     p256dh?: string;
-    /** For `webpush`: from the browser's PushSubscription. */
+    /** The value from the browser's PushSubscription. Required for `webpush`. */
     auth?: string;
-    /** For `fcm` and `apns`: the service's token. That of `apns` has at most 128 hexadecimal
-     * digits. */
+    /** The device token from the push service. Required for `fcm` and `apns`. An APNs token has
+     * at most 128 hexadecimal digits. */
     token?: string;
-    /** Also sends the device a silent push of the type `clear` when a notification's messages
-     * have been read. */
+    /** If true, the device also receives a silent push of type `clear` once the messages in a
+     * notification have been read. */
     clears?: boolean;
-    /** For `fcm` and `apns`: what the phone shows instead of our English text. The node replaces
-     * `{unread}` with the number of unread messages. */
+    /** For `fcm` and `apns`, the notification text to show instead of the default English text.
+     * The server replaces `{unread}` with the number of unread messages. */
     notification_body?: string;
   }): Promise<Empty>;
-  /** Ends a device's pushes. */
+  /** Unregisters a device from push notifications. */
   unregisterPush(device: string): Promise<Empty>;
-  /** Sends a test to the caller's devices.
+  /** Sends a test notification to the caller's devices.
    *
-   * It goes out at once, even in quiet hours, and is tried once. The response waits up to 5 s
-   * for the push services.
+   * The notification is sent immediately, even during quiet hours, and is not retried. The
+   * server waits up to 5 s for the push services before responding.
    *
-   * Fails with `refused`: A push service did not accept the test. The text has its response. */
+   * Fails with `refused`: A push service rejected the test notification. The error message
+   * includes the service's response. */
   testPush(options?: {
-    /** Only to this device, which must exist. */
+    /** Sends the test only to this device, which must be registered. */
     device?: string;
   }): Promise<Empty>;
   /** Sends a message.
    *
-   * The answer comes when the message is on disk on a majority of its replicas. A retry with
-   * the same `cid` and content gets the first answer.
+   * The server responds once a quorum of replicas has written the message to disk. A retry
+   * with the same `cid` and content returns the original response.
    *
-   * Fails with `conflict`: The `cid` was used for other content, or a file is unfinished or in
-   * use.
-   * Fails with `message_not_found`: `reply_to` or a file is unknown.
-   * Fails with `too_large`: The body is too long.
-   * Fails with `refused`: The conversation's check refuses it.
-   * @param conv A conversation's id, opaque to clients.
-   * @param body Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
-   * node keeps it byte for byte. */
+   * Fails with `conflict`: The `cid` was already used with different content, or an upload is
+   * incomplete or already attached.
+   * Fails with `message_not_found`: The `reply_to` message or an attached file does not exist.
+   * Fails with `too_large`: The message body is too large.
+   * Fails with `refused`: The conversation's moderation webhook rejected the content.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param body The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed
+   * or imported. The server stores it byte for byte. */
   send(conv: string, body: B, options?: {
-    /** The client's own id of a message. */
+    /** A client-generated idempotency key for a message. */
     cid?: string;
-    /** Absent: the node finds them in `body.text`. */
+    /** The mentioned users. If omitted, the server extracts mentions from `body.text`. */
     mentions?: string[];
-    /** The message mentions all members. `here` causes no push. */
+    /** Mentions all members. `here` does not trigger push notifications. */
     mentions_all?: MentionScope;
-    /** In whose name a service writes. The user need not be a member. Others may not use it. */
+    /** The user to record as the author, who does not have to be a member. Only services may set
+     * this field. */
     from?: string;
-    /** The message that this one answers. */
+    /** The seq of the message to reply to. */
     reply_to?: number;
-    /** A precondition: the `id` of the message at that seq. If it differs, the error is
-     * `message_not_found`. Needs cluster version 4. */
+    /** The expected `id` of the referenced message. If the id differs, the command fails with
+     * `message_not_found`. Requires cluster version 4. */
     reply_to_id?: string;
-    /** The reply stays in its thread. Only those who take part have it as unread. */
+    /** If true, the reply appears only in its thread, and counts as unread only for the thread's
+     * participants. */
     thread_only?: boolean;
-    /** Finished uploads for this conversation. */
+    /** The files to attach. Each must be a completed upload to this conversation. */
     files?: FileRef[];
-    /** The `code` from `link.preview`. The message gets no card if `body.text` lacks the link, or
-     * with `stream`. */
+    /** The `code` returned by `link.preview`. Ignored if `body.text` does not contain the URL, or
+     * if `stream` is set. */
     link_preview?: string;
-    /** The message stays open for `msg.append`. */
+    /** Starts a streamed message, which stays open for `msg.append`. */
     stream?: boolean;
-    /** Buttons for `msg.act`. Without `once`, they are a poll. */
+    /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
     actions?: Action[];
-    /** Only the first click succeeds. */
+    /** If true, the message is an approval: only the first click succeeds. */
     once?: boolean;
-    /** Who may click. Absent: every member. */
+    /** The users who may click a button. Defaults to all members. */
     for?: string[];
   }): Promise<Ack>;
-  /** Replaces a message's body.
+  /** Edits a message by replacing its body.
    *
-   * Only the author may do this.
+   * Only the author may edit a message.
    *
-   * Fails with `message_not_found`: There is no such message.
-   * Fails with `conflict`: The `cid` was used for something else, or the message is still
-   * open.
-   * Fails with `refused`: The conversation's check refuses it.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq An entry's position in its conversation's log.
-   * @param body Any object of at most 16 KiB, or 64 KiB if it was streamed or imported. The
-   * node keeps it byte for byte. */
+   * Fails with `message_not_found`: The message does not exist.
+   * Fails with `conflict`: The `cid` was already used for a different request, or the message
+   * is still streaming.
+   * Fails with `refused`: The conversation's moderation webhook rejected the content.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
+   * its conversation.
+   * @param body The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed
+   * or imported. The server stores it byte for byte. */
   edit(conv: string, seq: number, body: B, options?: {
-    /** A precondition: the `id` of the message at that seq. If it differs, the error is
-     * `message_not_found`. Needs cluster version 4. */
+    /** The expected `id` of the referenced message. If the id differs, the command fails with
+     * `message_not_found`. Requires cluster version 4. */
     id?: string;
-    /** An idempotency key: a retry with the same one gets the first answer. */
+    /** An idempotency key. A retry with the same key returns the original response. */
     cid?: string;
-    /** Absent: the node follows what has changed in `body.text`. */
+    /** The mentioned users. If omitted, the server updates the mentions according to the changes
+     * in `body.text`. */
     mentions?: string[];
-    /** The message mentions all members. `here` causes no push. */
+    /** Mentions all members. `here` does not trigger push notifications. */
     mentions_all?: MentionScope;
   }): Promise<Entered>;
   /** Deletes a message.
    *
-   * The author, owners and admins may do this.
+   * Allowed for the author, and for the group's owners and admins.
    *
-   * Fails with `message_not_found`: There is no such message.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq An entry's position in its conversation's log. */
+   * Fails with `message_not_found`: The message does not exist.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
+   * its conversation. */
   deleteMessage(conv: string, seq: number, options?: {
-    /** A precondition: the `id` of the message at that seq. If it differs, the error is
-     * `message_not_found`. Needs cluster version 4. */
+    /** The expected `id` of the referenced message. If the id differs, the command fails with
+     * `message_not_found`. Requires cluster version 4. */
     id?: string;
   }): Promise<Entered>;
-  /** Puts a reaction on a message, or takes it off.
+  /** Adds or removes a reaction.
    *
-   * Fails with `message_not_found`: There is no such message.
+   * Fails with `message_not_found`: The message does not exist.
    * Fails with `too_large`: The message has too many reactions.
-   * Fails with `refused`: The conversation's check refuses it.
-   * Fails with `conflict`: The `cid` was used for something else.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq An entry's position in its conversation's log.
-   * @param reaction Usually an emoji. A text that shows nothing is refused. */
+   * Fails with `refused`: The conversation's moderation webhook rejected the content.
+   * Fails with `conflict`: The `cid` was already used for a different request.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
+   * its conversation.
+   * @param reaction A reaction, usually an emoji. Strings without visible characters are
+   * rejected. */
   react(conv: string, seq: number, reaction: string, on?: boolean, options?: {
-    /** A precondition: the `id` of the message at that seq. If it differs, the error is
-     * `message_not_found`. Needs cluster version 4. */
+    /** The expected `id` of the referenced message. If the id differs, the command fails with
+     * `message_not_found`. Requires cluster version 4. */
     id?: string;
-    /** An idempotency key: a retry with the same one gets the first answer. */
+    /** An idempotency key. A retry with the same key returns the original response. */
     cid?: string;
   }): Promise<Entered>;
-  /** Pins a message, or takes the pin off.
+  /** Pins or unpins a message.
    *
-   * Owners and admins may do this; in an open or direct conversation every member.
+   * Requires the owner or admin role. In a public (`open`) group or a direct conversation, any
+   * member may change pins.
    *
-   * Fails with `message_not_found`: There is no such message.
-   * Fails with `too_large`: The conversation has too many pins.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq An entry's position in its conversation's log. */
+   * Fails with `message_not_found`: The message does not exist.
+   * Fails with `too_large`: The conversation has reached the pin limit.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
+   * its conversation. */
   pin(conv: string, seq: number, on?: boolean, options?: {
-    /** A precondition: the `id` of the message at that seq. If it differs, the error is
-     * `message_not_found`. Needs cluster version 4. */
+    /** The expected `id` of the referenced message. If the id differs, the command fails with
+     * `message_not_found`. Requires cluster version 4. */
     id?: string;
   }): Promise<Entered>;
-  /** Reads a page of messages.
+  /** Retrieves a page of message history.
    *
-   * Without `before` and `after`, returns the newest page.
-   * @param conv A conversation's id, opaque to clients. */
+   * Returns the most recent page unless `before` or `after` is set.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   history(conv: string, options?: {
-    /** Only messages before this seq. */
+    /** Returns only messages before this seq. */
     before?: number;
-    /** Only what came after this seq. */
+    /** Returns only messages and changes after this seq. */
     after?: number;
-    /** Messages of a page; 50 by default. Values above 100 count as 100. */
+    /** The maximum number of messages per page. Defaults to 50. Values above 100 are treated as
+     * 100. */
     limit?: number;
-    /** The answer comes from a replica that has at least this seq. */
+    /** The highest seq that the client has seen. The read is served by a replica that has reached
+     * at least this seq. */
     seen?: number;
-    /** The page has everything that any node confirmed before the question. */
+    /** If true, the page reflects every write that any node acknowledged before this request. */
     linearizable?: boolean;
-    /** Returns the log itself, with each edit, deletion, reaction, pin and click. */
+    /** If true, returns the raw conversation log, with a separate entry for each edit, deletion,
+     * reaction, pin and button click. */
     entries?: boolean;
-    /** Only the replies in the thread that begins with this message. */
+    /** Returns only replies in the thread whose root message has this seq. */
     thread?: number;
   }): Promise<Page<B>>;
-  /** Reads certain messages, in the order of `seqs`.
+  /** Retrieves messages by seq, in the order given in `seqs`.
    *
-   * Leaves out a `seq` that is no message.
-   * @param conv A conversation's id, opaque to clients. */
+   * A seq that does not refer to a message is skipped.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   getMessages(conv: string, seqs: number[], options?: {
-    /** The answer comes from a replica that has at least this seq. */
+    /** The highest seq that the client has seen. The read is served by a replica that has reached
+     * at least this seq. */
     seen?: number;
   }): Promise<MessageList<B>>;
-  /** Reads the pinned messages, the newest first.
-   * @param conv A conversation's id, opaque to clients. */
+  /** Lists pinned messages, newest first.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   pins(conv: string, options?: {
-    /** Only older messages than this one, which need not be pinned. */
+    /** Returns only messages before this seq, which does not have to refer to a pinned message. */
     before?: number;
-    /** The answer comes from a replica that has at least this seq. */
+    /** The highest seq that the client has seen. The read is served by a replica that has reached
+     * at least this seq. */
     seen?: number;
   }): Promise<MessageList<B>>;
-  /** Moves the caller's delivered mark.
+  /** Sends a delivery receipt, which advances the caller's delivery position.
    *
-   * Marks only move forward, and never beyond the head.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq A seq, or 0 for none. */
+   * Positions only move forward, and never beyond the conversation's latest seq.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number, or 0 for none. */
   markDelivered(conv: string, seq: number): Promise<Empty>;
-  /** Moves the caller's read mark, and delivered with it.
+  /** Sends a read receipt, which advances the caller's read and delivery positions.
    *
-   * Marks only move forward, and never beyond the head.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq A seq, or 0 for none. */
+   * Positions only move forward, and never beyond the conversation's latest seq.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number, or 0 for none. */
   markRead(conv: string, seq: number): Promise<Empty>;
-  /** Says that the caller is typing, or has stopped.
+  /** Starts or stops the caller's typing indicator.
    *
-   * Never stored, and may be lost. Repeat `on` every 3 s.
-   * @param conv A conversation's id, opaque to clients. */
+   * Typing indicators are not stored, and may be lost. Repeat the command with `on` every 3 s
+   * while the user is typing.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   typing(conv: string, on: boolean): Promise<Empty>;
-  /** Adds text to an open message.
+  /** Appends text to a streamed message.
    *
-   * `offset` counts bytes of UTF-8. A repeat changes nothing.
+   * `offset` is measured in UTF-8 bytes. Repeating an append has no effect.
    *
    * Fails with `gap`: `offset` is beyond the end of the text.
-   * Fails with `closed`: The message has ended.
-   * Fails with `conflict`: The message has other text at this offset.
-   * Fails with `too_large`: The text or the whole body is too long.
-   * Fails with `message_not_found`: There is no such message.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq An entry's position in its conversation's log.
-   * @param text At most 16 KiB. */
+   * Fails with `closed`: The streamed message is already closed.
+   * Fails with `conflict`: The message already has different text at this offset.
+   * Fails with `too_large`: The appended text or the resulting message body is too large.
+   * Fails with `message_not_found`: The message does not exist.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
+   * its conversation.
+   * @param text The text to append, at most 16 KiB. */
   append(conv: string, seq: number, offset: number, text: string, options?: {
-    /** A precondition: the `id` of the message at that seq. If it differs, the error is
-     * `message_not_found`. Needs cluster version 4. */
+    /** The expected `id` of the referenced message. If the id differs, the command fails with
+     * `message_not_found`. Requires cluster version 4. */
     id?: string;
-    /** In whose name a service writes. The user need not be a member. Others may not use it. */
+    /** The user to record as the author, who does not have to be a member. Only services may set
+     * this field. */
     from?: string;
   }): Promise<StreamLength>;
-  /** Ends a streamed message.
+  /** Closes a streamed message.
    *
-   * The first close wins. A reader may only cancel.
+   * Only the first close takes effect. Members other than the author may only cancel the
+   * stream.
    *
-   * Fails with `message_not_found`: There is no such message.
-   * Fails with `conflict`: The message was not streamed, or its text has another `length`.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq An entry's position in its conversation's log.
-   * @param status How a streamed message has ended. */
+   * Fails with `message_not_found`: The message does not exist.
+   * Fails with `conflict`: The message was not streamed, or its text length differs from
+   * `length`.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
+   * its conversation.
+   * @param status The final status of a streamed message. */
   closeMessage(conv: string, seq: number, status?: ClosedStatus, options?: {
-    /** A precondition: the `id` of the message at that seq. If it differs, the error is
-     * `message_not_found`. Needs cluster version 4. */
+    /** The expected `id` of the referenced message. If the id differs, the command fails with
+     * `message_not_found`. Requires cluster version 4. */
     id?: string;
-    /** Closes the message only if its text has so many bytes. */
+    /** The expected text length in bytes. The message is closed only if the length matches. */
     length?: number;
-    /** In whose name a service writes. The user need not be a member. Others may not use it. */
+    /** The user to record as the author, who does not have to be a member. Only services may set
+     * this field. */
     from?: string;
   }): Promise<StreamClosed>;
-  /** Clicks a button of a message.
+  /** Clicks a button on a message.
    *
-   * With `once`, only the first click succeeds. Otherwise the click replaces the caller's
-   * vote. A retry with the same `cid` gets the first answer.
+   * If the message has `once`, only the first click succeeds. Otherwise the click replaces the
+   * caller's previous vote. A retry with the same `cid` returns the original response.
    *
-   * Fails with `message_not_found`: There is no such message.
-   * Fails with `conflict`: Another click has won, the message was edited since, its stream is
-   * not `done`, or the `cid` was used for something else.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq An entry's position in its conversation's log.
-   * @param action The `id` of a button. An empty one takes the vote back. */
+   * Fails with `message_not_found`: The message does not exist.
+   * Fails with `conflict`: The approval was already decided, the message has since been
+   * edited, its stream is not `done`, or the `cid` was used for a different request.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
+   * its conversation.
+   * @param action The `id` of a button. An empty string retracts the vote. */
   act(conv: string, seq: number, action: string, options?: {
-    /** A precondition: the `id` of the message at that seq. If it differs, the error is
-     * `message_not_found`. Needs cluster version 4. */
+    /** The expected `id` of the referenced message. If the id differs, the command fails with
+     * `message_not_found`. Requires cluster version 4. */
     id?: string;
-    /** The client's own id of a message. */
+    /** A client-generated idempotency key for a message. */
     cid?: string;
-    /** The `edited` of the message that the caller saw. Absent: it had none. */
+    /** The `edited` timestamp of the message version that the caller saw. Omit it if that version
+     * was unedited. */
     edited?: number;
   }): Promise<Entered>;
   /** Creates a conversation.
    *
-   * The caller is always a member. A direct conversation exists once for each pair of users. A
-   * group is new each time. Only a group may have `title`, `topic`, `open` and `data`.
+   * The caller always becomes a member. Each pair of users has only one direct conversation,
+   * whereas each call for a group creates a new group. `title`, `topic`, `open` and `data` are
+   * valid only for groups.
    *
-   * Fails with `user_not_found`: A member does not exist.
-   * Fails with `too_many_members`: The group would be too large.
-   * Fails with `too_large`: A member is in too many conversations. */
+   * Fails with `user_not_found`: A user in `members` does not exist.
+   * Fails with `too_many_members`: The group would exceed the member limit.
+   * Fails with `too_large`: A user in `members` has reached the conversation limit. */
   create(options: {
-    /** The kind of a conversation. */
+    /** The conversation type. */
     kind: Kind;
     members?: string[];
     /** A group's title. */
     title?: string;
-    /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+    /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
     topic?: string;
-    /** Everyone who knows the group's id may join. */
+    /** If true, any user who knows the group's id may join. */
     open?: boolean;
-    /** An idempotency key: a retry with the same one gets the first answer. */
+    /** An idempotency key. A retry with the same key returns the original response. */
     cid?: string;
-    /** The product's own object, of at most 4 KiB. `{}` and `null` remove it. */
+    /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
     data?: Record<string, unknown> | null;
   }): Promise<ConvCreated>;
-  /** Adds people to a group.
+  /** Adds users to a group.
    *
-   * Owners and admins may do this; in an open group every member.
+   * Requires the owner or admin role. In a public (`open`) group, any member may add users.
    *
-   * Fails with `user_not_found`: A member does not exist.
-   * Fails with `too_many_members`: The group would be too large.
-   * Fails with `too_large`: A member is in too many conversations.
-   * @param conv A conversation's id, opaque to clients. */
+   * Fails with `user_not_found`: A user in `members` does not exist.
+   * Fails with `too_many_members`: The group would exceed the member limit.
+   * Fails with `too_large`: A user in `members` has reached the conversation limit.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   addMembers(conv: string, members: string[]): Promise<Entered>;
-  /** Removes people from a group.
+  /** Removes members from a group.
    *
-   * Owners and admins may do this. Only owners remove owners and admins.
+   * Requires the owner or admin role. Only owners may remove owners and admins.
    *
-   * Fails with `conflict`: The group would have no owner.
-   * Fails with `not_member`: The group knows none of `members`.
-   * @param conv A conversation's id, opaque to clients. */
+   * Fails with `conflict`: The group would be left without an owner.
+   * Fails with `not_member`: The group has no record of any user in `members`.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   removeMembers(conv: string, members: string[]): Promise<Entered>;
-  /** Joins an open group.
+  /** Joins a public (`open`) group.
    *
    * Fails with `too_many_members`: The group is full.
-   * Fails with `too_large`: The caller is in too many conversations.
-   * @param conv A conversation's id, opaque to clients. */
+   * Fails with `too_large`: The caller has reached the conversation limit.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   join(conv: string): Promise<Entered>;
   /** Leaves a group.
    *
-   * Fails with `conflict`: The last owner must give the role to another member first.
-   * @param conv A conversation's id, opaque to clients. */
+   * Fails with `conflict`: The caller is the last owner, and must first make another member an
+   * owner.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   leave(conv: string): Promise<Entered>;
-  /** Changes a group.
+  /** Updates a group.
    *
-   * Owners and admins may change its settings. With `members` and `role` instead, an owner
-   * gives roles.
+   * Owners and admins may update the settings. Owners may instead pass `members` and `role` to
+   * assign a role.
    *
-   * Fails with `message_not_found`: `avatar` is no upload of the caller.
-   * Fails with `conflict`: `avatar` is unfinished or in use.
-   * Fails with `refused`: The conversation's check refuses it.
-   * Fails with `not_member`: One of `members` is not in the group.
-   * Fails with `conflict`: The group would have no owner.
-   * @param conv A conversation's id, opaque to clients. */
+   * Fails with `message_not_found`: `avatar` is not one of the caller's uploads.
+   * Fails with `conflict`: The `avatar` upload is incomplete or already in use.
+   * Fails with `refused`: The conversation's moderation webhook rejected the content.
+   * Fails with `not_member`: A user in `members` is not in the group.
+   * Fails with `conflict`: The group would be left without an owner.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   update(conv: string, options?: {
     /** A group's title. */
     title?: string;
-    /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+    /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
     topic?: string;
-    /** Everyone who knows the group's id may join. */
+    /** If true, any user who knows the group's id may join. */
     open?: boolean;
-    /** The product's own object, of at most 4 KiB. `{}` and `null` remove it. */
+    /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
     data?: Record<string, unknown> | null;
-    /** Older messages are removed, in seconds. 0 in `conv.update` ends the group's own limit. */
+    /** The message retention period in seconds. Older messages are deleted. In `conv.update`, 0
+     * removes the group's own retention period. */
     keep_messages_s?: number;
-    /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+    /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+     * the avatar. */
     avatar?: string;
-    /** Who cannot write. Services always can. */
+    /** Which members the conversation is read-only for. Services can always write. */
     read_only?: ReadOnly;
-    /** Whether new members can read earlier messages. */
+    /** Whether new members can read messages sent before they joined. */
     history?: HistoryMode;
   }): Promise<Entered>;
-  /** Gives members of a group a role.
+  /** Assigns a role to group members.
    *
-   * Owners and admins may change its settings. With `members` and `role` instead, an owner
-   * gives roles.
+   * Owners and admins may update the settings. Owners may instead pass `members` and `role` to
+   * assign a role.
    *
-   * Fails with `message_not_found`: `avatar` is no upload of the caller.
-   * Fails with `conflict`: `avatar` is unfinished or in use.
-   * Fails with `refused`: The conversation's check refuses it.
-   * Fails with `not_member`: One of `members` is not in the group.
-   * Fails with `conflict`: The group would have no owner.
-   * @param conv A conversation's id, opaque to clients.
-   * @param role What a member may do in a group. */
+   * Fails with `message_not_found`: `avatar` is not one of the caller's uploads.
+   * Fails with `conflict`: The `avatar` upload is incomplete or already in use.
+   * Fails with `refused`: The conversation's moderation webhook rejected the content.
+   * Fails with `not_member`: A user in `members` is not in the group.
+   * Fails with `conflict`: The group would be left without an owner.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param role A member's role in a group. */
   setRole(conv: string, members: string[], role: MemberRole): Promise<Entered>;
-  /** Returns one conversation.
-   * @param conv A conversation's id, opaque to clients. */
+  /** Retrieves a conversation.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   conversation(conv: string): Promise<ConversationRow<B>>;
-  /** Reads a page of the caller's conversations. */
+  /** Lists the caller's conversations. */
   listConversations(options?: {
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
     limit?: number;
-    /** `id` is the default. `recent` begins with the newest message, and its first page has a
-     * `cursor`. */
+    /** The sort order. Defaults to `id`. `recent` sorts by latest message, newest first, and its
+     * first page includes a `cursor` for `sync`. */
     order?: ListOrder;
-    /** Only favourites, and those with a draft or with unread messages that are meant for the
-     * caller. */
+    /** If true, returns only favourites, conversations with a draft, and conversations with
+     * unread messages that match the caller's notification level. */
     important?: boolean;
   }): Promise<ConversationPage<B>>;
-  /** Reads a page of a conversation's members.
-   * @param conv A conversation's id, opaque to clients. */
+  /** Lists a conversation's members.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   members(conv: string, options?: {
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
     limit?: number;
-    /** Only the members among these. */
+    /** Returns only members with these user ids. */
     users?: string[];
   }): Promise<MemberPage>;
-  /** Keeps a member from writing for a time.
+  /** Times out a member, who then cannot write until the given time.
    *
-   * Admins may mute members. Owners may mute everybody else.
+   * Admins may time out regular members. Owners may time out any other member.
    *
-   * Fails with `not_member`: The user is not in the group.
-   * @param conv A conversation's id, opaque to clients.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed.
-   * @param until The end of the mute, in ms since 1970. 0 ends it now. */
+   * Fails with `not_member`: The user is not in this direct conversation. A group accepts
+   * non-members too.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed.
+   * @param until When the member's timeout ends, in Unix milliseconds. 0 lifts the timeout
+   * immediately. */
   mute(conv: string, user: string, until: number): Promise<Entered>;
-  /** Reads a page of the people who are kept out of a group.
+  /** Lists the users who are banned from a group.
    *
-   * They were removed, or are muted and not in the group.
-   * @param conv A conversation's id, opaque to clients. */
+   * A user is banned if they were removed from the group, or if they are timed out and no
+   * longer a member.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   bans(conv: string, options?: {
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
     limit?: number;
   }): Promise<BanPage>;
-  /** Chooses the caller's status.
-   * @param status The status that a user chooses. Others see `invisible` as `offline`. */
+  /** Sets the caller's presence status.
+   * @param status The presence status that a user sets. Other users see `invisible` as
+   * `offline`. */
   setStatus(status: OwnStatus): Promise<Empty>;
   /** Adds a contact.
    *
-   * Applies to all devices of the caller. The contact is not told. The answer has the
-   * contact's presence.
+   * The contact list is shared by all of the caller's devices. The added user is not notified.
+   * The response contains the contact's presence.
    *
-   * Fails with `user_not_found`: There is no such user.
+   * Fails with `user_not_found`: The user does not exist.
    * Fails with `too_large`: The caller has too many contacts.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed. */
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
   addContact(user: string): Promise<Presence>;
   /** Removes a contact.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed. */
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
   removeContact(user: string): Promise<Empty>;
-  /** Reads a page of the caller's contacts. */
+  /** Lists the caller's contacts. */
   contacts(options?: {
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
     limit?: number;
   }): Promise<ContactPage>;
-  /** Returns the presence of some users.
+  /** Retrieves the presence of the given users.
    *
-   * The answer has a row for each user that exists, ordered by name. Without the right `find`,
-   * it has only fellow members. */
+   * The response has one item per existing user, sorted by user id. Without the `find`
+   * permission, it includes only users who share a conversation with the caller. */
   presence(users: string[], options?: {
-    /** Leaves out the users who have this status. After a reconnect, name the status that you
-     * knew. */
+    /** Omits users who have this status. After reconnecting, pass the last known status to
+     * receive only changes. */
     unless?: Status;
   }): Promise<PresenceList>;
-  /** Blocks a person.
+  /** Blocks a user.
    *
-   * Fails with `user_not_found`: There is no such user.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed. */
+   * Fails with `user_not_found`: The user does not exist.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
   block(user: string): Promise<Empty>;
-  /** Ends a block.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed. */
+  /** Unblocks a user.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
   unblock(user: string): Promise<Empty>;
-  /** Reads a page of the people whom the caller blocks. */
+  /** Lists the users that the caller has blocked. */
   blocks(options?: {
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
     limit?: number;
   }): Promise<BlockPage>;
-  /** Sets which messages notify the caller.
-   * @param conv A conversation's id, opaque to clients.
-   * @param level Which messages notify the user. */
+  /** Sets the caller's notification level for a conversation.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param level Which messages trigger a notification for the user. */
   setNotify(conv: string, level: NotifyLevel, options?: {
-    /** When the level ends, in ms since 1970. */
+    /** When the notification level expires, in Unix milliseconds. */
     until?: number;
   }): Promise<Empty>;
-  /** Moves a conversation to the caller's favourites or archive, or back.
-   * @param conv A conversation's id, opaque to clients.
-   * @param folder Where the user keeps a conversation. The default is `main`. */
+  /** Moves a conversation between the caller's main list, favourites and archive.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param folder The folder that contains the conversation in the user's conversation list.
+   * Defaults to `main`. */
   moveConversation(conv: string, folder: Folder): Promise<Empty>;
-  /** Stores the caller's draft for all devices. Without `draft`, deletes it.
-   * @param conv A conversation's id, opaque to clients.
-   * @param draft What the user has begun to write: any object of at most 8 KiB. */
+  /** Saves the caller's draft and syncs it to all their devices. Omit `draft` to delete it.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param draft The user's unsent draft: any JSON object of at most 8 KiB. */
   setDraft(conv: string, draft?: Draft): Promise<Empty>;
   /** Marks messages as unread for the caller.
    *
-   * Fails with `message_not_found`: There is no such message.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq The first message that counts as unread. */
+   * Fails with `message_not_found`: The message does not exist.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq The seq of the first message to mark as unread. */
   markUnread(conv: string, seq: number): Promise<Empty>;
-  /** Marks the caller's `unread_replies` as read, up to `seq`.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq A seq, or 0 for none. */
+  /** Marks the caller's unread thread replies (`unread_replies`) as read, up to `seq`.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number, or 0 for none. */
   markThread(conv: string, seq: number, options?: {
-    /** The thread's first message. Absent: all threads. */
+    /** The seq of the thread's root message. Defaults to all threads. */
     thread?: number;
   }): Promise<Empty>;
-  /** Changes the caller's display name, line or picture.
+  /** Updates the caller's display name, bio or avatar.
    *
-   * Fails with `message_not_found`: `avatar` is no upload of the caller.
-   * Fails with `conflict`: `avatar` is unfinished or in use. */
+   * Fails with `message_not_found`: `avatar` is not one of the caller's uploads.
+   * Fails with `conflict`: The `avatar` upload is incomplete or already in use. */
   setProfile(options?: {
     name?: string;
-    /** A line that users write about themselves. */
+    /** A one-line bio in the user's profile. */
     about?: string;
-    /** The id of a picture. In a command or in `conv.updated`, an empty one removes the picture. */
+    /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+     * the avatar. */
     avatar?: string;
   }): Promise<Profile>;
-  /** Returns the profiles of some users. */
+  /** Retrieves the profiles of the given users. */
   profiles(users: string[]): Promise<ProfileList>;
-  /** Completes a name or an id. */
+  /** Searches for users by name or id prefix, for autocompletion. */
   searchUsers(options?: {
-    /** The beginning of an id, or of a word of a name. Case and accents do not matter. */
+    /** A prefix of an id, or of any word in a name. Matching ignores case and accents. */
     text?: string;
-    /** Finds only its members. */
+    /** Restricts the search to members of this conversation. */
     conv?: string;
-    /** With `conv`: also finds disabled members. */
+    /** If true, a search with `conv` also returns disabled members. */
     with_disabled?: boolean;
-    /** Rows of the page; 20 by default. */
+    /** The maximum number of results per page. Defaults to 20. */
     limit?: number;
   }): Promise<ProfilePage>;
-  /** Returns a page of the open groups. */
+  /** Lists public groups. */
   groups(options?: {
-    /** The beginning of an id, or of a word of a name. Case and accents do not matter. */
+    /** A prefix of an id, or of any word in a name. Matching ignores case and accents. */
     text?: string;
-    /** All groups. For services and admins. */
+    /** If true, also lists private groups. Only services and admins may set this field. */
     all?: boolean;
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
     limit?: number;
-    /** Every conversation, by id. Only for services. */
+    /** If true, lists all conversations, including direct conversations, sorted by id. Only
+     * services may set this field. */
     with_direct?: boolean;
   }): Promise<GroupPage>;
-  /** Finds messages by their words, author, time or files.
+  /** Searches messages by text, author, time or attachments.
    *
-   * Without any of these, it finds nothing.
+   * A search without any of these criteria returns no results.
    *
-   * Fails with `forbidden`: The server has no search. */
+   * Fails with `forbidden`: Search is disabled on this server. */
   searchMessages(options?: {
     text?: string;
-    /** Absent: all conversations of the caller. */
+    /** The conversation to search. Defaults to all of the caller's conversations. */
     conv?: string;
-    /** Only messages of this author. */
+    /** Returns only messages from this author. */
     from?: string;
-    /** Only messages from this time on. */
+    /** Returns only messages sent at or after this time. */
     since?: number;
-    /** Only messages before this time. */
+    /** Returns only messages sent before this time. */
     until?: number;
-    /** Only messages with files. */
+    /** If true, returns only messages with attachments. */
     has_files?: boolean;
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     before?: string;
-    /** Rows of the page; 20 by default. */
+    /** The maximum number of results per page. Defaults to 20. */
     limit?: number;
   }): Promise<MatchPage<B>>;
-  /** Lists the messages that mention the caller or reply to them. */
+  /** Lists messages that mention or reply to the caller. */
   listMentions(options?: {
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     before?: string;
-    /** Rows of the page; 20 by default. */
+    /** The maximum number of results per page. Defaults to 20. */
     limit?: number;
   }): Promise<MentionPage<B>>;
-  /** Begins an upload, as the POST of tus does.
+  /** Starts an upload. Equivalent to the POST request of the tus resumable upload protocol.
    *
    * Fails with `too_large`: The file is too large.
-   * Fails with `quota_exceeded`: The caller's space for files is full.
-   * Fails with `conflict`: The `cid` belongs to another upload. */
+   * Fails with `quota_exceeded`: The caller's file storage quota is exhausted.
+   * Fails with `conflict`: The `cid` was already used for a different upload. */
   beginUpload(options: {
-    /** Absent: the file is the caller's picture. */
+    /** The conversation that the file is for. Omit it to upload the caller's avatar. */
     conv?: string;
-    /** In bytes. */
+    /** The file size in bytes. */
     size: number;
     name?: string;
-    /** The media type. */
+    /** The file's MIME type. */
     type?: string;
-    /** An idempotency key: a retry with the same one gets the first answer. */
+    /** An idempotency key. A retry with the same key returns the original response. */
     cid?: string;
   }): Promise<UploadState>;
-  /** Returns the state of an own upload.
+  /** Retrieves the state of one of the caller's uploads.
    *
    * Fails with `message_not_found`: The caller has no such upload.
-   * @param id The last segment of an upload's address. */
+   * @param id A file id: the last path segment of the upload URL. */
   uploadInfo(id: string): Promise<UploadState>;
-  /** Deletes an own upload that is not in use.
+  /** Deletes one of the caller's uploads, unless it is in use.
    *
-   * Fails with `conflict`: The file is in use.
-   * @param id The last segment of an upload's address. */
+   * Fails with `conflict`: The file is attached to a message or used as an avatar.
+   * @param id A file id: the last path segment of the upload URL. */
   cancelUpload(id: string): Promise<Empty>;
-  /** Returns a page of the caller's files, by id.
+  /** Lists the caller's files, sorted by id.
    *
-   * Includes those in groups that the caller has left. */
+   * Includes files in groups that the caller has left. */
   listUploads(options?: {
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
     limit?: number;
   }): Promise<UploadPage>;
-  /** Returns signed addresses of files.
+  /** Returns signed download URLs for files.
    *
-   * Leaves out the files that the caller may not read, like unknown ones. */
+   * Files that do not exist, or that the caller may not read, are omitted. */
   fileLinks(ids: string[]): Promise<FileLinkList>;
-  /** Makes an invite link to the server or to a group.
+  /** Creates an invite link to the server or to a group.
    *
-   * Fails with `conflict`: Another link has the same id. Try another `cid`. */
+   * Fails with `conflict`: Another link already has the same id. Retry with a different `cid`. */
   createInvite(options?: {
-    /** Absent: a link to the server. */
+    /** The group to invite users to. Omit it to invite users to the server. */
     conv?: string;
-    /** Seconds until the link ends. Absent: never. */
+    /** Seconds until the link expires. By default, the link never expires. */
     expires_s?: number;
     max_uses?: number;
-    /** An idempotency key: a retry with the same one gets the first answer. */
+    /** An idempotency key. A retry with the same key returns the original response. */
     cid?: string;
   }): Promise<Invite>;
-  /** Reads a page of invite links.
+  /** Lists invite links.
    *
-   * Admins and services get all links, and others their own. With `conv`, the group's admins
-   * get all of its links. */
+   * Server admins and services see all links, and other users see only their own. With `conv`,
+   * a group admin sees all links to that group. */
   invites(options?: {
-    /** A conversation's id, opaque to clients. */
+    /** A conversation id. Clients must treat it as opaque. */
     conv?: string;
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
     limit?: number;
   }): Promise<InvitePage>;
   /** Revokes an invite link.
    *
-   * For the creator, the admins of the group, and those of the server. */
+   * Allowed for the link's creator, the group's admins and server admins. */
   revokeInvite(id: string): Promise<Empty>;
-  /** Joins the group of an invite link.
+  /** Accepts an invite link and joins its group.
    *
-   * Fails with `forbidden`: The link is unknown or not active.
+   * Fails with `forbidden`: The link does not exist or is no longer active.
    * Fails with `too_many_members`: The group is full. */
   acceptInvite(code: string): Promise<InviteAccepted>;
-  /** Creates an incoming hook.
+  /** Creates an incoming webhook.
    *
-   * Fails with `conflict`: Somebody else's hook has this name.
-   * Fails with `too_large`: The group has too many hooks.
-   * @param conv A conversation's id, opaque to clients.
-   * @param name Unique in the group, so a retry gets the same hook. */
+   * Fails with `conflict`: Another user's incoming webhook already has this name.
+   * Fails with `too_large`: The group has reached the incoming webhook limit.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param name The webhook's name. Names are unique within a group, so a retry returns the
+   * same webhook. */
   createHook(conv: string, name: string): Promise<Hook>;
-  /** Reads the incoming hooks of a group.
-   * @param conv A conversation's id, opaque to clients. */
+  /** Lists a group's incoming webhooks.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   hooks(conv: string): Promise<HookList>;
-  /** Revokes an incoming hook.
-   * @param conv A conversation's id, opaque to clients. */
+  /** Revokes an incoming webhook.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   revokeHook(conv: string, id: string): Promise<Empty>;
-  /** Reports a message to the admins of the server.
+  /** Reports a message to the server admins.
    *
-   * Fails with `message_not_found`: There is no such message.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq An entry's position in its conversation's log. */
+   * Fails with `message_not_found`: The message does not exist.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
+   * its conversation. */
   report(conv: string, seq: number, reason?: string, options?: {
-    /** A precondition: the `id` of the message at that seq. If it differs, the error is
-     * `message_not_found`. Needs cluster version 4. */
+    /** The expected `id` of the referenced message. If the id differs, the command fails with
+     * `message_not_found`. Requires cluster version 4. */
     id?: string;
   }): Promise<Empty>;
-  /** Reads a page of open reports. */
+  /** Lists open message reports. */
   reports(options?: {
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
     limit?: number;
   }): Promise<ReportPage<B>>;
-  /** Counts the open reports, for a badge. */
+  /** Returns the number of open message reports, for example to show in a badge. */
   countReports(): Promise<ReportCount>;
-  /** Deletes the reports of a message.
+  /** Closes and deletes all reports about a message.
    *
-   * Fails with `message_not_found`: The reported message has another `id`.
-   * @param conv A conversation's id, opaque to clients.
-   * @param seq An entry's position in its conversation's log. */
+   * Fails with `message_not_found`: The reported message has a different `id`.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
+   * its conversation. */
   closeReport(conv: string, seq: number, options?: {
-    /** A precondition: the `id` of the message at that seq. If it differs, the error is
-     * `message_not_found`. Needs cluster version 4. */
+    /** The expected `id` of the referenced message. If the id differs, the command fails with
+     * `message_not_found`. Requires cluster version 4. */
     id?: string;
-    /** Also deletes the message if it has an open report. */
+    /** If true, also deletes the message, provided that it has an open report. */
     delete_message?: boolean;
   }): Promise<Empty>;
-  /** Removes a person for good.
+  /** Permanently deletes a user's account.
    *
-   * `user.info` shows the progress.
+   * Call `user.info` to track the deletion's progress.
    *
-   * Fails with `user_not_found`: There is no such user.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed. */
+   * Fails with `user_not_found`: The user does not exist.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
   removeUser(user: string, options: {
-    /** What becomes of the messages of a removed person. */
+    /** Whether a deleted user's messages are kept or erased. */
     messages: RemovalMode;
   }): Promise<UserInfo>;
-  /** Removes the caller for good.
+  /** Permanently deletes the caller's account.
    *
-   * Needs `as`, or a login of the last 2 minutes. All sessions of the caller end after the
-   * answer. */
+   * Requires a login within the last 2 minutes, unless a service calls it with `as`. The
+   * server closes all of the user's connections after responding. */
   removeAccount(options: {
-    /** What becomes of the messages of a removed person. */
+    /** Whether a deleted user's messages are kept or erased. */
     messages: RemovalMode;
   }): Promise<UserInfo>;
-  /** Creates a user, or changes the fields that are set.
+  /** Creates a user, or updates the specified fields of an existing user.
    *
-   * Nobody has to log in first. `data` replaces all of it; `{}` and `null` remove it. Another
-   * `password_hash` ends all tokens and sessions of the user.
+   * The user does not have to log in first. `data` is replaced as a whole; pass `{}` or `null`
+   * to clear it. Changing `password_hash` revokes all of the user's tokens and closes their
+   * connections.
    *
-   * Fails with `conflict`: The user was removed, or has another origin.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed. */
+   * Fails with `conflict`: The user was deleted, or has a different `origin`.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
   putUser(user: string, options?: {
-    /** The product's own object, of at most 4 KiB. `{}` and `null` remove it. */
+    /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
     data?: Record<string, unknown> | null;
     /** A display name. */
     name?: string;
-    /** What a user may do on the server. `admin`: what an owner may do, in every group.
-     * `service`: a program, which may also act for others. */
+    /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
+     * a bot or backend, and may also act on behalf of other users. */
     role?: UserRole;
-    /** The user cannot log in. */
+    /** If true, the user cannot log in. */
     disabled?: boolean;
-    /** The user has only the right `send` by default, and is not in the directory. */
+    /** If true, the user has only the `send` permission by default, and is hidden from the user
+     * directory. */
     restricted?: boolean;
-    /** Gives or takes rights; `null` restores the default. */
+    /** Grants (`true`) or denies (`false`) permissions. `null` restores the default. */
     rights?: RightsPatch;
-    /** Only operators may set it. True also gives the role admin. */
+    /** Whether the user is an operator. True also assigns the `admin` role. Only operators may
+     * set this field. */
     operator?: boolean;
-    /** An Argon2id hash such as `$argon2id$v=19$m=65536,t=2,p=1$...`. Empty: the user has no
+    /** An Argon2id hash such as `$argon2id$v=19$m=65536,t=2,p=1$...`. An empty string removes the
      * password. */
     password_hash?: string;
-    /** Who created the account. With it, `user.put` changes no account of another origin or none. */
+    /** A label for the system that created the account. If set, `user.put` updates an existing
+     * account only if its origin matches. */
     origin?: string;
   }): Promise<UserInfo>;
-  /** Returns one user.
+  /** Retrieves a user.
    *
-   * Fails with `user_not_found`: There is no such user.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed. */
+   * Fails with `user_not_found`: The user does not exist.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
   user(user: string): Promise<UserInfo>;
-  /** Returns a page of all users.
+  /** Lists all users.
    *
-   * Ordered by `user`. */
+   * Results are sorted by user id. */
   users(options?: {
-    /** The `next` of the previous page. */
+    /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** Rows of a page. 0 means the default. Values above 100 count as 100. */
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
     limit?: number;
-    /** The beginning of an id, or of a word of a name. Case and accents do not matter. */
+    /** A prefix of an id, or of any word in a name. Matching ignores case and accents. */
     text?: string;
   }): Promise<UserPage>;
-  /** Makes a token with which a front end logs in.
+  /** Issues an access token that a client can use to connect as the user.
    *
-   * The front end cannot renew it.
+   * The client cannot renew the token itself.
    *
-   * Fails with `user_not_found`: There is no such user.
-   * Fails with `forbidden`: The user is disabled, or logs in another way.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed. */
+   * Fails with `user_not_found`: The user does not exist.
+   * Fails with `forbidden`: The user is disabled, or uses a different login method.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
   token(user: string, options?: {
-    /** How many seconds the token and its session are valid; a week by default. Values above
-     * 604800 count as 604800. */
+    /** The token's lifetime in seconds. Defaults to one week. Values above 604800 are treated as
+     * 604800. */
     ttl_s?: number;
   }): Promise<Token>;
-  /** Makes a link with which the user chooses a new password.
+  /** Creates a password reset link for a user.
    *
-   * It works once, for a day. Only operators may name an admin.
+   * The link can be used once, and expires after one day. Only operators may reset an admin's
+   * password.
    *
-   * Fails with `user_not_found`: There is no such user.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed. */
+   * Fails with `user_not_found`: The user does not exist.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
   createReset(user: string): Promise<ResetCode>;
-  /** Ends all tokens and sessions of a user.
+  /** Revokes all of a user's tokens and closes their connections.
    *
-   * Only operators may name an operator.
+   * Only operators may log out an operator.
    *
-   * Fails with `user_not_found`: There is no such user.
-   * @param user A user's id. Case matters. `.` and `..` are not allowed. */
+   * Fails with `user_not_found`: The user does not exist.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
   logOutUser(user: string): Promise<Empty>;
-  /** Creates the group with this id, or changes what is set.
+  /** Creates a group with the given id, or updates the specified fields of an existing group.
    *
-   * Only ids that begin with `a:` can be new. Everyone in `members` becomes a member, and
-   * nobody is removed. The same command again changes nothing.
+   * The id of a new group must start with `a:`. All users in `members` are added, and no
+   * existing member is removed. The command is idempotent.
    *
-   * Fails with `user_not_found`: A member does not exist.
-   * Fails with `too_many_members`: The group would be too large.
-   * @param conv A new one begins with `a:`, such as `a:order-1234`. Without other fields, a
-   * service can also create a direct conversation such as `d:ann:bob`. */
+   * Fails with `user_not_found`: A user in `members` does not exist.
+   * Fails with `too_many_members`: The group would exceed the member limit.
+   * @param conv The conversation id. The id of a new group starts with `a:`, such as
+   * `a:order-1234`. A service can also create a direct conversation, such as `d:ann:bob`, by
+   * sending no other fields. */
   putConversation(conv: string, options?: {
     members?: string[];
-    /** The product's own object, of at most 4 KiB. `{}` and `null` remove it. */
+    /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
     data?: Record<string, unknown> | null;
-    /** Only for a new group: everybody can find and join it while it is open. */
+    /** If true, any user can find and join the group while `open` is set. Applies only when the
+     * group is created. */
     public?: boolean;
-    /** Also creates a group with an id `g:...` from an export. Only for services. */
+    /** Allows creating a group with a `g:...` id, to restore an export. Only services may set
+     * this field. */
     restore?: boolean;
     /** A group's title. */
     title?: string;
-    /** What a group is about. In a command or in `conv.updated`, an empty one removes the topic. */
+    /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
     topic?: string;
-    /** Everyone who knows the group's id may join. */
+    /** If true, any user who knows the group's id may join. */
     open?: boolean;
-    /** A conversation cannot set `start`, `find`, `profile` or `account`. */
+    /** Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot
+     * be set per conversation. */
     rights?: RightsPatch;
-    /** The webhook that checks messages. Empty removes it. */
+    /** The name of the conversation's moderation webhook. An empty string removes the webhook
+     * from the conversation. */
     check?: string;
-    /** Who cannot write. Services always can. */
+    /** Which members the conversation is read-only for. Services can always write. */
     read_only?: ReadOnly;
-    /** Whether new members can read earlier messages. */
+    /** Whether new members can read messages sent before they joined. */
     history?: HistoryMode;
   }): Promise<ConvCreated>;
-  /** Deletes a conversation with all its messages.
-   * @param conv A conversation's id, opaque to clients. */
+  /** Deletes a conversation and all its messages.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   deleteConversation(conv: string): Promise<Empty>;
-  /** Adds messages of the past.
+  /** Imports historical messages.
    *
-   * They keep their authors and times. Messages whose `cid` is known are skipped, so a retry
-   * is safe.
+   * Messages keep their original authors and timestamps. A message whose `cid` was already
+   * imported is skipped, so retries are safe.
    *
-   * Fails with `message_not_found`: `reply_to` or a file is unknown.
-   * Fails with `conflict`: A `cid` was used for other content, or a file is unfinished or in
-   * use.
-   * @param conv A conversation's id, opaque to clients. */
+   * Fails with `message_not_found`: The `reply_to` message or an attached file does not exist.
+   * Fails with `conflict`: A `cid` was already used with different content, or an upload is
+   * incomplete or already attached.
+   * @param conv A conversation id. Clients must treat it as opaque. */
   importMessages(conv: string, messages: ImportedMessage<B>[]): Promise<ImportResult>;
-  /** Fetches the card of a link, for `msg.send`.
+  /** Fetches a link preview to attach with `msg.send`.
    *
-   * The picture becomes an upload of the caller.
+   * The preview image is stored as one of the caller's uploads.
    *
-   * Fails with `forbidden`: The setting `link-previews` excludes the caller.
-   * @param conv Where the message will go. */
+   * Fails with `forbidden`: The `link-previews` setting disables previews for the caller.
+   * @param conv The conversation that the message will be sent to. */
   previewLink(conv: string, url: string, options?: {
-    /** A repeat with the same one stores no second picture. */
+    /** An idempotency key. A retry with the same key does not store the image again. */
     cid?: string;
   }): Promise<LinkPreviewed>;
 }

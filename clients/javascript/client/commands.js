@@ -5,7 +5,7 @@
 import { checkedOptions } from "./checks.js";
 import { randomId } from "./timers.js";
 
-/** Commands whose answer is a page. The node takes only a few at a time. */
+/** Paginated commands. The server allows only a few of them in flight at a time. */
 export const PAGE_OPS = new Set([
   "sync", "msg.history", "msg.get", "conv.pins", "conv.list", "conv.members",
   "conv.bans", "contact.list", "block.list", "profile.get", "user.search",
