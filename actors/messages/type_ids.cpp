@@ -148,7 +148,10 @@ void register_type_id() {
 
 template <std::size_t... Offsets>
 void register_type_ids(std::index_sequence<Offsets...>) {
-  (register_type_id<wire_ids_begin + Offsets>(), ...);
+  // Not a fold expression, which Clang limits to 256 operands.
+  void (*const steps[])() = {register_type_id<wire_ids_begin + Offsets>...};
+  for (const auto step : steps)
+    step();
 }
 
 constexpr std::size_t wire_id_bytes = sizeof(caf::type_id_t);

@@ -225,7 +225,7 @@ TEST_CASE("an alternative is written with its id, whatever its position") {
   CHECK(bytes == "\x07\x01\x05");
   CHECK(read<other_order>(bytes) == other_order{one_number{5}});
   static_assert(
-    !has_distinct_wire_ids<one_number, pair_of_words, one_number>());
+    !has_distinct_wire_ids(type_list<one_number, pair_of_words, one_number>{}));
 }
 
 TEST_CASE("a value needs the version of the newest thing that it uses") {
