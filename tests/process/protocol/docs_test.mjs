@@ -1,12 +1,14 @@
 // Checks the documents: links lead somewhere, the reference has every option
 // and metric, and examples run exactly as printed.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { binary, Node, run, tempDir } from "../lib/node.mjs";
+import { until } from "../lib/wait.mjs";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const read = path => readFileSync(join(root, path), "utf8");
@@ -142,14 +144,41 @@ test("the reference has every metric", async () => {
   );
 });
 
-test("the README's client sends a message, and prints what the README shows", async () => {
-  const [, command, shown] = /^\$ ([^\n]*dev caucus chat[^\n]*)\n(.*?)```/ms.exec(read("README.md"));
+test("the README's WebSocket example prints the documented output, also when pasted twice", async t => {
+  const [, block, shown] = /```sh\n([^`]*wscat[^`]*)```.*?```text\n(.*?)\n```/s.exec(read("README.md"));
+  const patterns = shown.split("\n").map(line => new RegExp(line.replace(/[{}]/g, "\\$&").replaceAll("...", ".*")));
+  const node = await Node.start();
+  t.after(() => node.remove());
+  for (const seq of [1, 2]) {
+    // In this directory, npx finds the pinned wscat and needs no network.
+    const shell = spawn("bash", ["-ec", block.replaceAll("8080", node.port)], {
+      cwd: join(root, "tests/process"),
+      env: { ...process.env, npm_config_offline: "true", npm_config_update_notifier: "false", no_proxy: "127.0.0.1" },
+      stdio: ["pipe", "pipe", "inherit"],
+    });
+    const closed = once(shell, "close");
+    let output = "";
+    shell.stdout.on("data", bytes => {
+      output += bytes;
+    });
+    await until(
+      () => `the documented output in: ${output}`,
+      () => patterns.every(pattern => pattern.test(output)),
+    ).finally(() => shell.stdin.end()); // wscat exits at the end of its input
+    assert.deepEqual(await closed, [0, null]);
+    assert.match(output, new RegExp(`"seq":${seq},`));
+    assert.doesNotMatch(output, /"err(or)?"/);
+  }
+});
+
+test("the terminal client guide's script prints the documented output", async () => {
+  const [, command, shown] = /^\$ ([^\n]*caucus chat[^\n]*)\n(.*?)```/ms.exec(read("docs/guides/terminal_client.md"));
   const withoutIdAndTime = text => text.replace(/g:\S+|\d\d:\d\d/g, "");
   const node = await Node.start();
   try {
     const printed = execFileSync(
       "sh",
-      ["-c", `${command.replace("./dev caucus", '"$0"')} --url "$1"`, join(dirname(binary), "caucus"), node.http],
+      ["-c", `${command.replace("caucus", '"$0"')} --url "$1"`, join(dirname(binary), "caucus"), node.http],
       { encoding: "utf8" },
     );
     assert.equal(withoutIdAndTime(printed), withoutIdAndTime(shown));
