@@ -9,7 +9,7 @@ Usage: python3 bench/report actors PROGRAM   runs caucus_bench, and prints one t
        python3 bench/report write FOLDER PAGE.html NUMBERS.json
        python3 bench/report compare BEFORE.json AFTER.json
        python3 bench/report document NUMBERS.json   updates scaling.md, and the capacity table in README.md
-       python3 bench/report readme FOLDER    updates README.md and docs/speed
+       python3 bench/report readme FOLDER    updates docs/speed
        python3 bench/report timelines FOLDER TO     plots each long `day` run
 """
 

@@ -1,4 +1,4 @@
-"""Makes the table and the chart of README.md from one run."""
+"""Makes the table and the chart of docs/speed/README.md from one run."""
 
 import html
 import math
@@ -136,8 +136,8 @@ def chart(run):
 def readme_files(root, run):
     """Returns {path: new text} for the checkout ROOT. Exits if RUN lacks a
     figure."""
-    readme = root / "README.md"
+    readme = root / "docs/speed/README.md"
     return {
-        readme: with_table(readme.read_text("utf-8"), "Beside other servers", ratio_rows(run)),
+        readme: with_table(readme.read_text("utf-8"), "Results", ratio_rows(run)),
         root / "docs/speed/chart.svg": chart(run),
     }

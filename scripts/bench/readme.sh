@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures Caucus and other servers in one run, and rewrites the figures and the
-# chart of README.md. If a part fails, it changes nothing. Run it on a quiet
+# chart of docs/speed. If a part fails, it changes nothing. Run it on a quiet
 # machine.
 #
 # Usage: readme.sh [BUILD_DIR]       (default: build/release)
@@ -21,4 +21,4 @@ trap 'rm -rf "$CAUCUS_BENCH_RESULTS"' EXIT
   centrifugo caucus redis_chat_durable jetstream_3 jetstream_3_durable
 "$root/scripts/bench/cluster.sh" "$build" short
 python3 "$root/bench/report" readme "$CAUCUS_BENCH_RESULTS"
-say "README.md and docs/speed/ are written, after $SECONDS s"
+say "updated docs/speed/ after $SECONDS s"
