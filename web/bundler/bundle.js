@@ -15,8 +15,6 @@ import { emojiTable } from "./emoji_table.js";
 import { cataloguesPlugin, readCatalogues } from "./catalogues.js";
 import { lazyStyles } from "./lazy_styles.js";
 import { extractMessages, WEB } from "./messages.js";
-import { trimClient } from "./trim_client.js";
-import { trimMarkdown } from "./trim_markdown.js";
 
 /** cmake/embed.py knows a hashed name by this many hexadecimal digits. */
 const HASH_LENGTH = 12;
@@ -49,19 +47,12 @@ async function minify(text, options) {
 
 /** Makes one file of a module and its imports, and one more for each `import()`.
  * Returns their names, the module's own first. */
-async function bundleScript(path, entryFileNames, plugins = []) {
+async function bundleScript(path, entryFileNames) {
   const bundle = await rollup({
     input: join(WEB, path),
     cache: parsedModules,
     preserveEntrySignatures: "allow-extension",
-    plugins: [
-      ...plugins,
-      emojiTable,
-      lazyStyles,
-      trimMarkdown,
-      cataloguesPlugin(catalogues),
-      nodeResolve({ browser: true }),
-    ],
+    plugins: [emojiTable, lazyStyles, cataloguesPlugin(catalogues), nodeResolve({ browser: true })],
     onwarn(warning) {
       if (warning.code !== "CIRCULAR_DEPENDENCY") throw new Error(warning.message);
     },
@@ -91,7 +82,7 @@ async function bundleScript(path, entryFileNames, plugins = []) {
  * Returns the names of its files, the script first. */
 async function bundlePage(path) {
   const html = read(path);
-  const scripts = await bundleScript(SCRIPT.exec(html)[1], HASHED_SCRIPT, [trimClient]);
+  const scripts = await bundleScript(SCRIPT.exec(html)[1], HASHED_SCRIPT);
   const css = await minify([...html.matchAll(STYLE)].map(([, href]) => read(href)).join("\n"), { loader: "css" });
   const style = `${basename(path, ".html")}-${hashOf(css)}.css`;
   const icon = `data:image/svg+xml;base64,${read("favicon.svg", "base64")}`;

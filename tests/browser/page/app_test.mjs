@@ -10,9 +10,9 @@ import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const REQUESTS_MAX = 5;
-const BYTES_MAX = 150_000;
+const BYTES_MAX = 200_000;
 // The Arabic catalogue is close to this limit. Lazily loaded features add to the same catalogue.
-const CATALOGUE_BYTES_MAX = 20_000;
+const CATALOGUE_BYTES_MAX = 27_000;
 
 /** The requests of this view that went over the network. */
 function transfersOf(page) {

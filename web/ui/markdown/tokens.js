@@ -1,5 +1,5 @@
 // Sets up markdown-it for a chat: a sign is formatting only where that is clear
-// (decision 0081). bundler/trim_markdown.js relies on these settings.
+// (decision 0081).
 
 import MarkdownIt from "markdown-it";
 
