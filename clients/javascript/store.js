@@ -7,10 +7,10 @@
 
 import { checkedOptions } from "./client/checks.js";
 import { Emitter } from "./client/emitter.js";
+import { Loader } from "./client/loader.js";
 import { realTimers } from "./client/timers.js";
-import { People } from "./store/people.js";
 import { detailsOf, nextSnapshot, summaryOf } from "./store/snapshots.js";
-import { Watches } from "./store/watches.js";
+import { Users } from "./store/users.js";
 
 /** The events of the client that may change a snapshot. */
 const CHANGES = [
@@ -28,10 +28,6 @@ const CHANGES = [
 ];
 /** A conversation with fewer lines loads a page when a view shows it. */
 const FIRST_LINES = 50;
-/** The node's limit for `profile.get`. */
-const PROFILES_BATCH = 100;
-/** Beyond this, the store forgets the profiles that no view shows. */
-const PROFILES_MAX = 5000;
 
 /** A snapshot that is made again when somebody reads it after a change. */
 class Cached {
@@ -46,6 +42,8 @@ class Cached {
 }
 
 export class CaucusStore {
+  /** Not public API. The bundled web client also uses it to load data on demand. */
+  _users;
   #client;
   #listeners = new Emitter();
   #willNotify = false;
@@ -53,34 +51,19 @@ export class CaucusStore {
   #inbox = new Cached();
   /** Conversation -> {summary, details} */
   #caches = new WeakMap();
-  #profiles = new Map();
   #shownConversations;
-  #shownProfiles;
-  #people;
 
   /** The option `timers` is for tests. */
   constructor(client, options = {}) {
     const { timers = realTimers } = checkedOptions(options, "timers");
     this.#client = client;
-    this.#shownConversations = new Watches({
-      client,
-      timers,
-      batch: 1,
-      load: ([conv]) => this.#loadConversation(conv),
-    });
-    this.#shownProfiles = new Watches({
-      client,
-      timers,
-      batch: PROFILES_BATCH,
-      load: users => this.#loadProfiles(users),
-    });
-    this.#people = new People(client, { timers, onChange: () => this.#notifySoon() });
+    this.#shownConversations = new Loader({ client, timers, load: ([conv]) => this.#loadConversation(conv) });
+    this._users = new Users(client, timers);
+    this._users.on("change", () => this.#notifySoon());
     for (const name of CHANGES) client.on(name, detail => this.#invalidate((detail.conversation ?? detail).conv));
     client.on("restarted", ({ conv }) => this.#shownConversations.reload(conv));
     // A view may show a conversation before the user is added to it.
     client.on("conversation", ({ conv, rights }) => rights ?? this.#shownConversations.reload(conv));
-    client.on("profile", ({ user }) => this.#shownProfiles.reload(user));
-    client.on("heads", () => this.#shownProfiles.reloadAll());
   }
 
   subscribe = listener => this.#listeners.on("change", listener);
@@ -111,41 +94,41 @@ export class CaucusStore {
   }
 
   profile(user) {
-    if (!this.#profiles.has(user)) this.#profiles.set(user, Object.freeze({ user, name: user, about: "" }));
-    return this.#profiles.get(user);
+    return this._users.profiles.get(user) ?? this._users.profiles.placeholder(user);
   }
 
   typing(conv) {
-    return this.#people.typing(conv);
+    return this._users.typing(conv);
   }
 
   presence(user) {
-    return this.#people.presence(user);
+    const { presence } = this._users;
+    return (presence.watches.isWatched(user) && presence.get(user)) || null;
   }
 
   receipts(conv) {
-    return this.#people.receipts(conv);
+    return this._users.members.receipts(conv);
   }
 
   watchConversation(conv) {
-    const ends = [this.#shownConversations.add(conv), this.watchTyping(conv)];
+    const ends = [this.#shownConversations.watch(conv), this.watchTyping(conv)];
     return () => ends.forEach(end => end());
   }
 
   watchTyping(conv) {
-    return this.#people.groupWatches.add(conv);
+    return this._users.groupWatches.watch(conv);
   }
 
   watchPresence(user) {
-    return this.#people.presenceWatches.add(user);
+    return this._users.presence.watches.watch(user);
   }
 
   watchReceipts(conv) {
-    return this.#people.receiptWatches.add(conv);
+    return this._users.members.receiptWatches.watch(conv);
   }
 
   watchProfile(user) {
-    return this.#shownProfiles.add(user);
+    return this._users.profiles.loader.watch(user);
   }
 
   #find(conv) {
@@ -184,13 +167,5 @@ export class CaucusStore {
         conversation.log.lines.length < FIRST_LINES && this.#client.loadOlder(conv, FIRST_LINES),
       ]);
     else this.#client.loadAllConversations().catch(() => {}); // it may be an older one
-  }
-
-  async #loadProfiles(users) {
-    const { profiles } = await this.#client.profiles(users);
-    for (const profile of profiles) this.#profiles.set(profile.user, nextSnapshot(this.profile(profile.user), profile));
-    for (const user of this.#profiles.keys())
-      if (this.#profiles.size > PROFILES_MAX && !this.#shownProfiles.has(user)) this.#profiles.delete(user);
-    this.#notifySoon();
   }
 }

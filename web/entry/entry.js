@@ -11,6 +11,7 @@ import {
   whySessionEnded,
 } from "../api.js";
 import { BASE } from "../base_url.js";
+import { StaleGuard } from "../client/stale_guard.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
@@ -38,7 +39,7 @@ class Entry {
   #expired;
   #hasJustSignedOn = false;
   #signOnProblem = "";
-  #draws = 0;
+  #guard = new StaleGuard();
   #done = new AbortController();
 
   constructor({ show, onSession, session = null, expired = null }) {
@@ -89,9 +90,8 @@ class Entry {
   };
 
   async #draw() {
-    const turn = ++this.#draws;
-    const view = await this.#view().catch(error => this.#failure(error));
-    if (turn === this.#draws && !this.#done.signal.aborted) this.#show(view);
+    const request = () => this.#view().catch(error => this.#failure(error));
+    await this.#guard.runLatest(request, view => this.#done.signal.aborted || this.#show(view));
   }
 
   #failure(error) {

@@ -1,6 +1,7 @@
 // Finds people by a few letters: at once among those whom the page knows, and a
 // moment later in the node's directory.
 
+import { StaleGuard } from "../client/stale_guard.js";
 import { suggestions } from "../ui/mentions.js";
 
 const TYPING_PAUSE_MS = 100;
@@ -11,6 +12,7 @@ const TEXT_MAX = 64;
 export class PeopleSearch {
   #store;
   #redraw;
+  #guard = new StaleGuard();
   #timer = null;
   /** The newest question: {text, conv, at, answer?}. */
   #query = null;
@@ -45,6 +47,7 @@ export class PeopleSearch {
   /** Forgets the node's answer. */
   reset() {
     clearTimeout(this.#timer);
+    this.#guard.cancel();
     this.#query = null;
     this.#found = [];
   }
@@ -57,20 +60,20 @@ export class PeopleSearch {
     const { directory } = this.#store.client.hello;
     const knowsMore = conv ? this.#store.hasMoreMembers(conv) : directory !== "off" && this.#store.may("find");
     clearTimeout(this.#timer);
+    this.#guard.cancel();
     if (directory && knowsMore && text.length <= TEXT_MAX)
       this.#timer = setTimeout(() => this.#ask(query), TYPING_PAUSE_MS);
   }
 
-  async #ask(query) {
-    const takeRows = this.#store.profiles.expectRows();
-    // After an error, known people and exact ids still work.
-    const answer = await this.#store.client
-      .searchUsers({ text: query.text || undefined, conv: query.conv, with_disabled: query.asAuthors || undefined })
-      .catch(() => null);
-    if (!answer || query !== this.#query) return;
-    query.answer = answer;
-    this.#found = answer.profiles.map(({ user }) => user);
-    takeRows(answer.profiles);
-    this.#redraw();
+  #ask(query) {
+    const fields = { text: query.text || undefined, conv: query.conv, with_disabled: query.asAuthors || undefined };
+    // If the search fails, cached users and exact ids can still be selected.
+    const request = () => this.#store.profiles.search(fields).catch(() => null);
+    this.#guard.run(request, answer => {
+      if (!answer) return;
+      query.answer = answer;
+      this.#found = answer.profiles.map(({ user }) => user);
+      this.#redraw();
+    });
   }
 }

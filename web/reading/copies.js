@@ -2,6 +2,7 @@
 // the newest ones. They follow edits, deletions, reactions and replies too.
 
 import { changed } from "../client/entries.js";
+import { StaleGuard } from "../client/stale_guard.js";
 
 /** Views ask again at each draw, so a failed load blocks the next one. */
 const RETRY_MS = 5000;
@@ -10,7 +11,7 @@ export class Copies {
   /** seq -> line */
   bySeq = new Map();
   isLoading = false;
-  #missed = null; // what has arrived during the request that is under way
+  #guard = new StaleGuard();
 
   constructor(store, conv) {
     this.store = store;
@@ -19,7 +20,7 @@ export class Copies {
 
   /** Takes new entries, and older messages as they are now. */
   follow(entries) {
-    this.#missed?.push(...entries);
+    this.#guard.record(entries);
     for (const entry of entries)
       for (const seq of [entry.target ?? entry.seq, entry.thread])
         if (this.bySeq.get(seq)) this.bySeq.set(seq, changed(this.bySeq.get(seq), entry, this.store.me));
@@ -34,19 +35,16 @@ export class Copies {
       store: { client },
     } = this;
     const seen = client.conversations.get(conv)?.log.head;
-    const missed = (this.#missed = []);
     this.#setLoading(true);
-    const page = await client.persist(op, { conv, seen, ...fields }).catch(() => null);
-    this.#missed = null;
-    if (!page) {
-      setTimeout(() => this.#setLoading(false), RETRY_MS);
-      return false;
-    }
-    for (const line of page.messages) this.bySeq.set(line.seq, line);
-    onPage(page);
-    this.follow(missed); // events may have overtaken the page
-    this.#setLoading(false);
-    return true;
+    const request = () => client.persist(op, { conv, seen, ...fields }).catch(() => null);
+    const response = await this.#guard.run(request, (page, missed) => {
+      if (!page) return setTimeout(() => this.#setLoading(false), RETRY_MS);
+      for (const line of page.messages) this.bySeq.set(line.seq, line);
+      onPage(page);
+      missed.forEach(entries => this.follow(entries));
+      this.#setLoading(false);
+    });
+    return response !== null;
   }
 
   #setLoading(isLoading) {

@@ -1,5 +1,6 @@
 // The state of a search of messages, while the user types.
 
+import { StaleGuard } from "../client/stale_guard.js";
 import { errorText } from "../i18n/errors.js";
 
 const TYPING_PAUSE_MS = 200;
@@ -19,8 +20,7 @@ export class MessageSearch {
   #client;
   #onChange;
   #timer = null;
-  /** Only the newest load may show its answer. */
-  #turn = 0;
+  #guard = new StaleGuard();
 
   constructor(client, onChange) {
     this.#client = client;
@@ -33,34 +33,37 @@ export class MessageSearch {
   /** Starts again, once the user pauses typing. */
   find(query) {
     clearTimeout(this.#timer);
-    ++this.#turn;
+    this.#guard.cancel();
     Object.assign(this, { query, next: undefined, isLoading: query !== null, isIncomplete: false, problem: "" });
     if (query) this.#timer = setTimeout(() => this.loadMore(), TYPING_PAUSE_MS);
     else this.messages = [];
   }
 
   async loadMore() {
-    const turn = ++this.#turn;
     const earlier = this.next ? this.messages : [];
     Object.assign(this, { isLoading: true, problem: "" });
     this.#onChange();
+    await this.#guard.runLatest(
+      isCurrent => this.#nextPage(isCurrent),
+      ({ messages, next, problem = "" }) => {
+        Object.assign(this, { messages: [...earlier, ...messages], next, isLoading: false, problem });
+        this.#onChange();
+      },
+    );
+  }
+
+  async #nextPage(isCurrent) {
     let page = { messages: [], next: this.next };
     for (let i = 0; i < EMPTY_PAGES_MAX; ++i) {
       const before = page.next;
       page = await this.#client
         .searchMessages({ ...this.query, before })
         .catch(error => ({ messages: [], next: before, problem: errorText(error) }));
-      if (turn !== this.#turn) return;
+      if (!isCurrent()) break;
       this.isIncomplete ||= page.incomplete === true;
       if (page.messages.length > 0 || !page.next || page.problem) break;
     }
-    Object.assign(this, {
-      messages: [...earlier, ...page.messages],
-      next: page.next,
-      isLoading: false,
-      problem: page.problem ?? "",
-    });
-    this.#onChange();
+    return page;
   }
 
   /** Text that was deleted or replaced must leave the screen. */

@@ -1,32 +1,31 @@
 // The people whom the user blocks. The node still delivers their messages in
 // groups, so the page folds them.
 
+import { Loader } from "../client/loader.js";
+import { StaleGuard } from "../client/stale_guard.js";
 import { realTimers } from "../client/timers.js";
+import { UserList } from "./user_list.js";
 
-const PAGE = 100;
-const RETRY_MS = 3000;
-
-export class Blocks {
+export class Blocks extends UserList {
   #client;
-  #onChange;
-  #timers;
-  #users = new Set();
-  /** user -> on: what has changed since the newest load began. */
-  #changes = new Map();
-  /** The messages that the user has chosen to read. */
+  #guard = new StaleGuard();
+  /** Collapsed messages that the user has expanded, as "CONV SEQ". */
   #unfolded = new Set();
 
   constructor(client, onChange, timers = realTimers) {
+    super(onChange);
     this.#client = client;
-    this.#onChange = onChange;
-    this.#timers = timers;
-    client.on("block", ({ user, on }) => this.#takeChange(user, on));
-    for (const name of ["ready", "heads"]) // events may have been missed
-      client.on(name, () => client.knows("block.list") && this.#load());
-  }
-
-  get users() {
-    return [...this.#users].sort();
+    client.on("block", ({ user, on }) => {
+      this.#guard.record(user);
+      this.set(user, on);
+    });
+    const loader = new Loader({ client, timers, load: () => this.loadPages(range => client.blocks(range)) });
+    // After either event, `block` events may have been missed.
+    for (const name of ["ready", "heads"])
+      client.on(name, () => {
+        if (client.knows("block.list")) loader.request("blocks");
+        loader.flush();
+      });
   }
 
   save() {
@@ -34,11 +33,7 @@ export class Blocks {
   }
 
   restore(users) {
-    this.#users = new Set(users);
-  }
-
-  has(user) {
-    return this.#users.has(user);
+    users.forEach(user => this.set(user, true));
   }
 
   /** Whether a blocked person has written the message, or has made its hook. */
@@ -66,55 +61,18 @@ export class Blocks {
 
   unfold({ conv, seq }) {
     this.#unfolded.add(`${conv} ${seq}`);
-    this.#onChange();
+    this.onChange();
   }
 
   add(user) {
-    return this.#takeAnswer(this.#client.block(user), user, true);
+    return this.#change(() => this.#client.block(user), user, true);
   }
 
   remove(user) {
-    return this.#takeAnswer(this.#client.unblock(user), user, false);
+    return this.#change(() => this.#client.unblock(user), user, false);
   }
 
-  /** An event that comes before the answer may be newer. */
-  async #takeAnswer(answer, user, on) {
-    let isOvertaken = false;
-    const stopListening = this.#client.on("block", event => (isOvertaken ||= event.user === user));
-    await answer.finally(stopListening);
-    if (!isOvertaken) this.#takeChange(user, on);
-  }
-
-  #takeChange(user, on) {
-    this.#changes.set(user, on);
-    if (on) this.#users.add(user);
-    else this.#users.delete(user);
-    this.#onChange();
-  }
-
-  async #load() {
-    const changes = (this.#changes = new Map());
-    const isNewest = () => changes === this.#changes;
-    try {
-      const users = await this.#loadPages();
-      if (!isNewest()) return;
-      this.#users = new Set(users);
-      changes.forEach((on, user) => this.#takeChange(user, on));
-      this.#onChange();
-    } catch ({ code, retry, retry_after_ms }) {
-      if (retry && code !== "disconnected")
-        this.#timers.set(() => isNewest() && this.#load(), Math.max(RETRY_MS, retry_after_ms));
-    }
-  }
-
-  async #loadPages() {
-    const users = [];
-    let after;
-    do {
-      const page = await this.#client.blocks({ limit: PAGE, after });
-      users.push(...page.users);
-      after = page.next;
-    } while (after !== undefined);
-    return users;
+  async #change(request, user, on) {
+    await this.#guard.run(request, (_, changed) => changed.has(user) || this.set(user, on));
   }
 }

@@ -1,76 +1,38 @@
-// The user's contacts, as the page knows them. Other devices can
-// change them and no event says so, so the page loads them again when needed.
+// The user's contacts. The server sends no event when another device changes
+// them, so the contacts dialog reloads the list when it opens.
 
-const PAGE = 100;
+import { UserList } from "./user_list.js";
 
-export class Contacts {
-  /** Sorted names; null until they are loaded. */
-  #names = null;
+export class Contacts extends UserList {
   #client;
-  #handlers;
+  #presence;
   #loading = null;
 
-  /** `expectRows`: as that of `Presence`; `onChange()`: the list has
-   * changed. */
-  constructor(client, { expectRows, onChange }) {
+  constructor(client, presence, onChange) {
+    super(onChange);
     this.#client = client;
-    this.#handlers = { expectRows, onChange };
+    this.#presence = presence;
   }
 
-  get loaded() {
-    return this.#names !== null;
-  }
-
-  get names() {
-    return this.#names ?? [];
-  }
-
-  has(user) {
-    return this.names.includes(user);
-  }
-
-  /** Loads all contacts. If a load is already running, waits for that one. */
+  /** Loads all contacts with their presence. Concurrent calls share one load. */
   load() {
-    this.#loading ??= this.#load().finally(() => {
-      this.#loading = null;
-    });
+    this.#loading ??= this.loadPages(async range => {
+      const request = () => this.#client.contacts(range);
+      const { contacts, next } = await this.#presence.fetch(request, page => page.contacts);
+      return { users: contacts.map(({ user }) => user), next };
+    }).finally(() => (this.#loading = null));
     return this.#loading;
   }
 
-  async #load() {
-    const names = [];
-    let after;
-    do {
-      const takeRows = this.#handlers.expectRows();
-      const page = await this.#client.contacts({ limit: PAGE, after });
-      takeRows(page.contacts);
-      names.push(...page.contacts.map(({ user }) => user));
-      after = page.next;
-    } while (after !== undefined);
-    this.#set(names);
-  }
-
   async add(user) {
-    const takeRows = this.#handlers.expectRows();
-    takeRows([await this.#client.addContact(user)]);
-    await this.#change(names => [...new Set([...names, user])]);
+    await this.#presence.fetch(() => this.#client.addContact(user), Array.of);
+    this.set(user, true);
+    if (!this.loaded) await this.load();
   }
 
   async remove(user) {
     await this.#client.removeContact(user);
-    await this.#change(names => names.filter(name => name !== user));
-  }
-
-  /** Changes the list. Waits for a running load first, because its pages may
-   * lack the change. */
-  async #change(next) {
-    await this.#loading?.catch(() => {});
-    if (this.loaded) this.#set(next(this.#names));
-    else await this.load();
-  }
-
-  #set(names) {
-    this.#names = names.sort();
-    this.#handlers.onChange();
+    this.set(user, false);
+    if (!this.loaded) await this.load();
   }
 }

@@ -1,19 +1,21 @@
 // The pinned messages of the open conversation. The page loads them
 // again when one of them changes.
 
+import { StaleGuard } from "../client/stale_guard.js";
+
 export class Pins {
   /** The newest first. */
   messages = [];
   #client;
   #onChange;
   #conv = null;
-  /** The newest load, until it has succeeded. */
-  #loading = null;
+  #isLoaded = false;
+  #guard = new StaleGuard();
 
   constructor(client, onChange) {
     this.#client = client;
     this.#onChange = onChange;
-    client.on("ready", () => this.#loading && this.#load());
+    client.on("ready", () => this.#isLoaded || this.#load());
     client.on("restarted", ({ conv }) => conv === this.#conv && this.#load());
     client.on("expired", ({ conv, log }) => {
       if (conv === this.#conv && this.messages.some(({ seq }) => seq < log.firstSeq)) this.#load();
@@ -22,7 +24,7 @@ export class Pins {
       const isAboutPin = ({ ev, pinned, seq, target = seq }) => ev === "message.pinned" || pinned || this.has(target);
       if (conversation.conv !== this.#conv) return;
       const news = [...changed, ...entries];
-      news.forEach(({ seq, target = seq }) => this.#loading?.changed.add(target));
+      news.forEach(({ seq, target = seq }) => this.#guard.record(target));
       if (news.some(isAboutPin)) this.#load();
     });
   }
@@ -40,24 +42,22 @@ export class Pins {
     this.#load();
   }
 
-  async #load() {
-    const loading = { changed: new Set() };
-    this.#loading = loading;
-    if (this.#conv === null || this.#client.state !== "online") return; // `ready` loads them
-    const messages = [];
-    try {
-      let page;
-      do {
-        page = await this.#client.pins(this.#conv, { before: messages.at(-1)?.seq });
-        messages.push(...page.messages);
-      } while (page.more);
-    } catch {
-      return; // the next change or connection loads them
-    }
-    if (this.#loading !== loading) return; // a newer load is under way
-    if (messages.some(({ seq }) => loading.changed.has(seq))) return this.#load(); // the answer may be older than that change
-    this.#loading = null;
-    this.messages = messages;
-    this.#onChange();
+  #load() {
+    this.#isLoaded = false;
+    this.#guard.cancel();
+    if (this.#conv === null || this.#client.state !== "online") return;
+    const apply = (messages, changed) => {
+      if (messages.some(({ seq }) => changed.has(seq))) return this.#load();
+      this.#isLoaded = true;
+      this.messages = messages;
+      this.#onChange();
+    };
+    // A failed load is retried when a pin changes or the client reconnects.
+    this.#guard.run(() => this.#loadPages(this.#conv), apply).catch(() => {});
+  }
+
+  async #loadPages(conv, before) {
+    const { messages, more } = await this.#client.pins(conv, { before });
+    return more ? [...messages, ...(await this.#loadPages(conv, messages.at(-1)?.seq ?? before))] : messages;
   }
 }

@@ -50,7 +50,7 @@ export class Store extends People {
     this.mentions = new MentionResolver(this);
     this.drafts = written && new Drafts(client, written, key => this.emit("draft", key));
     this.pins = new Pins(client, () => this.changed());
-    this.on("change", () => this.groupWatch.follow(this.current));
+    this.on("change", () => this.watch(this.current));
     client.on("conversation", () => {
       this.#prepareCurrent();
       this.changed();
@@ -348,7 +348,7 @@ export class Store extends People {
     if (one && this.client.state === "waiting") return this.#prepareOffline(one);
     if (this.openConv === null || this.client.state !== "online") return;
     if (!one) return this.loadAllConversations(); // it may be an older one
-    this.groupWatch.follow(one); // first, so that no change falls before it
+    this.watch(one); // first, so that no change falls before it
     this.#placeDivider(one);
     if (one.log.hasOlder && one.log.lines.length < PAGE) this.loadNewest(one.conv);
     else this.#prepared.add(one.conv);

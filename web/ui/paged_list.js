@@ -1,5 +1,6 @@
 // A list whose rows the node sends in pages, with a button for the next page.
 
+import { StaleGuard } from "../client/stale_guard.js";
 import { isolate, t } from "../i18n/i18n.js";
 import { problemLine, textButton } from "./dialog.js";
 import { h } from "./dom.js";
@@ -12,8 +13,7 @@ const TYPING_PAUSE_MS = 150;
 export class PagedList {
   #options;
   #next;
-  /** Only the newest load may show its answer. */
-  #turn = 0;
+  #guard = new StaleGuard();
   #timer = null;
   #problem = problemLine();
   #status = h("p", { class: "hint", role: "status" });
@@ -69,16 +69,19 @@ export class PagedList {
   }
 
   #load(after) {
-    const turn = ++this.#turn;
-    return this.attempt(async () => {
+    const request = async isCurrent => {
       let page = { items: [], next: after };
-      for (let i = 0; i < EMPTY_PAGES_MAX; ++i) {
+      for (let i = 0; i < EMPTY_PAGES_MAX && isCurrent(); ++i) {
         page = await this.#options.load(page.next);
-        if (turn !== this.#turn) return;
         if (page.items.length > 0 || page.next === undefined) break;
       }
-      this.#next = page.next;
-      this.update(items => (after ? [...items, ...page.items] : page.items));
+      return page;
+    };
+    return this.attempt(async () => {
+      await this.#guard.runLatest(request, page => {
+        this.#next = page.next;
+        this.update(items => (after ? [...items, ...page.items] : page.items));
+      });
     });
   }
 }

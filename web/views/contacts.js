@@ -114,8 +114,8 @@ export class ContactsDialog {
   }
 
   async #remove(user) {
-    const { names } = this.#store.contacts;
-    const next = names[names.indexOf(user) + 1];
+    const { users } = this.#store.contacts;
+    const next = users[users.indexOf(user) + 1];
     const done = await this.#attempt(() => this.#store.contacts.remove(user), user);
     if (!done) return;
     this.#draw();
@@ -135,8 +135,8 @@ export class ContactsDialog {
   #draw() {
     if (!this.#dialog?.open) return;
     const { contacts } = this.#store;
-    this.rows.draw(contacts.names);
-    this.empty.hidden = contacts.names.length > 0;
+    this.rows.draw(contacts.users);
+    this.empty.hidden = contacts.users.length > 0;
     this.empty.textContent = !contacts.loaded
       ? t("Loading…")
       : t("No contacts yet. Add people to see when they are online. They will not be notified.");

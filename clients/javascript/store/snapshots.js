@@ -2,6 +2,8 @@
 
 import { isMessage } from "../client/entries.js";
 
+export const EMPTY = Object.freeze([]);
+
 const SUMMARY_FIELDS = [
   "conv",
   "kind",

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
-import { Contacts } from "../../../web/state/contacts.js";
+import { CaucusStore } from "../../../clients/javascript/store.js";
+import { People } from "../../../web/state/people.js";
 import { Store } from "../../../web/state/store.js";
-import { GroupWatch } from "../../../web/state/group_watch.js";
 import { connected, oneConversation, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
@@ -43,7 +43,7 @@ describe("contacts", () => {
     const names = Array.from({ length: 250 }, (_, i) => `user${1000 + i}`);
     names.forEach(name => node.contacts.add(name));
     const { store } = await storeOf(node);
-    assert.deepEqual(store.contacts.names, names);
+    assert.deepEqual(store.contacts.users, names);
     assert.equal(store.presenceOf("user1200").status, "online");
     assert.deepEqual(
       node.heard.filter(({ op }) => op === "contact.list").map(({ after }) => after),
@@ -57,11 +57,11 @@ describe("contacts", () => {
     const { store } = await storeOf(node);
     await store.contacts.add("ben");
     await store.contacts.add("ben");
-    assert.deepEqual(store.contacts.names, ["ben", "clara"]);
+    assert.deepEqual(store.contacts.users, ["ben", "clara"]);
     assert.ok(store.contacts.has("ben"));
     assert.equal(store.presenceOf("ben").status, "online");
     await store.contacts.remove("clara");
-    assert.deepEqual(store.contacts.names, ["ben"]);
+    assert.deepEqual(store.contacts.users, ["ben"]);
     assert.deepEqual([...node.contacts], ["ben"]);
   });
 
@@ -77,11 +77,11 @@ describe("contacts", () => {
     await settled();
     release();
     await Promise.all([loaded, added]);
-    assert.deepEqual(store.contacts.names, ["ben", "clara"]);
+    assert.deepEqual(store.contacts.users, ["ben", "clara"]);
     node.intercept = () => false;
-    const late = new Contacts(store.client, { expectRows: () => () => {}, onChange() {} });
+    const late = new Store(store.client).contacts;
     await late.add("dora");
-    assert.deepEqual(late.names, ["ben", "clara", "dora"]);
+    assert.deepEqual(late.users, ["ben", "clara", "dora"]);
   });
 
   it("stay the same if the node refuses a change", async () => {
@@ -90,7 +90,7 @@ describe("contacts", () => {
     node.intercept = ({ op, rid }, socket) =>
       op === "contact.add" && (socket.say({ re: rid, err: { code: "user_not_found" } }), true);
     await assert.rejects(store.contacts.add("nobody"), { code: "user_not_found" });
-    assert.deepEqual(store.contacts.names, []);
+    assert.deepEqual(store.contacts.users, []);
   });
 
   it("are not listed again after a lost connection", async () => {
@@ -104,18 +104,15 @@ describe("contacts", () => {
 describe("the watch of a group", () => {
   const group = conv => ({ conv, kind: "group" });
 
-  async function watchAt(node) {
-    const {
-      store: { client },
-      timers,
-    } = await storeOf(node);
-    const started = [];
-    return { timers, started, watch: new GroupWatch(client, { timers, onStarted: conv => started.push(conv) }) };
+  function twoGroups() {
+    const node = oneConversation();
+    for (const conv of ["a", "b"]) node.addConversation(conv, 0, { kind: "group" });
+    return node;
   }
 
   it("follows the open conversation", async () => {
-    const node = oneConversation();
-    const { watch, started } = await watchAt(node);
+    const node = twoGroups();
+    const people = new People((await connected(node)).client);
     for (const [one, watched] of [
       [group("a"), ["a"]],
       [group("a"), ["a"]],
@@ -123,16 +120,19 @@ describe("the watch of a group", () => {
       [{ conv: "d", peer: "ben" }, ["ben"]],
       [{ conv: "e", peer: "cleo", last: {} }, []],
     ]) {
-      watch.follow(one);
+      people.watch(one);
       await settled();
       assert.deepEqual([...node.watched], watched);
     }
-    assert.deepEqual(started, ["a", "b", "d"]);
+    assert.equal(node.count("presence.watch"), 3);
   });
 
   it("starts again after a refusal, a reconnect and a resync", async () => {
-    const node = oneConversation();
-    const { watch, started, timers } = await watchAt(node);
+    const node = twoGroups();
+    const { client, timers } = await connected(node);
+    const store = new CaucusStore(client, { timers });
+    const started = [];
+    store._users.on("watching", event => started.push(event));
     node.intercept = ({ rid }, socket) => (
       socket.say({
         re: rid,
@@ -144,7 +144,7 @@ describe("the watch of a group", () => {
       }),
       true
     );
-    watch.follow(group("a"));
+    store.watchTyping("a");
     await settled();
     node.intercept = () => false;
     await timers.advance(2999);
@@ -175,6 +175,16 @@ it("a removal survives an older second page of members", async () => {
   overtakeAnswer(node, () => group.remove("anna", ["ben"]));
   await store.loadMoreMembers("g");
   assert.deepEqual([...store.membersOf("g").keys()], ["anna"]);
+});
+
+it("a receipt survives an older first page of members, without a second request", async () => {
+  const node = oneConversation();
+  node.addLunchGroup();
+  const { store } = await storeOf(node);
+  const loaded = store.loadMembers("g");
+  store.client.emit("mark", { conv: "g", user: "ben", read: 1 });
+  await loaded;
+  assert.deepEqual([store.membersOf("g").get("ben").read, node.count("conv.members")], [1, 1]);
 });
 
 it("a deletion survives an older list of pins", async () => {

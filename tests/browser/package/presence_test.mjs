@@ -2,35 +2,36 @@
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
+import { Emitter } from "../../../clients/javascript/client/emitter.js";
 import { Typists } from "../../../clients/javascript/client/typists.js";
-import { Presence } from "../../../web/state/presence.js";
+import { Presence } from "../../../clients/javascript/store/presence.js";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
 describe("the presence on the screen", () => {
   function makeScene() {
     const calls = [];
     const timers = new FakeTimers();
-    const client = {
+    const client = Object.assign(new Emitter(), {
       state: "online",
       presence: (users, { unless }) => new Promise((resolve, reject) => calls.push({ users, unless, resolve, reject })),
-    };
-    return { calls, timers, presence: new Presence(client, { timers, onChange() {} }) };
+    });
+    return { calls, client, timers, presence: new Presence(client, { timers, onChange() {} }) };
   }
 
   it("is loaded in one command, whose answer does not undo an event", async () => {
-    const { calls, presence } = makeScene();
+    const { calls, client, presence } = makeScene();
     ["ann", "bob", "ann"].forEach(user => presence.want(user));
     await settled();
-    presence.takeEvent({ user: "bob", status: "busy" });
+    client.emit("presence", { user: "bob", status: "busy" });
     calls[0].resolve({ presence: calls[0].users.map(user => ({ user, status: "online" })) });
     await settled();
     assert.deepEqual([calls.length, presence.get("ann").status, presence.get("bob").status], [1, "online", "busy"]);
   });
 
   it("is only confirmed after a reconnect, until `last_seen` is shown", async () => {
-    const { calls, presence } = makeScene();
-    presence.takeEvent({ user: "ann", status: "offline", last_seen: 5 });
-    presence.doubt();
+    const { calls, client, presence } = makeScene();
+    client.emit("presence", { user: "ann", status: "offline", last_seen: 5 });
+    client.emit("ready");
     for (const withLastSeen of [false, false, true, true]) {
       presence.want("ann", withLastSeen);
       await settled();

@@ -105,6 +105,15 @@ describe("a snapshot", () => {
     assert.deepEqual([store.conversation("late"), store.unreadTotal()], [null, 3]);
   });
 
+  it("has a watched peer's presence, even if the first direct message arrives before the response", async () => {
+    const { client, store } = await withStore();
+    store.watchPresence("ben");
+    await null; // the request is now in flight
+    client.emit("entries", { conversation: { conv: "c", peer: "ben" }, entries: [{ seq: 1 }], changed: [] });
+    await settled();
+    assert.equal(store.presence("ben").status, "online");
+  });
+
   it("gets all names with one request, and retries it", async () => {
     const { node, timers, store } = await withStore();
     answer(node, "profile.get", () => ({ err: { code: "unavailable", retry: true } }));

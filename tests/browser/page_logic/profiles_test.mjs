@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
+import { Profiles as ProfileCache } from "../../../clients/javascript/store/profiles.js";
 import { Emitter } from "../../../web/client/emitter.js";
 import { Blocks } from "../../../web/state/blocks.js";
 import { Profiles } from "../../../web/state/profiles.js";
@@ -23,7 +24,7 @@ function profilesOf(names) {
       return { profiles: users.filter(user => user in names).map(user => ({ user, name: names[user], about: "" })) };
     },
   });
-  return { client, asked, timers, profiles: new Profiles(client, () => {}, timers) };
+  return { client, asked, timers, profiles: new Profiles(client, new ProfileCache(client, { timers, onChange() {} })) };
 }
 
 describe("names", () => {

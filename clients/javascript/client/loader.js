@@ -1,0 +1,106 @@
+// A queue of keys to load, such as user ids. Sends one batch at a time while the client
+// is online, and retries temporary failures. Watched keys are reloaded after a reconnect.
+
+import { backoffMs } from "./backoff.js";
+
+export class Loader {
+  #options;
+  /** key -> number of watches */
+  #counts = new Map();
+  #queue = new Set();
+  #inFlight = new Set();
+  #draining = null;
+  #timer = null;
+  #tries = 0;
+
+  /** `load(keys)` receives up to `batch` keys, all with the same `groupOf(key)`.
+   * `unload(key)` is called when the last watch of a key ends. */
+  constructor({ client, timers, batch = 1, groupOf = () => null, load, unload }) {
+    this.#options = { client, timers, batch, groupOf, load, unload };
+    client.on("ready", () => {
+      this.reloadAll();
+      this.flush();
+    });
+    client.on("state", () => {
+      timers.clear(this.#timer);
+      this.#timer = null;
+    });
+  }
+
+  isWatched(key) {
+    return this.#counts.has(key);
+  }
+
+  /** Returns a function that ends the watch and must be called only once. */
+  watch(key) {
+    const count = this.#counts.get(key) ?? 0;
+    this.#counts.set(key, count + 1);
+    if (count === 0) this.request(key);
+    if (this.#options.batch === 1) this.flush();
+    // Deferred, because one render may end a watch and start it again.
+    return () => queueMicrotask(() => this.#unwatch(key));
+  }
+
+  #unwatch(key) {
+    if (this.#counts.get(key) > 1) return void this.#counts.set(key, this.#counts.get(key) - 1);
+    this.#counts.delete(key);
+    this.cancel(key);
+    this.#options.unload?.(key);
+  }
+
+  /** Loads a key once. Keys requested during the same render share a batch. */
+  request(key) {
+    this.#queue.add(key);
+    queueMicrotask(() => this.flush());
+  }
+
+  /** Removes a key from the queue, and prevents its retry. */
+  cancel(key) {
+    this.#queue.delete(key);
+    this.#inFlight.delete(key);
+  }
+
+  /** Does nothing unless the key is watched. */
+  reload(key) {
+    if (this.isWatched(key)) this.request(key);
+  }
+
+  reloadAll() {
+    for (const key of this.#counts.keys()) this.request(key);
+  }
+
+  /** Starts loading now. Await the result to wait until the queue is empty or paused. */
+  flush() {
+    if (this.#canLoad) this.#draining ??= this.#drain();
+    return this.#draining;
+  }
+
+  get #canLoad() {
+    return this.#queue.size > 0 && this.#options.client.state === "online" && this.#timer === null;
+  }
+
+  async #drain() {
+    while (this.#canLoad) await this.#loadBatch();
+    this.#draining = null;
+  }
+
+  async #loadBatch() {
+    const { client, timers, batch, groupOf, load } = this.#options;
+    const keys = [...this.#queue].filter((key, _, [first]) => groupOf(key) === groupOf(first)).slice(0, batch);
+    keys.forEach(key => this.#queue.delete(key));
+    this.#inFlight = new Set(keys);
+    try {
+      await load(keys);
+      this.#tries = 0;
+    } catch ({ retry, retry_after_ms = 0 }) {
+      if (!retry || this.#inFlight.size === 0) return;
+      this.#inFlight.forEach(key => this.#queue.add(key));
+      if (client.state !== "online") return;
+      const waitMs = Math.max(retry_after_ms, backoffMs(++this.#tries, Math.random));
+      this.#timer = timers.set(() => {
+        this.#timer = null;
+        this.flush();
+      }, waitMs);
+    }
+  }
+}

@@ -1,0 +1,105 @@
+// Caches the presence of users. The server pushes only changes, so the current status
+// must be requested, either by a watch or on demand with `want`.
+
+import { Loader } from "../client/loader.js";
+import { StaleGuard } from "../client/stale_guard.js";
+import { nextSnapshot } from "./snapshots.js";
+
+/** The server's limit on users per `presence.get` or `presence.watch`. */
+const BATCH_MAX = 100;
+/** Thousands of clients may receive `heads` at once, so each delays its reload randomly by up to this time. */
+const JITTER_MS = 10_000;
+/** Freshness levels: which fields of a row are up to date or already requested. */
+const [NOTHING, STATUS, LAST_SEEN] = [0, 1, 2];
+
+export class Presence {
+  watches;
+  #client;
+  #onChange;
+  #rows = new Map();
+  #freshness = new Map();
+  #guard = new StaleGuard();
+  #loader;
+  #timer = null;
+
+  constructor(client, { timers, onChange }) {
+    this.#client = client;
+    this.#onChange = onChange;
+    client.on("presence", row => this.#applyEvent(row));
+    client.on("presence.batch", ({ presence }) => presence.forEach(row => this.#applyEvent(row)));
+    client.on("ready", () => this.invalidate()); // must run before the loaders' `ready` handlers
+    client.on("heads", () => {
+      this.watches.reloadAll();
+      this.#timer ??= timers.set(() => {
+        this.#timer = null;
+        this.invalidate();
+      }, Math.random() * JITTER_MS);
+      this.#timer.unref?.(); // do not keep a Node.js process alive
+    });
+    client.on("state", ({ state }) => state === "connecting" && !client.knows("presence.get") && this.#rows.clear());
+    // The server starts pushing a peer's presence with the first direct message.
+    client.on("entries", ({ conversation: { peer }, entries }) => {
+      if (peer && entries[0]?.seq === 1) this.invalidate([peer]);
+    });
+    // With `unless`, the response omits users whose status has not changed.
+    const unless = user => (this.#freshness.get(user) === STATUS ? this.get(user)?.status : undefined);
+    const options = { client, timers, batch: BATCH_MAX };
+    this.#loader = new Loader({
+      ...options,
+      groupOf: unless,
+      load: users => this.fetch(() => client.presence(users, { unless: unless(users[0]) })),
+    });
+    this.watches = new Loader({
+      ...options,
+      // The server rejects a watch beyond its limit or without the `find` permission. It then
+      // still pushes the presence of direct-message peers and of members of watched groups.
+      load: users =>
+        this.fetch(() =>
+          client.watch(users).catch(error => (error.retry ? Promise.reject(error) : client.presence(users))),
+        ),
+      unload: user => client.unwatch([user]).catch(() => {}), // a disconnect also ends the watch
+    });
+  }
+
+  /** Returns the last known {user, status, last_seen}, or undefined. */
+  get(user) {
+    return this.#rows.get(user);
+  }
+
+  /** Requests a user's presence, unless it is up to date. */
+  want(user, withLastSeen) {
+    const row = this.get(user);
+    const needed = !row || (withLastSeen && row.status === "offline") ? LAST_SEEN : STATUS;
+    if ((this.#freshness.get(user) ?? NOTHING) >= needed || this.#client.state !== "online") return;
+    this.#freshness.set(user, needed);
+    this.#loader.request(user);
+  }
+
+  /** Runs a request, caches the presence rows in its response, and returns the response. */
+  fetch(request, rowsOf = ({ presence }) => presence) {
+    return this.#guard.run(request, (response, changed) => {
+      for (const row of rowsOf(response)) if (!changed.has(row.user)) this.#store(row);
+    });
+  }
+
+  /** Marks users (by default all) as stale, because events about them may have been missed. */
+  invalidate(users = [...this.#freshness.keys()]) {
+    for (const user of users) {
+      this.#freshness.set(user, NOTHING);
+      if (!this.watches.isWatched(user)) this.#guard.record(user); // nothing would repeat a watch's request
+    }
+    this.#onChange();
+  }
+
+  #applyEvent(row) {
+    this.#guard.record(row.user);
+    this.#store(row);
+  }
+
+  #store({ user, status, last_seen }) {
+    this.#rows.set(user, nextSnapshot(this.get(user), { user, status, last_seen }));
+    this.#freshness.set(user, LAST_SEEN);
+    this.#loader.cancel(user);
+    this.#onChange();
+  }
+}

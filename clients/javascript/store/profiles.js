@@ -1,0 +1,118 @@
+// Caches user profiles, which are loaded in batches, either by a watch or on demand with `want`.
+
+import { Emitter } from "../client/emitter.js";
+import { Loader } from "../client/loader.js";
+import { StaleGuard } from "../client/stale_guard.js";
+import { nextSnapshot } from "./snapshots.js";
+
+/** The server's limit on users per `profile.get`. */
+const BATCH_MAX = 100;
+/** Profiles expire, because the client receives no event for some changes: for example those
+ * of a former member, or those made while the client was offline. */
+const FRESH_MS = 10 * 60_000;
+/** Beyond this number, expired profiles that are not watched are evicted. */
+const KEPT_MAX = 5000;
+/** The offline cache stores this many of the most recently loaded profiles. */
+const CACHED_MAX = 1000;
+
+/** Emits `added` and `removed` with a profile. An update emits `removed`, then `added`. */
+export class Profiles extends Emitter {
+  loader;
+  #client;
+  #onChange;
+  #timers;
+  #profiles = new Map();
+  #placeholders = new Map();
+  #requestedAt = new Map();
+  #guard = new StaleGuard();
+
+  constructor(client, { timers, onChange }) {
+    super();
+    this.#client = client;
+    this.#onChange = onChange;
+    this.#timers = timers;
+    const load = users => this.fetch(() => client.profiles(users));
+    this.loader = new Loader({ client, timers, batch: BATCH_MAX, load, unload: user => this.expire(user) });
+    client.on("profile", ({ ev, cursor, ...profile }) => {
+      this.#guard.record(profile.user);
+      this.#store([profile]);
+    });
+    // In a large group, this entry is the only indication that a member's account was deleted.
+    client.on("entries", ({ entries }) => {
+      for (const { ev, from } of entries) if (ev === "conv.member_removed") this.expire(from);
+    });
+    // Mobile clients resume too often to reload all profiles each time.
+    client.on("ready", ({ resumed }) => (resumed ? onChange() : this.invalidate()));
+    client.on("heads", () => {
+      this.loader.reloadAll();
+      this.invalidate();
+    });
+  }
+
+  /** Returns the cached profile, or undefined. */
+  get(user) {
+    return this.#profiles.get(user);
+  }
+
+  /** Returns a stable substitute for a profile that is not loaded, with the id as its name. */
+  placeholder(user) {
+    if (!this.#placeholders.has(user)) this.#placeholders.set(user, Object.freeze({ user, name: user, about: "" }));
+    return this.#placeholders.get(user);
+  }
+
+  /** Requests a profile, unless it is fresh. */
+  want(user) {
+    if (!user || this.#isFresh(user) || this.#client.state !== "online" || !this.#client.knows("profile.get")) return;
+    this.#requestedAt.set(user, this.#timers.now());
+    this.loader.request(user);
+  }
+
+  /** Runs a request, caches the profiles in its response, and returns the response. */
+  fetch(request, rowsOf = ({ profiles }) => profiles) {
+    return this.#guard.run(request, (response, changed) =>
+      this.#store(rowsOf(response).filter(({ user }) => !changed.has(user))),
+    );
+  }
+
+  expire(user) {
+    this.#requestedAt.delete(user);
+  }
+
+  /** Expires the profiles for which events may have been missed. */
+  invalidate(isAffected = () => true) {
+    for (const user of this.#requestedAt.keys()) if (isAffected(user)) this.expire(user);
+    this.#onChange();
+  }
+
+  save() {
+    return [...this.#profiles.values()].slice(-CACHED_MAX).map(profile => ({ ...profile, about: "" }));
+  }
+
+  restore(profiles) {
+    this.#store(profiles);
+    this.invalidate();
+  }
+
+  #isFresh(user) {
+    return this.#timers.now() - (this.#requestedAt.get(user) ?? -Infinity) < FRESH_MS;
+  }
+
+  #store(profiles) {
+    if (this.#profiles.size + this.#placeholders.size > KEPT_MAX)
+      for (const user of [...this.#profiles.keys(), ...this.#placeholders.keys()])
+        if (!this.#isFresh(user) && !this.loader.isWatched(user)) this.#remove(user);
+    for (const row of profiles) {
+      const profile = nextSnapshot(this.get(row.user) ?? this.#placeholders.get(row.user), row);
+      this.#remove(row.user);
+      this.#profiles.set(row.user, profile);
+      this.#requestedAt.set(row.user, this.#timers.now());
+      this.emit("added", profile);
+    }
+    this.#onChange();
+  }
+
+  #remove(user) {
+    if (this.get(user)) this.emit("removed", this.get(user));
+    for (const map of [this.#profiles, this.#placeholders, this.#requestedAt]) map.delete(user);
+  }
+}

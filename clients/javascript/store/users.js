@@ -1,0 +1,79 @@
+// The store's data about users: profiles, presence, member lists and typing indicators. The server
+// pushes the typing, presence and profile changes of a group's members only while the group is watched.
+
+import { Emitter } from "../client/emitter.js";
+import { isMessage } from "../client/entries.js";
+import { Loader } from "../client/loader.js";
+import { Members } from "./members.js";
+import { Presence } from "./presence.js";
+import { Profiles } from "./profiles.js";
+import { EMPTY } from "./snapshots.js";
+
+/** Emits `change`, and `watching` {conv, isNew} when the server has acknowledged a group watch.
+ * `isNew` is false if the watch was only renewed, for example after a reconnect. */
+export class Users extends Emitter {
+  #client;
+  #typing = new Map();
+  /** conv -> {isActive, isNew}, for each group watch sent to the server. */
+  #groups = new Map();
+
+  constructor(client, timers) {
+    super();
+    this.#client = client;
+    const onChange = () => this.emit("change");
+    this.presence = new Presence(client, { timers, onChange });
+    this.profiles = new Profiles(client, { timers, onChange });
+    this.members = new Members(client, { timers, onChange, presence: this.presence });
+    this.groupWatches = new Loader({
+      client,
+      timers,
+      load: ([conv]) => this.#watchGroup(conv),
+      unload: conv => this.#groups.delete(conv) && client.unwatchGroup(conv).catch(() => {}),
+    });
+    client.cache.keep("caucus.profiles", this.profiles);
+    client.cache.keep("caucus.members", this.members);
+    this.profiles.on("added", () => client.cache.saveSoon());
+
+    // A view may watch a conversation before the user has joined it.
+    const seen = new WeakSet(client.conversations.values());
+    client.on("conversation", conversation => {
+      if (conversation.unknown || seen.has(conversation)) return;
+      seen.add(conversation);
+      this.groupWatches.reload(conversation.conv);
+      this.members.receiptWatches.reload(conversation.conv);
+    });
+    // The client reports the server's `resync`, which ends all watches, as an empty `heads` event.
+    client.on("heads", ({ heads }) => Object.keys(heads).length === 0 && this.groupWatches.reloadAll());
+    client.on("typing", event => this.#setTyping(event));
+    client.on("entries", ({ conversation: { conv }, entries }) => {
+      for (const { from } of entries.filter(isMessage)) this.#setTyping({ conv, user: from, on: false });
+    });
+  }
+
+  typing(conv) {
+    return this.#typing.get(conv) ?? EMPTY;
+  }
+
+  /** Whether the server has acknowledged the watch of this group. */
+  isWatching(conv) {
+    return this.#groups.get(conv)?.isActive === true;
+  }
+
+  async #watchGroup(conv) {
+    if (this.#client.conversations.get(conv)?.kind !== "group" || !this.#client.knows("presence.watch")) return;
+    const isNew = this.#groups.get(conv)?.isNew ?? true;
+    this.#groups.set(conv, { isActive: false, isNew });
+    await this.#client.watchGroup(conv);
+    if (!this.#groups.has(conv)) return;
+    this.#groups.set(conv, { isActive: true, isNew: false });
+    this.presence.watches.reloadAll(); // members' presence may have changed before the watch started
+    this.emit("watching", { conv, isNew });
+  }
+
+  #setTyping({ conv, user, on }) {
+    const users = this.typing(conv);
+    if (user === this.#client.me || on === users.includes(user)) return;
+    this.#typing.set(conv, Object.freeze(on ? [...users, user] : users.filter(id => id !== user)));
+    this.emit("change");
+  }
+}
