@@ -1,4 +1,4 @@
-// Types of store.js. Snapshots are frozen, with everything in them.
+// Types of store.js. All snapshots are deeply frozen.
 
 import type {
   Body,
@@ -40,7 +40,7 @@ export type ConversationSummary<B = Body> = Pick<
   | "draft"
 >;
 
-/** After a failure, call the client's `retry(cid, conv)` or `discard(cid, conv)`. */
+/** A message in the outbox. If it has failed, call the client's `retry(cid, conv)` or `discard(cid, conv)`. */
 export type UnsentSnapshot<B = Body> = Readonly<
   Omit<Unsent<B>, "user" | "refusal"> &
     ({ state: "sending"; error?: undefined } | { state: "failed"; error: CaucusError })
@@ -51,55 +51,58 @@ export interface ConversationSnapshot<B = Body>
     Pick<Conversation, "mutedUntil" | "readOnly"> {
   /** The loaded messages, the oldest first. */
   readonly messages: readonly Readonly<Message<B>>[];
-  /** The same, with the notices between them. */
+  /** The loaded messages, interleaved with system messages. */
   readonly lines: readonly Readonly<Line<B>>[];
-  /** The user's messages that are not in `messages` yet. */
+  /** The user's pending or failed messages, which are not in `messages` yet. */
   readonly unsent: readonly UnsentSnapshot<B>[];
-  /** Whether the client's `loadOlder` has more. */
+  /** Whether the client's `loadOlder` can load more history. */
   readonly hasOlder: boolean;
-  /** Empty until they are loaded. */
+  /** The user's permissions in this conversation; empty until they are loaded. */
   readonly rights: readonly Right[];
 }
 
-/** How far another member has received and read a conversation. */
+/** Another member's delivery and read positions in a conversation, as seqs. */
 export type Receipt = Readonly<Pick<Member, "user" | "delivered" | "read">>;
 
 export class CaucusStore<B extends object = Body> {
-  /** Make one for each client. It listens for as long as the client lives. */
+  /** Create one store per client; it stays subscribed for the client's lifetime. If the client has a
+   * `storage`, create the store right after the client, so that it can restore cached profiles and
+   * receipts. */
   constructor(client: CaucusClient<B>);
-  /** Calls the listener when a snapshot may have changed. Returns a function that
-   * removes it. */
+  /** Calls the listener when a snapshot may have changed. Returns a function that unsubscribes. */
   readonly subscribe: (listener: () => void) => () => void;
 
-  /** The connection's state, and the user's id and rights. */
+  /** The connection state, and the user's id and permissions. */
   connection(): ConnectionSnapshot;
   /** The client's `conversations`, the most recently active first. */
   inbox(): readonly ConversationSummary<B>[];
-  /** The unread messages of `inbox`. For all, call the client's `loadAllConversations`. */
+  /** The number of unread messages in `inbox`. To count all conversations, call the client's `loadAllConversations`. */
   unreadTotal(): number;
-  /** Null until the inbox is loaded, and while the user is not a member. */
+  /** A conversation with its messages. Null until the inbox is loaded, and while the user is not a member. */
   conversation(conv: string): ConversationSnapshot<B> | null;
-  /** Until `watchProfile` has loaded it, `name` is the id. */
+  /** A user's profile; load it with `watchProfile`. Until it is available, `name` is the user id. */
   profile(user: string): Readonly<Profile>;
-  /** The ids of the others who are typing. A group needs `watchTyping`. */
+  /** The ids of the other users who are typing. In a group, this requires `watchTyping`. */
   typing(conv: string): readonly string[];
-  /** Null until `watchPresence` has loaded it. */
+  /** A user's last known presence. Null without `watchPresence`, and until the presence is known. */
   presence(user: string): Readonly<Presence> | null;
-  /** Needs `watchReceipts`. Compare them with the seqs of the user's own messages: the node
-   * reports no other progress. Empty in a group of more than 100 members. */
+  /** The other members' receipts; requires `watchReceipts`. Compare them only with the seqs of the user's
+   * own messages, because the server pushes no receipts for other messages. Empty in groups of more than
+   * 100 members. */
   receipts(conv: string): readonly Receipt[];
 
-  /** Loads the newest messages and the rights, as soon as that is possible. It includes
+  /** Loads the newest messages and the user's permissions once the client is online. Includes
    * `watchTyping`. Returns a function that ends the watch. */
   watchConversation(conv: string): () => void;
-  /** Watches a group, also after a reconnect, for its members' typing and new names. The node
-   * allows 20 at a time. Returns a function that ends the watch. */
+  /** Subscribes to the typing and profile changes of a group's members, and resubscribes after a
+   * reconnect. The server allows 20 watched groups at a time. Returns a function that ends the watch. */
   watchTyping(conv: string): () => void;
-  /** Loads a user's presence and follows it. Without the right `find`, and beyond 100 users,
-   * it follows only partners and members of watched groups. Returns a function that ends the watch. */
+  /** Loads a user's presence and keeps it up to date. Without the `find` permission, or beyond 100
+   * watched users, only direct-message peers and members of watched groups are updated. Returns a
+   * function that ends the watch. */
   watchPresence(user: string): () => void;
-  /** Loads the receipts and follows them. Returns a function that ends the watch. */
+  /** Loads a conversation's receipts and keeps them up to date. Returns a function that ends the watch. */
   watchReceipts(conv: string): () => void;
-  /** Loads a profile, and again when it changes. Returns a function that ends the watch. */
+  /** Loads a profile and keeps it up to date. Returns a function that ends the watch. */
   watchProfile(user: string): () => void;
 }

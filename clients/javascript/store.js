@@ -12,7 +12,7 @@ import { realTimers } from "./client/timers.js";
 import { detailsOf, nextSnapshot, summaryOf } from "./store/snapshots.js";
 import { Users } from "./store/users.js";
 
-/** The events of the client that may change a snapshot. */
+/** Client events that may change a snapshot. */
 const CHANGES = [
   "state",
   "ready",
@@ -26,10 +26,10 @@ const CHANGES = [
   "removed",
   "outbox",
 ];
-/** A conversation with fewer lines loads a page when a view shows it. */
+/** Watching a conversation loads a page of history if fewer than this many entries are loaded. */
 const FIRST_LINES = 50;
 
-/** A snapshot that is made again when somebody reads it after a change. */
+/** A snapshot that is rebuilt lazily, on the first read after a change. */
 class Cached {
   isStale = true;
   #snapshot;
@@ -62,7 +62,7 @@ export class CaucusStore {
     this._users.on("change", () => this.#notifySoon());
     for (const name of CHANGES) client.on(name, detail => this.#invalidate((detail.conversation ?? detail).conv));
     client.on("restarted", ({ conv }) => this.#shownConversations.reload(conv));
-    // A view may show a conversation before the user is added to it.
+    // A view may watch a conversation before the user has joined it.
     client.on("conversation", ({ conv, rights }) => rights ?? this.#shownConversations.reload(conv));
   }
 
@@ -148,8 +148,8 @@ export class CaucusStore {
     this.#notifySoon();
   }
 
-  /** One change can be several events. Between them, a sent message is both in the
-   * log and in the outbox, and no listener must see that. */
+  /** Notifies subscribers in a microtask, because one change can consist of several events. Between those
+   * events, a sent message is in both the log and the outbox, and would be rendered twice. */
   #notifySoon() {
     if (this.#willNotify) return;
     this.#willNotify = true;
@@ -166,6 +166,6 @@ export class CaucusStore {
         conversation.rights ?? this.#client.loadRights(conv),
         conversation.log.lines.length < FIRST_LINES && this.#client.loadOlder(conv, FIRST_LINES),
       ]);
-    else this.#client.loadAllConversations().catch(() => {}); // it may be an older one
+    else this.#client.loadAllConversations().catch(() => {}); // the conversation may be on a later page of the list
   }
 }

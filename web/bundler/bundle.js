@@ -1,7 +1,6 @@
-// Makes the files that the node serves from the sources in web/ (decision 0059).
+// Builds the static files that the server serves, from the sources in web/ (decision 0059).
 //
-// Usage: node bundle.js FOLDER. Replaces FOLDER, and lists the sources in
-// FOLDER.d for the build system.
+// Usage: node bundle.js FOLDER. Replaces FOLDER, and writes the depfile FOLDER.d for the build system.
 
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -16,17 +15,17 @@ import { cataloguesPlugin, readCatalogues } from "./catalogues.js";
 import { lazyStyles } from "./lazy_styles.js";
 import { extractMessages, WEB } from "./messages.js";
 
-/** cmake/embed.py knows a hashed name by this many hexadecimal digits. */
+/** cmake/embed.py recognises content-hashed file names by this number of hexadecimal digits. */
 const HASH_LENGTH = 12;
 const HASHED_SCRIPT = `[name]-[hash:${HASH_LENGTH}].js`;
 const STYLE = / *<link rel="stylesheet" href="([^"]+)">\n/g;
 const SCRIPT = /<script type="module" src="([^"]+)">/;
-/** Libraries under the MIT licence whose packages lack its text. */
+/** Copyright notices of MIT-licensed libraries whose npm packages contain no licence file. */
 const MIT_NOTICES = { thumbhash: "Copyright (c) 2023 Evan Wallace" };
 
 const outputs = new Map(); // name -> content
 const sources = new Set();
-let parsedModules; // the pages share most of theirs
+let parsedModules; // Rollup's cache; the entry points share most modules
 
 function read(path, encoding = "utf8") {
   sources.add(join(WEB, path));
@@ -35,7 +34,7 @@ function read(path, encoding = "utf8") {
 
 const messages = extractMessages();
 const catalogues = readCatalogues(messages, read);
-sources.add(join(WEB, "locales")); // so that a new language starts a build
+sources.add(join(WEB, "locales")); // adding a translation must trigger a rebuild
 
 function hashOf(text) {
   return createHash("sha256").update(text).digest("hex").slice(0, HASH_LENGTH);
@@ -45,8 +44,8 @@ async function minify(text, options) {
   return (await transform(text, { minify: true, charset: "utf8", ...options })).code;
 }
 
-/** Makes one file of a module and its imports, and one more for each `import()`.
- * Returns their names, the module's own first. */
+/** Bundles a module and its static imports into one file, plus one chunk per dynamic `import()`.
+ * Returns the file names, the entry file first. */
 async function bundleScript(path, entryFileNames) {
   const bundle = await rollup({
     input: join(WEB, path),
@@ -78,8 +77,8 @@ async function bundleScript(path, entryFileNames) {
   return output.map(({ fileName }) => fileName);
 }
 
-/** Gives a page one script and one style sheet, and puts its icon inline.
- * Returns the names of its files, the script first. */
+/** Bundles an HTML page with one script, one style sheet and an inlined favicon. Returns the names of
+ * its assets, the entry script first. */
 async function bundlePage(path) {
   const html = read(path);
   const scripts = await bundleScript(SCRIPT.exec(html)[1], HASHED_SCRIPT);
@@ -97,7 +96,7 @@ async function bundlePage(path) {
   return [...scripts, style];
 }
 
-/** Defines the exports of i18n/worker.js, with the worker's own texts in all languages. */
+/** Returns a script that defines the exports of i18n/worker.js, with the service worker's strings in all languages. */
 async function bundleWorkerTexts() {
   const keys = [...messages].filter(([, { files }]) => files.has("push_worker.js")).map(([key]) => key);
   const bundle = await rollup({ input: join(WEB, "i18n/worker.js"), plugins: [cataloguesPlugin(catalogues, keys)] });
@@ -107,7 +106,7 @@ async function bundleWorkerTexts() {
   return `${await minify(code)}const { ${exports.join(", ")} } = i18n;\n`;
 }
 
-/** A page can have only one service worker, so ours is made of several scripts. */
+/** Concatenates the offline and push scripts, because a page can have only one service worker. */
 async function makeWorker(names) {
   const version = hashOf(outputs.get("index.html"));
   const byLanguage = Object.fromEntries(
@@ -127,10 +126,10 @@ function readLicence(folder) {
   if (file) return read(join(folder, file));
   const notice = MIT_NOTICES[basename(folder)];
   if (!notice) throw new Error(`${folder} has no licence file`);
-  return read("../LICENSE").replace(/^Copyright .*/m, notice); // ours is MIT too
+  return read("../LICENSE").replace(/^Copyright .*/m, notice); // reuses the text of Caucus's MIT licence
 }
 
-/** Our licence, and those of all libraries that are not only tools. */
+/** Returns the licences of Caucus and of all runtime dependencies. */
 function collectLicences() {
   const { packages } = JSON.parse(read("package-lock.json"));
   const texts = Object.entries(packages)

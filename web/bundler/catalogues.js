@@ -1,4 +1,4 @@
-// Makes a module of each PO file in locales/, and lists them in i18n/catalogues.js.
+// Compiles each PO file in locales/ into a JavaScript module, and generates their index, i18n/catalogues.js.
 
 import { readdirSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -8,7 +8,7 @@ import { po } from "gettext-parser";
 import { keyOf, placeholdersOf, WEB } from "./messages.js";
 
 const PREFIX = "catalogue.";
-/** Each plural category that whole numbers can have has one of these. */
+/** Sample counts that cover every plural category that an integer can have. */
 const SAMPLES = [...Array(200).keys(), 1_000_000];
 
 export function listPoFiles() {
@@ -18,7 +18,7 @@ export function listPoFiles() {
     .map(name => `locales/${name}`);
 }
 
-/** Returns {headers, entries}. `entries` is a Map by key. */
+/** Returns {headers, entries}. `entries` is a Map from message key (see `keyOf`) to PO entry. */
 export function parsePo(text) {
   const { headers, translations } = po.parse(text);
   const entries = Object.values(translations)
@@ -27,7 +27,7 @@ export function parsePo(text) {
   return { headers, entries: new Map(entries.map(entry => [keyOf(entry), entry])) };
 }
 
-/** gettext numbers the plural forms by a formula, and Intl names them. Returns [[name, number]]. */
+/** Maps the plural categories of Intl ("one", "few") to gettext's plural form indexes. Returns [[category, index]]. */
 function matchPluralForms(tag, header) {
   const [, formula] = /\bplural=([n\d\s%<>=!&|?:()]+);?\s*$/.exec(header) ?? [];
   if (!formula) throw new Error(`the catalogue ${tag} has no valid Plural-Forms`);
@@ -36,14 +36,15 @@ function matchPluralForms(tag, header) {
   return [...new Map(SAMPLES.map(count => [rules.select(count), numberOf(count)]))];
 }
 
-/** A plural form may leave out {count}: Arabic has words of its own for one and two. */
+/** Throws if a translation has different placeholders than its source. A plural form may omit {count},
+ * because Arabic, for example, has dedicated word forms for one and two. */
 function checkPlaceholders({ msgid, msgid_plural }, translation, tag) {
   const list = text => [...new Set(placeholdersOf(msgid_plural ? `${text}{count}` : text))].sort().join();
   if (list(translation) !== list(msgid_plural ?? msgid))
     throw new Error(`the catalogue ${tag} has other placeholders for "${msgid}": "${translation}"`);
 }
 
-/** Returns {key: text, or {category: text}}. Leaves out what is missing, fuzzy or no longer used. */
+/** Returns {key: string or {category: string}}. Omits missing, fuzzy and unused translations. */
 export function compileCatalogue(tag, text, messages) {
   const { headers, entries } = parsePo(text);
   const forms = matchPluralForms(tag, headers["Plural-Forms"]);
@@ -65,7 +66,7 @@ export function compileCatalogue(tag, text, messages) {
   return catalogue;
 }
 
-/** Returns a Map: tag -> catalogue. Weblate writes zh_Hans for the tag zh-Hans. */
+/** Returns a Map: language tag -> catalogue. Weblate's file names use underscores, such as zh_Hans for zh-Hans. */
 export function readCatalogues(messages, read) {
   return new Map(
     listPoFiles().map(path => {
@@ -75,7 +76,7 @@ export function readCatalogues(messages, read) {
   );
 }
 
-/** A plugin for Rollup. With `keys`, the catalogues have only these messages. */
+/** A Rollup plugin that provides the catalogue modules. With `keys`, they contain only those messages. */
 export function cataloguesPlugin(catalogues, keys) {
   return {
     name: "catalogues",

@@ -9,7 +9,7 @@ import { CODE_LISTS, DATA, typedForm } from "./emoji_table.js";
 const escapeText = emoji =>
   [...emoji].map(character => `\\U${character.codePointAt(0).toString(16).padStart(8, "0")}`).join("");
 
-// Unlike the page's table, this one has the skin tones and the newest emoji.
+// Unlike the web client's emoji table, this table includes skin tones and the newest emoji.
 const rows = new Map();
 for (const list of CODE_LISTS)
   for (const { emoji, hexcode } of DATA)

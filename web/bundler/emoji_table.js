@@ -1,20 +1,19 @@
-// Makes the module "emoji-table" from the small part of emojibase-data that the
-// page needs.
+// Generates the virtual module "emoji-table" with the subset of emojibase-data that the web client uses.
 
 import { createRequire } from "node:module";
 
 const require = createRequire(import.meta.url);
 const MODULE = "emoji-table";
-/** Many devices still show newer emoji as empty boxes. */
+/** The newest Emoji version to include. Many devices still show newer emoji as empty boxes. */
 const VERSION_MAX = 15;
-/** Skin tones and hair styles, which are only parts of emoji. */
+/** The emojibase group of skin tones and hair styles, which are modifiers and not standalone emoji. */
 const COMPONENTS = 2;
 
 export const DATA = require("emojibase-data/en/data.json");
-/** Slack's codes, then GitHub's. */
+/** Emoji shortcodes in order of precedence: Slack's, then GitHub's. */
 export const CODE_LISTS = ["iamcal", "github"].map(name => require(`emojibase-data/en/shortcodes/${name}.json`));
 
-/** Keyboards send 👍 without this selector, and reactions compare bytes. */
+/** Strips a redundant variation selector (U+FE0F). Keyboards send 👍 without it, and reactions are compared bytewise. */
 export const typedForm = emoji => emoji.replace(/^(\p{Emoji_Presentation})\ufe0f$/u, "$1");
 
 /** Returns [{emoji, label, group, codes, tags}], in Unicode's order. */
@@ -30,11 +29,11 @@ export function readEmoji() {
     }));
 }
 
-/** A plugin for Rollup. */
+/** The Rollup plugin that provides the module. */
 export const emojiTable = {
   name: MODULE,
   resolveId: id => (id === MODULE ? id : null),
-  // Chromium remembers a failed import. A new fragment makes it ask again.
+  // Chromium caches a failed dynamic import. A random URL fragment forces a retry.
   renderDynamicImport: ({ targetModuleId }) =>
     targetModuleId !== MODULE ? null : { left: "import(", right: ' + "#" + Math.random())' },
   load: id => (id !== MODULE ? null : `export default JSON.parse(${JSON.stringify(JSON.stringify(readEmoji()))});`),

@@ -1,5 +1,5 @@
-// Lets a module that comes with `import()` bring its own CSS: `import "./poll.css"`.
-// The content policy forbids a `style` element, but not a constructed style sheet.
+// A Rollup plugin that lets a lazily loaded module import its own CSS: `import "./poll.css"`. It uses a
+// constructed style sheet, because the Content Security Policy forbids `style` elements.
 
 import { transform } from "esbuild";
 

@@ -1,4 +1,4 @@
-// Finds the texts that the page's source passes to `t`, `tc` and `tn`.
+// Extracts the translatable strings that the web client passes to `t`, `tc` and `tn`.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { parseAst } from "rollup/parseAst";
 
 export const WEB = fileURLToPath(new URL("..", import.meta.url));
-/** The meaning of each function's first arguments, in gettext's terms. */
+/** The gettext field that each leading argument of a translation function provides. */
 const ARGUMENTS = new Map([
   ["t", ["msgid"]],
   ["tc", ["msgctxt", "msgid"]],
@@ -21,7 +21,7 @@ export const placeholdersOf = text => text.match(/\{\w+\}/g) ?? [];
 
 export const isTranslation = node => node.type === "CallExpression" && ARGUMENTS.has(node.callee.name);
 
-/** The page's own scripts, without the links to the client. */
+/** Lists the web client's scripts, excluding the symbolic links to the SDK. */
 function listScripts(folder = "") {
   return readdirSync(join(WEB, folder), { withFileTypes: true })
     .flatMap(entry => {
@@ -53,7 +53,7 @@ function readLiteral(node, file) {
 
 function checkValues(call, { msgid, msgid_plural = "" }, file) {
   const values = call.arguments[call.callee.name === "tn" ? 3 : ARGUMENTS.get(call.callee.name).length];
-  if (values && !values.properties) return; // a variable
+  if (values && !values.properties) return; // only object literals can be checked
   const given = (values?.properties ?? []).map(({ key }) => `{${key?.name}}`);
   const missing = placeholdersOf(msgid + msgid_plural).find(
     name => !given.includes(name) && !(msgid_plural && name === "{count}"),

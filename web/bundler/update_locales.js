@@ -1,7 +1,7 @@
-// Writes the template locales/messages.pot, and gives each PO file the same messages.
+// Regenerates the template locales/messages.pot, and updates each PO file to match it.
 //
-// Usage: node update_locales.js [--check]. With --check, changes nothing, and fails if a file
-// is out of date. `./dev generate` runs this.
+// Usage: node update_locales.js [--check]. With --check, changes nothing, and fails if a file is out of date.
+// `./dev generate` runs this script.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,8 +17,9 @@ const TEMPLATE_HEADERS = { "Project-Id-Version": "Caucus", "Content-Type": "text
 const messages = extractMessages();
 const read = path => readFileSync(join(WEB, path), "utf8");
 
-/** `translations`: the entries to keep. References have no line numbers, which would change
- * with every edit. The flag makes Weblate check the placeholders. */
+/** Formats a PO file, keeping the existing entries in `translations`. Source references omit line
+ * numbers, which would change with every edit. The python-brace-format flag makes Weblate validate
+ * placeholders. */
 function formatPo(headers, translations) {
   const forms = Number(/nplurals=(\d+)/.exec(headers["Plural-Forms"])?.[1] ?? 2);
   const entries = [...messages].map(([key, { files, ...message }]) => {
@@ -49,7 +50,7 @@ const template = formatPo(TEMPLATE_HEADERS);
 if (template !== read(TEMPLATE)) update(TEMPLATE, template);
 for (const path of listPoFiles()) {
   const { headers, entries } = parsePo(read(path));
-  // Each editor folds lines in its own way, so only the messages are compared.
+  // PO editors wrap lines differently, so compare the messages and not the file contents.
   if (
     entries.size !== messages.size ||
     [...messages].some(([key, { msgid_plural }]) => !entries.has(key) || entries.get(key).msgid_plural !== msgid_plural)

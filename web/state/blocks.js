@@ -1,5 +1,5 @@
-// The people whom the user blocks. The node still delivers their messages in
-// groups, so the page folds them.
+// The user's block list. The server still delivers group messages from blocked users, so the web client
+// collapses them.
 
 import { Loader } from "../client/loader.js";
 import { StaleGuard } from "../client/stale_guard.js";
@@ -36,12 +36,12 @@ export class Blocks extends UserList {
     users.forEach(user => this.set(user, true));
   }
 
-  /** Whether a blocked person has written the message, or has made its hook. */
+  /** Whether a blocked user wrote the message, or created the incoming webhook that posted it. */
   hasAuthorOf({ from, hook_creator }) {
     return this.has(from) || this.has(hook_creator);
   }
 
-  /** Whether the page hides the words of this message. */
+  /** Whether the message is collapsed because its author is blocked. */
   folds(message) {
     const { conv, seq, deleted } = message;
     return (
@@ -52,7 +52,7 @@ export class Blocks extends UserList {
     );
   }
 
-  /** Returns [[reaction, users]] without blocked people: a reaction can be a word. */
+  /** Returns [[reaction, users]] without blocked users, because a reaction can be arbitrary text. */
   shownReactionsOf({ reactions = {} }) {
     return Object.entries(reactions)
       .map(([reaction, users]) => [reaction, users.filter(user => !this.has(user))])

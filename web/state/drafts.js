@@ -1,10 +1,10 @@
-// The user's drafts on all devices. The node has one object for each conversation:
-// {text?, reply_to?, threads?: {SEQ: {text, reply_to?}}}. `Written` keeps the changes
-// that the node lacks, and these count first. A key is "CONV", or "CONV/SEQ" for a thread.
+// Synchronises drafts between the user's devices. The server stores one object per conversation: {text?,
+// reply_to?, threads?: {SEQ: {text, reply_to?}}}. `Written` stores local changes that are not uploaded yet,
+// which take precedence. A draft's key is "CONV", or "CONV/SEQ" for a thread.
 
-/** A message that is typed without such a pause costs no further command. */
+/** A draft is uploaded after this pause in typing, so a message typed in one go causes no upload. */
 const PAUSE_MS = 5000;
-/** The node's limit. A longer draft stays in this browser. */
+/** The server's size limit for a draft. A larger draft is stored only in this browser. */
 const BYTES_MAX = 8192;
 
 const convIn = key => key.split("/")[0];
@@ -12,7 +12,7 @@ const isChange = ({ text, replyTo, mayBeStored }) => Boolean(text || replyTo || 
 const fitsNode = draft => new TextEncoder().encode(JSON.stringify(draft)).length <= BYTES_MAX;
 const versionOf = ({ text = "", replyTo = 0 } = {}) => `${replyTo} ${text}`;
 
-/** Returns key -> {text, replyTo}. Another program may have stored anything. */
+/** Returns a Map: key -> {text, replyTo}. Validates the draft, because a third-party client can store any JSON. */
 function unpack(conv, draft) {
   const threads = Object.entries(draft?.threads ?? {}).map(([seq, part]) => [`${conv}/${seq}`, part]);
   return new Map(
@@ -41,10 +41,10 @@ export class Drafts {
   #onChange;
   #timer = null;
   #uploading = new Set();
-  /** conv -> the node's object, as `onChange` has reported it. */
+  /** conv -> the server's draft as last seen, to detect changes for `onChange`. */
   #reported = new Map();
 
-  /** `onChange(key)`: another device has changed a draft. */
+  /** `onChange(key)` is called when another device has changed a draft. */
   constructor(client, written, onChange) {
     this.#client = client;
     this.#written = written;
@@ -57,13 +57,13 @@ export class Drafts {
     });
   }
 
-  /** As `Written.draft`. */
+  /** Returns the local draft if it has changes, otherwise the server's, in the format of `Written.draft`. */
   get(key) {
     const local = this.#written.draft(key);
     return isChange(local) ? local : { ...local, ...this.#storedPart(key) };
   }
 
-  /** The drafts of a conversation and its threads that have a text: [{text, thread?}]. */
+  /** Returns the non-empty drafts of a conversation and its threads: [{text, thread?}]. */
   allIn(conv) {
     return [...new Set([conv, ...this.#storedParts(conv).keys(), ...this.#written.draftKeys(`${conv}/`)])]
       .map(key => ({ text: this.get(key).text.trim(), thread: Number(key.split("/")[1]) || undefined }))
@@ -77,7 +77,7 @@ export class Drafts {
     this.#timer = setTimeout(() => this.upload(), text ? PAUSE_MS : 0);
   }
 
-  /** Sends all changes now. Call this when the user turns to something else. */
+  /** Uploads all local changes now, for example when the user switches conversations. */
   upload() {
     clearTimeout(this.#timer);
     if (this.#client.state !== "online" || !this.#client.knows("conv.draft")) return;
@@ -88,7 +88,7 @@ export class Drafts {
   async #uploadOne(conv) {
     const packWith = parts => pack(new Map([...this.#storedParts(conv), ...parts]));
     const all = this.#changes().filter(([key]) => convIn(key) === conv);
-    // Other devices must still stop offering what was sent.
+    // If the result is too large, still upload the deletions, so that other devices drop drafts that were sent.
     const changes = fitsNode(packWith(all)) ? all : all.filter(([, { text }]) => !text);
     if (changes.length === 0) return;
     const draft = packWith(changes);
@@ -101,7 +101,7 @@ export class Drafts {
     );
     this.#uploading.delete(conv);
     if (!isDone) {
-      // the next `upload` tries again, whatever the node has by then
+      // Clearing `sentOver` makes the next `upload` retry, even if the server's draft changes meanwhile.
       for (const [key] of changes) this.#written.keepDraft(key, { ...this.#written.draft(key), sentOver: undefined });
       return;
     }
@@ -113,8 +113,8 @@ export class Drafts {
     }
   }
 
-  /** A tab that closes sends its changes, but gets no answer. Later they must not replace
-   * what the user has made of them on another device. */
+  /** Drops local changes that were uploaded without a response (the tab was closing) if the server's
+   * draft has changed since. Uploading them again could overwrite newer edits from another device. */
   #dropOvertaken() {
     for (const [key, { sentOver }] of this.#changes())
       if (

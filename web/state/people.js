@@ -1,5 +1,5 @@
-// What the page knows about people: their presence, the members of
-// conversations and how far they have read, and who is typing.
+// Adapts the SDK's CaucusStore (profiles, presence, members, typing) for the views, and adds the user's
+// contacts and block list. Base class of Store.
 
 import { CaucusStore } from "../caucus_store.js";
 import { isLargeGroup } from "../client/conversation.js";
@@ -57,30 +57,31 @@ export class People extends Emitter {
     return this.#client.me;
   }
 
-  /** Whether the user has a right that needs no conversation, such as "start". */
+  /** Whether the user has an account-wide permission, such as "start". */
   may(right) {
     return !this.me || this.#client.rights.includes(right);
   }
 
-  /** The title of a group, or the name of the other person. */
+  /** The title of a group, or the peer's name in a direct conversation. */
   titleOf(conversation) {
     return conversation.peer ? this.profiles.nameOf(conversation.peer) : nameOf(conversation);
   }
 
-  /** A message in one line, for previews and quotes. */
+  /** A one-line summary of a message, for previews and quotes. */
   summaryOf(message, length) {
     return this.blocks.folds(message)
       ? t("Blocked message")
       : summaryOf(message, length, user => this.profiles.nameOf(user));
   }
 
-  /** Opens a person's card. */
+  /** Opens a user's profile dialog. */
   showPerson(user) {
     this.emit("person", user);
   }
 
-  /** {status, last_seen}; undefined if it is unknown, or if the page would not
-   * hear of a change. `last_seen` may be old, unless the caller asks for it. */
+  /** Returns {status, last_seen}, and loads it on demand. Returns undefined if the presence is unknown,
+   * or if the server would not push changes to it. `last_seen` may be stale unless `withLastSeen` is
+   * set. */
   presenceOf(user, { withLastSeen = false } = {}) {
     if (!user || this.blocks.has(user) || this.profiles.isRemoved(user)) return undefined;
     if (user === this.me) return { status: this.#client.status, last_seen: 0 };
@@ -93,22 +94,22 @@ export class People extends Emitter {
     return this.#users.presence.get(user);
   }
 
-  /** Whether the node reports the user's presence without a watch. */
+  /** Whether the server pushes this user's presence without a watch: true for direct-message peers and contacts. */
   #isFriend(user) {
     return this.#client.conversations.has(`d:${[this.me, user].sort().join(":")}`) || this.contacts.has(user);
   }
 
-  /** Map user -> {role, delivered, read, mutedUntil?}; undefined until it is loaded. */
+  /** Returns a Map: user -> {role, delivered, read, mutedUntil?}, or undefined until the members are loaded. */
   membersOf(conv) {
     return this.#users.members.lists.get(conv)?.rows;
   }
 
-  /** Whether the node has members that are not loaded yet. */
+  /** Whether the member list has more pages to load. */
   hasMoreMembers(conv) {
     return this.#users.members.lists.get(conv)?.next !== undefined;
   }
 
-  /** The names of the people who are typing. */
+  /** The display names of the users who are typing, except blocked users. */
   typingIn(conv) {
     return this.#store
       .typing(conv)
@@ -116,7 +117,7 @@ export class People extends Emitter {
       .map(user => this.profiles.nameOf(user));
   }
 
-  /** People to suggest: contacts, and members of the conversations. */
+  /** Users for autocompletion: contacts, direct-message peers and loaded group members. */
   knownPeople() {
     const people = new Set(this.contacts.users);
     for (const { peer } of this.#client.conversations.values()) people.add(peer);
@@ -157,9 +158,8 @@ export class People extends Emitter {
     else this.#watch = peer && !last ? { conv, end: this.#store.watchPresence(peer) } : null;
   }
 
-  /** Emits one `change` for all changes of a moment. Does not wait for an
-   * animation frame: a hidden tab has none, and its title must show the unread
-   * count. */
+  /** Emits a single `change` event for all changes in this tick. Uses a microtask, because a hidden tab
+   * gets no animation frames but must still update the unread count in its title. */
   changed() {
     if (this.#notified) return;
     this.#notified = true;

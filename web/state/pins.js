@@ -1,10 +1,9 @@
-// The pinned messages of the open conversation. The page loads them
-// again when one of them changes.
+// The pinned messages of the open conversation. The list is reloaded whenever one of them changes.
 
 import { StaleGuard } from "../client/stale_guard.js";
 
 export class Pins {
-  /** The newest first. */
+  /** Sorted newest first. */
   messages = [];
   #client;
   #onChange;
@@ -34,7 +33,7 @@ export class Pins {
     return this.messages.some(message => message.seq === seq);
   }
 
-  /** Call this with the conversation that the user has opened, or null. */
+  /** Switches to the conversation that the user has opened, or to none (null). */
   open(conv) {
     if (conv === this.#conv) return;
     this.#conv = conv;

@@ -1,17 +1,17 @@
-// The names of people. A view just asks for a name, and gets the id until the
-// profile is here. All names that one redraw lacks share one request.
+// Formats display names from the SDK's profile cache. Reading a name loads the profile on demand, and returns
+// the user id until the profile arrives.
 
 import { isEnglish, isolate, t } from "../i18n/i18n.js";
 import { foldName } from "../ui/names.js";
 
-/** Names that imitate what the page itself writes: "Ann (@ann)", "(bot) CI", or "You". */
+/** Matches display names that imitate labels of the UI: an @id suffix, the bot label, "You" or "Former member". */
 const IMITATION = /@|\(bot|^(you|former member)?$/;
-/** A Cyrillic or Greek letter beside a Latin one: many of them look the same. */
+/** Detects possible homoglyph spoofing: a Cyrillic or Greek letter next to a Latin letter. */
 const MIXED_SCRIPTS = /[a-z][\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}][a-z]/u;
 
 export const formerMember = () => t("Former member");
 
-/** Like IMITATION, for the words of the reader's language. */
+/** Like IMITATION, for the labels in the current UI language. */
 function imitatesTranslation(folded) {
   return (
     !isEnglish() &&
@@ -45,20 +45,19 @@ export class Profiles {
     });
   }
 
-  /** Returns {name, about, avatar?, disabled?}. A text is "" if it is not set or not loaded yet. */
+  /** Returns {name, about, avatar?, disabled?, removed?}. `name` and `about` are "" if unset or not loaded yet. */
   get(user) {
     this.#profiles.want(user);
     return this.#profiles.get(user) ?? { name: "", about: "" };
   }
 
-  /** Nobody should wait for an answer from somebody who cannot log in. */
+  /** The display name. Disabled accounts are labelled, so that other users do not expect a reply. */
   nameOf(user) {
     const name = this.#uniqueNameOf(user);
     return this.get(user).disabled ? t("{name} (disabled)", { name }) : name;
   }
 
-  /** "Ann Lee", or "Ann Lee (@ann2)" if somebody else whom the page knows has
-   * this name or id. */
+  /** Returns "Ann Lee", or "Ann Lee (@ann2)" if the name looks spoofed or matches another cached user's name or id. */
   #uniqueNameOf(user) {
     const { name, removed } = this.get(user);
     if (removed) return formerMember();
@@ -72,35 +71,35 @@ export class Profiles {
     return isAmbiguous ? `${isolate(name)} (${isolate(`@${user}`)})` : name;
   }
 
-  /** A hook chooses any name, so its name never comes without the mark. */
+  /** The name of a message's author. An incoming webhook can choose any name, so it is always labelled as a bot. */
   authorOf({ from, hook }) {
     return hook ? t("(bot) {name}", { name: hook }) : this.nameOf(from);
   }
 
-  /** The name alone, for places that show the id anyway. */
+  /** The display name without any suffix, for views that also show the user id. */
   bareNameOf(user) {
     const { name, removed } = this.get(user);
     return removed ? formerMember() : name || user;
   }
 
-  /** "" if the profile is not here. It does not load one. */
+  /** Returns "" if the profile is not cached. Sends no request. */
   loadedNameOf(user) {
     return this.#profiles.get(user)?.name ?? "";
   }
 
-  /** False if the profile is not here. It does not load one. */
+  /** Whether the account was deleted; false if the profile is not cached. Sends no request. */
   isRemoved(user) {
     return this.#profiles.get(user)?.removed === true;
   }
 
-  /** Waits for names, for a text that cannot be redrawn. Never fails. */
+  /** Waits until the profiles are loaded, for output that is rendered only once. Never rejects. */
   async load(users) {
     users.forEach(user => this.#profiles.want(user));
     await null; // lets the rest of this render add users to the batch
     await this.#profiles.loader.flush();
   }
 
-  /** Loads a profile again, however fresh it is. */
+  /** Reloads a profile even if the cached copy is fresh. */
   reload(user) {
     this.#profiles.expire(user);
     return this.load([user]);

@@ -1,36 +1,36 @@
-// The page's databases in the browser.
+// The web client's IndexedDB databases.
 
 import { rememberedSession } from "../api.js";
 import { keyOf } from "../base_url.js";
 import { indexedDbStorage } from "../caucus.js";
 
-/** Has the user whose waiting files must still be deleted. */
+/** This localStorage key holds the id of a logged-out user whose pending uploads are not deleted yet. */
 const LOGGED_OUT_KEY = keyOf("logged-out");
 
-/** The client's cache. All users share it, so a login replaces the last user's.
- * After a logout it stays empty, even if this tab has not heard of that yet. */
+/** Storage for the SDK's offline cache. There is one per browser, so a login replaces the previous
+ * user's data. After a logout it stays empty, even if this tab has not noticed the logout yet. */
 export const cacheStorage = {
   update: change =>
     indexedDbStorage(keyOf("cache")).update(records => (rememberedSession() ? change(records) : new Map())),
 };
 
-/** For WaitingFiles. Like unsent texts, they outlast a session that has expired. */
+/** Storage for pending uploads (WaitingFiles). Like unsent messages, they survive an expired session. */
 export function fileStorageOf(user) {
   return indexedDbStorage(`${keyOf("files")}/${user}`);
 }
 
 function emptyStorage(storage) {
-  return storage.update(() => new Map()).catch(() => {}); // the browser may have no storage
+  return storage.update(() => new Map()).catch(() => {}); // IndexedDB may be unavailable
 }
 
-/** Call this at a logout. */
+/** Deletes a user's pending uploads at logout. */
 export async function forgetFilesOf(user) {
   localStorage.setItem(LOGGED_OUT_KEY, user);
   await emptyStorage(fileStorageOf(user));
   localStorage.removeItem(LOGGED_OUT_KEY);
 }
 
-/** Call this at each start: a tab may have closed before its databases were empty. */
+/** Runs at startup, in case a tab was closed during logout before it had emptied the databases. */
 export function finishLogout() {
   const user = localStorage.getItem(LOGGED_OUT_KEY);
   if (user) forgetFilesOf(user);

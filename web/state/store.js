@@ -1,5 +1,5 @@
-// The state of the page beyond that of the client: the open
-// conversation, where the new messages begin, and what the user does.
+// The web client's UI state on top of the SDK: the open conversation, the position of the "new messages"
+// divider, and the actions that views can trigger.
 
 import { isOpen, textChangeOf, usersOf } from "../client/entries.js";
 import { WaitingFiles } from "../files/waiting_files.js";
@@ -13,14 +13,18 @@ import { MentionResolver } from "../mentions/resolver.js";
 
 const PAGE = 50;
 const RETRY_MS = 1000;
-/** Each draw formats the whole text of a growing message, so appends share one. */
+/** Each render formats the whole text of a streamed message, so appends trigger at most one render per interval. */
 const GROWTH_DRAW_MS = 80;
 
-/** Events: `change`, once for all changes of a moment; `messages`, new ones with
- * their whole text; `problem` {text}, a short text to show; `reached`, after a
- * jump to a message; `thread`, when one opens or closes; `draft`, the key of one that
- * another device has changed; `unsentReply`, which the user wants to edit in its thread;
- * `navigate`, the address that a view wants to show, such as "#/". */
+/** Events:
+ * - `change`: the state changed; emitted once per tick.
+ * - `messages` {conversation, messages}: new messages; a streamed message is reported when it ends.
+ * - `problem` {text}: a short notice to show to the user.
+ * - `reached`: a jump to a message has finished.
+ * - `thread`: a thread was opened or closed.
+ * - `draft` (key): another device changed a draft.
+ * - `unsentReply`: the user chose to edit an unsent reply in its thread.
+ * - `navigate` (hash): a view requests navigation, for example to "#/". */
 export class Store extends People {
   /** The id of the open conversation, or null. */
   openConv = null;
@@ -32,18 +36,18 @@ export class Store extends People {
   #dividers = new Map();
   #loading = new Set();
   #prepared = new Set();
-  /** The conversations whose rights the client keeps up to date. */
+  /** The conversations whose permissions were requested. The SDK then keeps them up to date. */
   #withRights = new WeakSet();
   #reacting = new Set();
   #leaving = null;
   #listing = null;
   #growthTimer = null;
-  /** Nobody has touched the page for a while, so its person may have left the desk. */
+  /** True if there has been no input for a while, so the user may be away. */
   isIdle = false;
   /** The `unreadFrom` that the open conversation had when it was opened. */
   #markAtOpen = null;
 
-  /** Without `written`, there are no drafts. */
+  /** `written` is the local storage for drafts. Without it, drafts are disabled. */
   constructor(client, { written, waitingFiles = new WaitingFiles() } = {}) {
     super(client);
     this.waitingFiles = waitingFiles;
@@ -80,7 +84,7 @@ export class Store extends People {
     return this.client.conversations.get(this.openConv) ?? null;
   }
 
-  /** Only then does a message in view count as read. */
+  /** Whether the user is active in this tab. Visible messages are marked as read only while this is true. */
   get isLooking() {
     return !this.isIdle && !document.hidden && this.hasFocus;
   }
@@ -89,13 +93,14 @@ export class Store extends People {
     return document.hasFocus();
   }
 
-  /** Whether the user has a right in the open conversation. Until the node has
-   * answered, the user's own rights are the best guess. */
+  /** Whether the user has a permission in the open conversation. Falls back to the account-wide
+   * permissions until those of the conversation are loaded. */
   mayHere(right) {
     return this.current?.rights?.includes(right) ?? this.may(right);
   }
 
-  /** An edit needs the composer, and keeps the other fields of the body. */
+  /** Editing also requires `send`, because it uses the composer. It requires `custom` if the body has
+   * fields other than `text`, because the edit resends them. */
   mayEdit({ from, body, stream }) {
     return (
       from === this.me &&
@@ -107,12 +112,13 @@ export class Store extends People {
     );
   }
 
-  /** The unread messages that notify. */
+  /** The sum of the unread badges of all loaded conversations. */
   get totalUnread() {
     return this.sorted().reduce((sum, one) => sum + this.badgeOf(one), 0);
   }
 
-  /** How many unread messages are meant for the user. An edit can mention them in a read one. */
+  /** The unread badge of a conversation, according to its notification level. There can be more mentions
+   * than unread messages, because an edit can add a mention to a message that was already read. */
   badgeOf(one) {
     const mentions = this.countMentions(one);
     return { all: Math.max(mentions, one.unread + this.unreadRepliesOf(one).length), mentions, nothing: 0 }[
@@ -124,22 +130,22 @@ export class Store extends People {
     return one.levelAt(this.client.nodeTime());
   }
 
-  /** The user's unread mentions, without those by blocked people. */
+  /** The user's unread mentions, except those from blocked users. */
   mentionsOf(one) {
     return one.mentioned.filter(({ from }) => !this.blocks.has(from));
   }
 
-  /** The user's unread replies in threads, without those by blocked people. */
+  /** The user's unread thread replies, except those from blocked users. */
   unreadRepliesOf(one) {
     return one.unreadReplies.filter(({ from }) => !this.blocks.has(from));
   }
 
-  /** As `Conversation.hasUnread`, without the replies and mentions of blocked people. */
+  /** Like `Conversation.hasUnread`, but ignores replies and mentions from blocked users. */
   hasUnread(one) {
     return one.unread + this.unreadRepliesOf(one).length + this.mentionsOf(one).length > 0;
   }
 
-  /** The unread mentions in the room and in its threads. */
+  /** Counts the unread mentions in a conversation, including its threads. */
   countMentions(one) {
     return this.mentionsOf(one).length + this.unreadRepliesOf(one).filter(reply => reply.mention).length;
   }
@@ -149,7 +155,7 @@ export class Store extends People {
     return [...this.client.conversations.values()].filter(one => !one.unknown).sort((a, b) => b.activeAt - a.activeAt);
   }
 
-  /** Messages above this seq are new; null if there are none. */
+  /** The seq after which the "new messages" divider is shown, or null for no divider. */
   dividerOf(conv) {
     return this.#dividers.get(conv) ?? null;
   }
@@ -158,15 +164,14 @@ export class Store extends People {
     return this.#loading.has(conv);
   }
 
-  /** Whether the newest page is loaded, so that it can be marked as read. */
+  /** Whether the newest messages are loaded, so that the conversation can be marked as read. */
   isPrepared(conv) {
     return this.#prepared.has(conv);
   }
 
   // -- actions of the views ---------------------------------------------------
 
-  /** Opens a conversation; null closes the open one. `seq`: the message to
-   * show, if any. */
+  /** Opens a conversation, or closes the current one if `conv` is null. With `seq`, jumps to that message. */
   open(conv, seq) {
     if (this.openConv !== conv) {
       this.drafts?.upload();
@@ -180,7 +185,7 @@ export class Store extends People {
     this.changed();
   }
 
-  /** Call this when the newest conversations are not enough. */
+  /** Loads the rest of the conversation list. At startup, only the most recent conversations are loaded. */
   loadAllConversations() {
     if (!this.client.hasAllConversations)
       this.#listing ??= this.client
@@ -194,35 +199,34 @@ export class Store extends People {
         });
   }
 
-  /** Call this when the user has seen the messages up to `seq`, by default all. */
+  /** Marks the open conversation as read up to `seq`, by default up to its newest message. */
   markSeen(seq = this.current?.log.last?.seq) {
     const one = this.current;
-    // An edit that mentions the user may follow the newest message.
+    // An edit that mentions the user may have a higher seq than the newest message.
     const edit = (seq >= one?.last?.seq && one.mentioned.at(-1)?.seq) || 0;
     if (!seq || this.#staysUnread(one) || !(one.unread || one.unreadFrom || edit || one.unreadClose)) return;
     this.#markAtOpen = null;
     this.client.markRead(one.conv, Math.max(seq, edit));
   }
 
-  /** "Mark as unread", also on another device, lasts until the user opens the
-   * conversation again. */
+  /** "Mark as unread", on any device, stays in effect until the user reopens the conversation. */
   #staysUnread(one) {
     return one.unreadFrom !== null && one.unreadFrom !== this.#markAtOpen;
   }
 
-  /** Call this when the user leaves the page: later messages count as new. */
+  /** Called when the user switches away from the tab. Moves the divider so that later messages appear as new. */
   lookAway() {
     const one = this.current;
     if (one) this.#dividers.set(one.conv, one.firstUnread - 1);
   }
 
-  /** `reply_to`: the seq of the message that it answers, if any. */
+  /** Sends a message. `reply_to` is the seq of the message being replied to, if any. */
   send(typed, reply_to, { conv = this.openConv, ...options } = {}) {
     const { thread_only } = options;
     const one = this.client.conversations.get(conv);
-    if (!thread_only) one?.clearUnreadMark(); // the node does the same
+    if (!thread_only) one?.clearUnreadMark(); // the server also clears it on a send
     if (!one?.unread && !thread_only) this.#dividers.set(conv, null);
-    // The list shows an error at the message itself.
+    // The error is ignored here, because the timeline shows it next to the failed message.
     this.mentions
       .resolve(conv, typed, ({ text, mentions, mentions_all }) =>
         this.client.send(conv, text ? { text } : {}, mentions, { mentions_all, reply_to, ...options }),
@@ -230,7 +234,7 @@ export class Store extends People {
       .catch(() => {});
   }
 
-  /** Loads the unread messages, but at most one page, and some before them. */
+  /** Loads the unread messages and a few earlier ones for context, at most 100 in total. */
   loadNewest(conv) {
     const { unread } = this.client.conversations.get(conv);
     return this.loadOlder(conv, Math.max(PAGE, Math.min(unread + 10, 100)));
@@ -246,7 +250,7 @@ export class Store extends People {
       this.#prepared.add(conv);
       this.#loading.delete(conv);
     } catch ({ retry_after_ms = 0 }) {
-      // The view asks again at each draw, so wait before the next attempt.
+      // The view retries on every render, so keep the loading flag set for a while as a backoff.
       setTimeout(
         () => {
           this.#loading.delete(conv);
@@ -287,8 +291,8 @@ export class Store extends People {
     return this.attempt(() => this.client.closeMessage(conv, seq, "cancelled", { id }));
   }
 
-  /** Adds or removes the user's reaction. Ignores further calls until the first
-   * one has finished, because its outcome is not known before. */
+  /** Adds or removes the user's reaction. Repeated calls are ignored while the request is in flight,
+   * because the state to toggle is not known yet. */
   async toggleReaction({ conv, seq, id, reactions = {} }, reaction) {
     const key = `${conv} ${seq} ${reaction}`;
     if (this.#reacting.has(key)) return;
@@ -313,7 +317,7 @@ export class Store extends People {
     return contacts.has(user) ? contacts.remove(user) : contacts.add(user);
   }
 
-  /** Leaves a group. Throws if the node refuses. */
+  /** Leaves a group. Rejects with the server's error. */
   leave(conv) {
     this.#leaving = conv;
     return this.client.leave(conv);
@@ -336,7 +340,7 @@ export class Store extends People {
     if (isNew || this.#staysUnread(one)) this.#dividers.set(one.conv, one.unread > 0 ? one.firstUnread - 1 : null);
   }
 
-  /** Without a connection, the lines that are here must do. */
+  /** While offline, shows the conversation with its cached messages. */
   #prepareOffline(one) {
     this.#placeDivider(one);
     if (one.firstUnread > one.log.base || !one.log.hasOlder) this.#prepared.add(one.conv);
@@ -347,8 +351,8 @@ export class Store extends People {
     const one = this.current;
     if (one && this.client.state === "waiting") return this.#prepareOffline(one);
     if (this.openConv === null || this.client.state !== "online") return;
-    if (!one) return this.loadAllConversations(); // it may be an older one
-    this.watch(one); // first, so that no change falls before it
+    if (!one) return this.loadAllConversations(); // the conversation may be on a later page of the list
+    this.watch(one); // watch before loading, so that no change is missed
     this.#placeDivider(one);
     if (one.log.hasOlder && one.log.lines.length < PAGE) this.loadNewest(one.conv);
     else this.#prepared.add(one.conv);
@@ -359,7 +363,7 @@ export class Store extends People {
     );
     if (this.client.hello.rights && !this.#withRights.has(one)) {
       this.#withRights.add(one);
-      this.client.loadRights(one.conv).catch(() => {}); // the client tries again
+      this.client.loadRights(one.conv).catch(() => {}); // the SDK retries
     }
   }
 

@@ -1,45 +1,43 @@
-// Keeps what the user has written and the node does not have yet:
-// drafts and unsent messages. The browser stores them over reloads, closed tabs
-// and expired sessions, until the user logs out.
+// Stores drafts and unsent messages in localStorage. They survive reloads, closed tabs and expired sessions,
+// and are deleted at logout.
 
 import { keyOf } from "../base_url.js";
 
-/** In characters. Browsers store about 5 million for a site. Beyond this limit
- * the page accepts no further messages. */
+/** The total size of unsent messages, in characters, beyond which the composer accepts no more.
+ * Browsers allow about 5 million characters per origin. */
 const UNSENT_MAX = 2_000_000;
 /** Beyond this limit, or if the browser's storage is full, the oldest drafts
  * are deleted. */
 const DRAFTS_MAX = 100;
-/** In characters. Longer drafts are cut; a message is far shorter anyway. */
+/** Drafts are truncated to this many characters, which is far above the size limit of a message. */
 const DRAFT_MAX = 100_000;
-/** A message this old was not sent by its tab, which may be closed. */
+/** Another tab takes over an unsent message of this age, because the original tab may have been closed. */
 const LEFT_AFTER_MS = 5000;
 
 export class Written {
   #storage;
   #unsent;
   #drafts;
-  /** cid -> {order, refused}: messages of this tab. All others in the storage
-   * belong to other tabs. */
+  /** Idempotency key (`cid`) -> {order, refused} for this tab's messages. Other stored messages belong to
+   * other tabs. */
   #own = new Map();
   #lastOrder = 0;
   #forgotten = false;
 
   constructor(user, storage = localStorage) {
     this.#storage = storage;
-    // User names have no slash.
+    // User ids cannot contain a slash, so the prefixes of two users never overlap.
     this.#unsent = `${keyOf("unsent")}/${user}/`;
     this.#drafts = `${keyOf("draft")}/${user}/`;
   }
 
-  // -- unsent messages; `load` and `save` are a client's outboxStore ---------
+  // -- unsent messages; `load` and `save` implement the SDK's `outboxStore` ----
 
   load() {
     return this.#adopt(() => true);
   }
 
-  /** Messages that other tabs could not send for a while. This tab now sends
-   * them too. */
+  /** Takes over and returns the messages that other tabs have not sent within LEFT_AFTER_MS. */
   leftBehind() {
     const limit = Date.now() - LEFT_AFTER_MS;
     return this.#adopt(({ at }) => at < limit);
@@ -84,9 +82,8 @@ export class Written {
 
   // -- drafts -----------------------------------------------------------------
 
-  /** {text, replyTo?, edited?: {message, text}}: the text of a new message, the
-   * seq that it answers, and a message that is being edited, with its new text.
-   * For a thread, `conv` is "CONV/SEQ". */
+  /** Returns {text, replyTo?, edited?: {message, text}}: the draft's text, the seq it replies to, and any
+   * message being edited, with its new text. For a thread, `conv` is "CONV/SEQ". */
   draft(conv) {
     return { text: "", ...this.#read(this.#drafts + conv) };
   }
@@ -95,8 +92,8 @@ export class Written {
     return this.#keys(this.#drafts + prefix).map(key => key.slice(this.#drafts.length));
   }
 
-  /** `mayBeStored`: the node may have a text, so an empty one counts too. `sentOver`: what
-   * the node had when this text was sent to it. */
+  /** Saves a draft. `mayBeStored` means that the server may have a copy, so an empty draft is kept as a
+   * pending deletion. `sentOver` is the server's version of the draft at the time this one was uploaded. */
   keepDraft(conv, { text, edited, replyTo, mayBeStored, sentOver }) {
     const key = this.#drafts + conv;
     if (!text && !edited && !replyTo && !mayBeStored) return this.#storage.removeItem(key);
@@ -125,15 +122,15 @@ export class Written {
     return this.#keys(this.#unsent).length + this.#keys(this.#drafts).length === 0;
   }
 
-  /** Deletes everything that the user has written here, and stores nothing
-   * more: an edit under way may still fail. Called at logout. */
+  /** Deletes the user's drafts and unsent messages at logout. Also blocks further writes, because an edit
+   * in flight could still fail and save its text as a draft. */
   forget() {
     this.#forgotten = true;
     for (const key of [...this.#keys(this.#unsent), ...this.#keys(this.#drafts)]) this.#storage.removeItem(key);
   }
 
-  /** Reports what other tabs do, until `signal` aborts. `onGone(cid)`: a
-   * message was sent or discarded. `onDraft(conv)`: a draft has changed. */
+  /** Listens for changes by other tabs until `signal` aborts. Calls `onGone(cid)` when a message was sent
+   * or discarded, and `onDraft(conv)` when a draft has changed. */
   follow({ onGone, onDraft }, signal) {
     addEventListener(
       "storage",
@@ -165,8 +162,8 @@ export class Written {
     }
   }
 
-  /** Deletes old drafts if the storage is full. If that does not help, the
-   * value is not stored and lasts only as long as the page. */
+  /** Stores a value, evicting old drafts if localStorage is full. If the value still does not fit, it is
+   * not persisted and is lost when the tab closes. */
   #write(key, value) {
     if (this.#forgotten) return;
     for (let drafts = DRAFTS_MAX; ; drafts = this.#dropDrafts(drafts - 1))

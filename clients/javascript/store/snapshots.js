@@ -41,14 +41,14 @@ function isEqual(a, b) {
   return keys.length === Object.keys(b).length && keys.every(key => Object.hasOwn(b, key) && isEqual(a[key], b[key]));
 }
 
-/** Messages need no copy: the client replaces them, and never modifies one. */
+/** Deep-freezes a value in place. This is safe for messages, which the client replaces but never mutates. */
 function freeze(value) {
   if (isPlain(value) && !Object.isFrozen(value)) Object.values(Object.freeze(value)).forEach(freeze);
   return value;
 }
 
-/** Returns `before` if `fresh` equals it. Otherwise returns `fresh`, frozen, in
- * which each unchanged field is the object that it was before. */
+/** Returns `before` if `fresh` is deeply equal to it. Otherwise returns a frozen `fresh` whose
+ * unchanged fields keep their object identity from `before`. */
 export function nextSnapshot(before, fresh) {
   if (isEqual(before, fresh)) return before;
   if (!before || !fresh || Array.isArray(fresh)) return freeze(fresh);
