@@ -1,11 +1,11 @@
-# The image of Caucus: the tarball in an empty root.
+# The Caucus image: the release tarball on an empty base image.
 #
 #   docker build -t localhost/caucus .
 #
 # podman and buildah need `--format docker`, or they drop the health check.
 
-# Any image whose apt offers what Caucus needs. If your network needs a mirror or
-# certificates of its own, put them into this image.
+# Any apt-based image that offers the build dependencies. Use a custom image if
+# your network needs a package mirror or a private CA.
 ARG BASE_IMAGE=debian:12
 
 # ./dev run and ./dev test use this stage on a system that cannot build Caucus.
@@ -13,16 +13,16 @@ FROM $BASE_IMAGE AS tools
 WORKDIR /caucus
 COPY scripts/lib.sh scripts/
 COPY scripts/deps scripts/deps
-# CAF_ROOT leaves CAF for later: ./dev keeps it in a volume.
+# Setting CAF_ROOT skips building CAF here, because ./dev caches it in a volume.
 RUN CAF_ROOT=later scripts/deps/install.sh
-# Words for install.sh.
+# Extra arguments for install.sh, which select optional tools.
 ARG MORE_TOOLS=
 RUN CAF_ROOT=later scripts/deps/install.sh $MORE_TOOLS
 
-# ./dev package image replaces this stage with a folder, because it has a tarball.
+# ./dev package image overrides this stage with an already built, unpacked tarball.
 FROM tools AS unpacked
 COPY . .
-# Git would supply these two. A tarball does not show the address.
+# Both variables normally come from Git. The tarball does not contain the email address.
 RUN DEBEMAIL=nobody@localhost SOURCE_DATE_EPOCH=$(date +%s) ./dev package tarball \
  && mkdir /empty /tarball && tar -xf build/packages/*.tar.xz -C /tarball
 
@@ -30,7 +30,7 @@ FROM scratch
 LABEL org.opencontainers.image.title="Caucus" \
       org.opencontainers.image.description="A self-hosted chat server"
 COPY --from=unpacked /tarball/* /opt/caucus/
-# There is no mkdir. A new volume takes its owner from these folders.
+# The image has no mkdir, so copy an empty directory. New volumes inherit its owner.
 COPY --from=unpacked --chown=65532:65532 /empty /var/lib/caucus
 COPY --from=unpacked --chown=65532:65532 /empty /var/lib/caucus/backups
 COPY --from=unpacked --chown=65532:65532 /empty /srv/caucus
@@ -43,7 +43,7 @@ ENV PATH=/opt/caucus/bin \
     CAUCUS_DATA=/var/lib/caucus/data \
     CAUCUS_LISTEN=0.0.0.0:8080 \
     CAUCUS_INITIAL_REGISTRATION=invite
-# A number, so that Kubernetes can see that it is not root.
+# A numeric id lets Kubernetes verify runAsNonRoot.
 USER 65532:65532
 VOLUME /var/lib/caucus
 EXPOSE 8080

@@ -1,10 +1,10 @@
-# Packs built programs with CPack; ./dev package runs it. This is a project of its
-# own, because only the finished programs tell which libraries they need.
+# Packages the built binaries with CPack, for ./dev package. This is a separate
+# project because the libraries to bundle are known only after linking.
 cmake_minimum_required(VERSION 3.25)
 set(FORMAT "" CACHE STRING "deb or tarball")
-set(VERSION "" CACHE STRING "What caucusd --version says")
-set(MAINTAINER "" CACHE STRING "NAME <ADDRESS> of who makes the package")
-set(PROGRAMS "" CACHE PATH "The build folder with caucusd, caucus and web/")
+set(VERSION "" CACHE STRING "Version, as printed by caucusd --version")
+set(MAINTAINER "" CACHE STRING "Package maintainer, as NAME <EMAIL>")
+set(PROGRAMS "" CACHE PATH "Build directory containing caucusd, caucus and web/")
 project(caucus LANGUAGES C)
 
 file(REAL_PATH ../.. tree)
@@ -16,8 +16,8 @@ include(manuals.cmake)
 include("${tree}/cmake/pinned.cmake")
 
 caucus_install_manuals("${PROGRAMS}")
-# Laid out as in the source tree, so that the guides' links to these work. Links
-# to code need a clone.
+# Keep the source tree's layout, so that relative links between documents work.
+# Links to source code work only in a clone.
 foreach(file README.md CHANGELOG.md SECURITY.md deploy/README.md
              clients/javascript/README.md clients/python/README.md
              docs/screenshots/group_desk_dark.png)
@@ -30,7 +30,7 @@ install(DIRECTORY "${tree}/deploy/prometheus" "${tree}/deploy/grafana"
 
 install_licence(caucus "${tree}/LICENSE")
 install_licence(web-page "${PROGRAMS}/web/licenses.txt")
-# An installed CAF or C-Raft lacks its licence.
+# CAF and C-Raft do not install their licence files, so fetch their sources.
 caucus_fetch_source(caf "${PROJECT_BINARY_DIR}/caf")
 caucus_fetch_source(craft "${PROJECT_BINARY_DIR}/craft")
 install_licence(actor-framework "${PROJECT_BINARY_DIR}/caf/LICENSE")

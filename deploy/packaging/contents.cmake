@@ -1,8 +1,8 @@
-# Functions that put programs and libraries into a package, each with its licence.
+# Functions that add binaries, libraries and their licences to a package.
 
 set(licences "${CMAKE_INSTALL_DOCDIR}/licenses")
 
-# Sets OUT to what the command prints. Usage: read_output(OUT COMMAND...)
+# Sets OUT to the command's stdout. Usage: read_output(OUT COMMAND...)
 function(read_output out)
   execute_process(COMMAND ${ARGN} OUTPUT_VARIABLE text
                   OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
@@ -17,7 +17,7 @@ function(install_stripped_programs destination)
   endforeach()
 endfunction()
 
-# Sets OUT to the paths of all that the programs load, including the loader.
+# Sets OUT to the paths of the binaries' shared libraries and the dynamic loader.
 function(find_shared_libraries out)
   read_output(lines ldd "${PROGRAMS}/caucusd" "${PROGRAMS}/caucus")
   string(REGEX MATCHALL "/[^ \n]+ \\(0x" paths "${lines}")
@@ -56,13 +56,14 @@ function(install_licence_of path)
   set_property(GLOBAL APPEND PROPERTY debian_sources "${source}")
 endfunction()
 
-# Names the exact sources: for the LGPL, and to compare with security advisories.
+# Installs a list of the bundled Debian source packages and their versions, for
+# LGPL compliance and for checking against security advisories.
 function(install_source_list)
   get_property(sources GLOBAL PROPERTY debian_sources)
   list(REMOVE_DUPLICATES sources)
   list(SORT sources)
   list(JOIN sources "\n" lines)
   file(WRITE "${PROJECT_BINARY_DIR}/SOURCES"
-       "# The parts that come from Debian. To get one: apt-get source LINE\n${lines}\n")
+       "# Bundled Debian packages. Download a source with: apt-get source LINE\n${lines}\n")
   install(FILES "${PROJECT_BINARY_DIR}/SOURCES" DESTINATION "${licences}")
 endfunction()

@@ -1,9 +1,9 @@
-# Installs manual pages and completion for the programs in the folder PROGRAMS.
-# They are made during the installation, so that no other build pays for them.
+# Installs man pages and bash completion for the binaries in the directory PROGRAMS.
+# Both are generated at install time, to keep ordinary builds fast.
 function(caucus_install_manuals programs)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   set(out "${PROJECT_BINARY_DIR}/manuals")
-  # Made here, so that `sudo cmake --install` leaves nothing that only root can remove.
+  # Create the directories now, so that `sudo cmake --install` does not make root their owner.
   file(MAKE_DIRECTORY "${out}/man1" "${out}/completions")
   install(CODE "execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND
     [[${Python3_EXECUTABLE}]] [[${CMAKE_CURRENT_FUNCTION_LIST_DIR}/manuals.py]]

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Makes manual pages and bash completion from the programs' own --help.
+"""Generates man pages and bash completion from the binaries' --help output.
 
 Usage: manuals.py FOLDER PROGRAM... Writes FOLDER/man1/NAME.1.gz and
-FOLDER/completions/NAME. help2man cannot do this: it knows no subcommands.
+FOLDER/completions/NAME. help2man is not used because it does not support subcommands.
 """
 
 import dataclasses
@@ -45,7 +45,7 @@ def unwrap(text):
 
 
 def read_commands(program, path=()):
-    """Yields the command at `path`, and then all commands below it."""
+    """Yields the command at `path`, and then its subcommands, recursively."""
     words = [program.name, *path]
     summary, rest = run(program, *path, "--help").split("\nUsage: " + " ".join(words), 1)
     rest, _, notes = rest.partition("\nNotes:\n")
@@ -98,7 +98,7 @@ def format_manual(commands, version):
 
 
 def list_completions(command):
-    """Yields (what was typed, the words that may follow). No words: any file."""
+    """Yields (typed prefix, completions). An empty list means file name completion."""
     words = command.subcommands
     for label, _ in sum(command.sections.values(), []):
         names, _, value = label.partition(" ")
@@ -121,7 +121,7 @@ def format_completion(commands):
 
 def write(path, content):
     path.parent.mkdir(parents=True, exist_ok=True)
-    path.unlink(missing_ok=True)  # it may be root's, from `sudo cmake --install`
+    path.unlink(missing_ok=True)  # root may own the file after `sudo cmake --install`
     path.write_bytes(content)
 
 

@@ -1,5 +1,5 @@
-# Alerts for Caucus. docs/guides/monitor.md says what to do about each.
-# critical: people cannot chat now. warning: act within a working day.
+# Caucus alert rules. The runbooks are in docs/guides/monitor.md.
+# critical: users may be unable to chat. warning: act within a working day.
 
 groups:
   - name: caucus
@@ -9,7 +9,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "No node of {{ $labels.job }} answers Prometheus."
+          summary: "Prometheus cannot scrape any node of {{ $labels.job }}."
           runbook: docs/guides/monitor.md#caucusdown
 
       - alert: CaucusStatusCritical
@@ -17,7 +17,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} cannot use all shards, or there is another cluster of its name."
+          summary: "{{ $labels.instance }} has unavailable shards, or has found another cluster with the same name."
           runbook: docs/guides/monitor.md#caucusstatuscritical
 
       - alert: CaucusWritesRefused
@@ -25,7 +25,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} refuses writes, because its disk is almost full."
+          summary: "{{ $labels.instance }} is rejecting writes, because its disk is almost full."
           runbook: docs/guides/monitor.md#caucuswritesrefused
 
       - alert: CaucusDiskStalled
@@ -42,7 +42,7 @@ groups:
         for: 10m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the commands in {{ $labels.job }} fail."
+          summary: "{{ $value | humanizePercentage }} of commands in {{ $labels.job }} fail with server errors."
           runbook: docs/guides/monitor.md#caucusservererrors
 
       - alert: CaucusNotScraped
@@ -58,7 +58,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not answer Prometheus."
+          summary: "Prometheus cannot scrape {{ $labels.instance }}."
           runbook: docs/guides/monitor.md#caucusnodedown
 
       - alert: CaucusSurvivesNoFailure
@@ -66,7 +66,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "The next failure of a node may stop shards of {{ $labels.job }}."
+          summary: "{{ $labels.job }} has no fault tolerance: one more node failure may cause an outage."
           runbook: docs/guides/monitor.md#caucussurvivesnofailure
 
       - alert: CaucusStatusWarning
@@ -74,7 +74,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "The status of {{ $labels.job }} has been a warning for an hour."
+          summary: "The health status of {{ $labels.job }} has been WARNING for an hour."
           runbook: docs/guides/monitor.md#caucusstatuswarning
 
       - alert: CaucusNodeRestarting
@@ -97,7 +97,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The slowest 1% of the deliveries in {{ $labels.job }} take over {{ $value | humanizeDuration }}."
+          summary: "The p99 message delivery latency in {{ $labels.job }} is {{ $value | humanizeDuration }}."
           runbook: docs/guides/monitor.md#caucusslowdelivery
 
       - alert: CaucusOverloaded
@@ -105,7 +105,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} refuses sends, because it cannot keep up."
+          summary: "{{ $labels.instance }} is overloaded and is rejecting messages."
           runbook: docs/guides/monitor.md#caucusoverloaded
 
       - alert: CaucusSlowDisk
@@ -113,7 +113,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The slowest 1% of the log writes on {{ $labels.instance }} take over {{ $value | humanizeDuration }}."
+          summary: "The p99 Raft log write latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}."
           runbook: docs/guides/monitor.md#caucusslowdisk
 
       - alert: CaucusDiskFillingUp
@@ -132,7 +132,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of the connections that it allows."
+          summary: "{{ $labels.instance }} is at {{ $value | humanizePercentage }} of its connection limit."
           runbook: docs/guides/monitor.md#caucusmanyconnections
 
       - alert: CaucusFileStoreFailing
@@ -148,7 +148,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has less than 14 days left."
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has expired or expires within 14 days."
           runbook: docs/guides/monitor.md#caucuscertificateexpiring
 
       - alert: CaucusBackupMissing
@@ -174,7 +174,7 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.job }} gives up many push notifications."
+          summary: "Many push notifications from {{ $labels.job }} are undeliverable."
           runbook: docs/guides/monitor.md#caucuspushesfailing
 
       - alert: CaucusPurgeStuck
@@ -182,7 +182,7 @@ groups:
         for: 6h
         labels: { severity: warning }
         annotations:
-          summary: "Deleted text is still on the disk of {{ $labels.instance }}."
+          summary: "{{ $labels.instance }} has not finished purging deleted text after 6 hours."
           runbook: docs/guides/monitor.md#caucuspurgestuck
 
       - alert: CaucusInvariantBroken

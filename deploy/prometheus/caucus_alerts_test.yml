@@ -1,5 +1,5 @@
 # Run with: promtool test rules caucus_alerts_test.yml
-# Each test lists all that must fire. Its other series come close, and must not.
+# Each test lists every alert that must fire. The other input series are near misses.
 
 rule_files:
   - caucus_alerts.yml
@@ -32,7 +32,7 @@ tests:
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
 
-  - name: CaucusWritesRefused names the full node
+  - name: CaucusWritesRefused fires only for the node with a full disk
     interval: 1m
     input_series:
       - { series: 'caucus_writes_refused{job="caucus", instance="a"}', values: "1x9" }
@@ -54,7 +54,7 @@ tests:
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
 
-  - name: CaucusServerErrors ignores the clients' own mistakes
+  - name: CaucusServerErrors ignores client errors
     interval: 1m
     input_series:
       - { series: 'caucus_command_errors_total{job="caucus", instance="a", code="timeout"}', values: "0+2x30" }
@@ -77,7 +77,7 @@ tests:
         exp_samples:
           - { labels: '{}', value: 1 }
 
-  - name: CaucusNodeDown leaves a dead cluster to CaucusDown
+  - name: CaucusNodeDown does not fire when the whole cluster is down
     interval: 1m
     input_series:
       - { series: 'up{job="caucus", instance="a"}', values: "0x9" }
@@ -123,7 +123,7 @@ tests:
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
 
-  - name: CaucusLinkDown leaves a dead node to CaucusNodeDown
+  - name: CaucusLinkDown does not fire when a node is down
     interval: 1m
     input_series:
       - { series: 'caucus_link_up{job="caucus", instance="a"}', values: "0x10" }
@@ -178,7 +178,7 @@ tests:
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
 
-  - name: CaucusDiskFillingUp sees both little space and a fast fall
+  - name: CaucusDiskFillingUp fires for low and for rapidly shrinking free space
     interval: 5m
     input_series:
       - { series: 'caucus_disk_free_bytes{job="caucus", instance="a"}', values: "25x12" }
@@ -197,7 +197,7 @@ tests:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
           - { labels: '{job="caucus", instance="b"}', value: 1 }
 
-  - name: CaucusManyConnections compares with the limit
+  - name: CaucusManyConnections is relative to each node's connection limit
     interval: 1m
     input_series:
       - { series: 'caucus_connections{job="caucus", instance="a"}', values: "900x20" }
@@ -232,7 +232,7 @@ tests:
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
 
-  - name: CaucusBackupMissing remembers the backup of a node that is down
+  - name: CaucusBackupMissing counts a backup by a node that is now down
     interval: 1h
     input_series:
       - { series: 'caucus_last_backup_timestamp_seconds{job="caucus", instance="a"}', values: "0x28" }
@@ -255,7 +255,7 @@ tests:
         exp_samples:
           - { labels: '{job="caucus"}', value: 1 }
 
-  - name: CaucusPushesFailing ignores a small share
+  - name: CaucusPushesFailing ignores a low failure rate
     interval: 5m
     input_series:
       - { series: 'caucus_pushes_given_up_total{job="caucus", instance="a"}', values: "0+5x12" }
@@ -268,7 +268,7 @@ tests:
         exp_samples:
           - { labels: '{job="caucus"}', value: 1 }
 
-  - name: CaucusPurgeStuck gives a purge some hours
+  - name: CaucusPurgeStuck ignores a purge that takes a few hours
     interval: 5m
     input_series:
       - { series: 'caucus_purge_pending_shards{job="caucus", instance="a"}', values: "2x80" }
@@ -290,7 +290,7 @@ tests:
         exp_samples:
           - { labels: '{job="caucus", instance="a"}', value: 1 }
 
-  - name: CaucusUpgradeUnfinished leaves three days to go back
+  - name: CaucusUpgradeUnfinished allows three days for a rollback
     interval: 5m
     input_series:
       - { series: 'caucus_supported_cluster_version{job="caucus", instance="a"}', values: "3x880" }

@@ -13,7 +13,7 @@ alerting:
         - targets: ["127.0.0.1:9093"]
 
 scrape_configs:
-  # One job for each cluster. Its name must begin with "caucus".
+  # One job per cluster. The alert rules require a name that starts with "caucus".
   - job_name: caucus
     # Use https if the token would cross a network that you do not trust.
     scheme: http

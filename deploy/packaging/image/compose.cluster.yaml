@@ -1,4 +1,4 @@
-# Three nodes of Caucus on one machine, at http://127.0.0.1:8081, 8082 and 8083.
+# A three-node Caucus cluster on one machine, at http://127.0.0.1:8081, 8082 and 8083.
 # See docs/guides/containers.md.
 #
 #   export COMPOSE_FILE=compose.cluster.yaml

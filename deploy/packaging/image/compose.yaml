@@ -1,4 +1,4 @@
-# One node of Caucus, at http://127.0.0.1:8080. See docs/guides/containers.md.
+# A single Caucus node at http://127.0.0.1:8080. See docs/guides/containers.md.
 #
 #   docker compose up -d
 #   docker compose logs -f    # shows the setup link
@@ -6,7 +6,7 @@ services:
   caucus:
     image: localhost/caucus:${CAUCUS_VERSION:-latest}
     restart: unless-stopped
-    # Only for this machine. Other people need a proxy with HTTPS in front.
+    # Published on loopback only. For remote access, add an HTTPS reverse proxy.
     ports: ["127.0.0.1:8080:8080"]
     environment:
       CAUCUS_CLIENT_URL: ${CAUCUS_CLIENT_URL:-http://127.0.0.1:8080}
@@ -19,11 +19,11 @@ services:
     cap_drop: [ALL]
     security_opt: [no-new-privileges]
 
-# A fixed range, so that the node need not trust all private networks.
+# A fixed subnet keeps CAUCUS_TRUSTED_PROXY narrow.
 networks:
   default:
     ipam:
-      # Podman adds this option, and docker-compose 1 refuses a network that differs.
+      # Podman adds this option, and docker-compose 1 rejects a network whose options differ.
       options: { driver: host-local }
       config:
         - subnet: ${CAUCUS_SUBNET:-172.30.87.0/29}

@@ -1,6 +1,6 @@
-// bin/PROGRAM of the tarball: runs libexec/PROGRAM with the tarball's own
-// loader and libraries. The kernel cannot find a loader relative to a program,
-// and a script would need a shell.
+// The tarball's bin/PROGRAM: runs libexec/PROGRAM with the bundled dynamic
+// loader and libraries. A launcher is needed because an ELF interpreter path
+// cannot be relative to the binary, and a script would require a shell.
 #define _GNU_SOURCE
 #include <sys/auxv.h>
 
@@ -21,18 +21,18 @@ static char* join(const char* first, const char* second) {
   return text;
 }
 
-/// Returns the folder above bin/. Works without /proc too.
+/// Returns the installation prefix (the parent of bin/), even without /proc.
 static const char* find_prefix(void) {
   char* self = realpath("/proc/self/exe", NULL);
   if (self == NULL)
     self = realpath((const char*)getauxval(AT_EXECFN), NULL);
   if (self == NULL)
-    err(cannot_run, "cannot find its own folder");
+    err(cannot_run, "cannot find the installation directory");
   return dirname(dirname(self));
 }
 
-/// Our libraries know only Debian's path. Prefers the system's authorities,
-/// because the operator keeps those up to date.
+/// Returns the CA bundle's path, because the bundled libraries look only in
+/// Debian's location. Prefers the system's bundle, which receives updates.
 static const char* find_authorities(const char* prefix) {
   static const char* const bundles[] = {
     "/etc/ssl/certs/ca-certificates.crt", // Debian, Ubuntu, Arch, Alpine

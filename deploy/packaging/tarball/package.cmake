@@ -1,4 +1,4 @@
-# The tarball brings everything that the programs need except the kernel.
+# The self-contained tarball, which depends only on the kernel.
 set(CPACK_GENERATOR TGZ) # scripts/package/tarball.sh turns it into xz
 set(CPACK_PACKAGE_FILE_NAME "caucus-${VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR}")
 
@@ -16,11 +16,11 @@ foreach(name caucusd caucus)
   target_compile_options(launch_${name} PRIVATE -Os -Wall -Wextra)
   target_link_options(launch_${name} PRIVATE -static -s)
   install(PROGRAMS $<TARGET_FILE:launch_${name}> TYPE BIN RENAME ${name})
-  # ps and top show the loader's file name.
+  # Name each copy of the loader after its binary, because ps and top show that name.
   install(PROGRAMS "${loader}" DESTINATION lib/loader RENAME ${name})
 endforeach()
 
-# Not /etc/ssl/certs, which also has the private authorities of this machine.
+# Use Mozilla's CA list: /etc/ssl/certs may include the build machine's private CAs.
 set(mozilla /usr/share/ca-certificates/mozilla)
 file(GLOB authorities "${mozilla}/*.crt")
 read_output(bundle awk 1 ${authorities})
@@ -28,12 +28,12 @@ file(WRITE "${PROJECT_BINARY_DIR}/ca-certificates.crt" "${bundle}\n")
 install(FILES "${PROJECT_BINARY_DIR}/ca-certificates.crt" DESTINATION share/caucus)
 install_licence_of("${mozilla}")
 
-# For quiet hours, on a system without time zones.
+# Time zone data for users' quiet hours, in case the system has none.
 install(DIRECTORY /usr/share/zoneinfo DESTINATION share
         REGEX "/(posix|right|localtime)$" EXCLUDE)
 install_licence_of(/usr/share/zoneinfo/tzdata.zi)
 
-# For `caucus chat`: the widths of characters, and the common terminals.
+# Character widths and common terminfo entries, for `caucus chat`.
 install(FILES /usr/lib/locale/C.utf8/LC_CTYPE DESTINATION lib/locale/C.utf8)
 foreach(terminal l/linux s/screen s/screen-256color t/tmux t/tmux-256color
                  v/vt100 x/xterm x/xterm-256color)
@@ -43,5 +43,5 @@ foreach(terminal l/linux s/screen s/screen-256color t/tmux t/tmux-256color
   install(FILES "${file_of_${terminal}}" DESTINATION share/terminfo/${letter})
 endforeach()
 
-# Debian's copyright files refer to these.
+# Debian's copyright files refer to these licence texts.
 install(DIRECTORY /usr/share/common-licenses DESTINATION "${licences}")

@@ -1,4 +1,4 @@
-# Each shard has three copies, so two missing pods may be a majority.
+# Each shard has three replicas, so evicting two pods could break its quorum.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

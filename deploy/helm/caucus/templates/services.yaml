@@ -1,4 +1,4 @@
-# For clients: the pods that are ready.
+# Client traffic, routed to ready pods only.
 apiVersion: v1
 kind: Service
 metadata:
@@ -9,7 +9,7 @@ spec:
   ports:
     - {name: http, port: 8080, targetPort: http}
 ---
-# For nodes: all pods, because none is ready before it has found the others.
+# Peer discovery. Includes unready pods, because a pod needs its peers to become ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,5 +1,5 @@
 {{- if lt (int .Values.replicas) 3 }}
-{{- fail "replicas must be at least 3: fewer nodes survive no failure" }}
+{{- fail "replicas must be at least 3: a smaller cluster has no fault tolerance" }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -9,7 +9,7 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ .Release.Name }}-nodes
-  # The first pod cannot become ready alone. Updates still go one by one.
+  # The first pod cannot become ready without its peers. Updates are still rolling.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{ include "caucus.labels" . }}
@@ -18,7 +18,7 @@ spec:
       labels: {{ include "caucus.labels" . }}
     spec:
       automountServiceAccountToken: false
-      # Variables such as CAUCUS_PORT would look like options.
+      # caucusd would mistake injected variables such as CAUCUS_PORT for options.
       enableServiceLinks: false
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
@@ -28,7 +28,7 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
-        # Otherwise each start would open the node's keys to the group.
+        # Otherwise every pod start would make the node's key files group-readable.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       topologySpreadConstraints:
@@ -50,10 +50,10 @@ spec:
           image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.Version }}
           args:
             - --cluster-secret-file=/etc/caucus/secret
-            # All pods, so that two halves cannot found two clusters.
+            # Wait for all pods, so that a partition cannot bootstrap two clusters.
             - --bootstrap-expect={{ .Values.replicas }}
             - --discovery-dns={{ .Release.Name }}-nodes:7600
-            # A pod keeps its name, but not its IP address.
+            # Advertise the DNS name, because a pod's IP address can change.
             - --cluster-advertise=$(POD_NAME).{{ .Release.Name }}-nodes:7600
             {{- range $name, $values := .Values.options }}
             {{- range kindIs "slice" $values | ternary $values (list $values) }}
@@ -65,7 +65,7 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
-            # Kubernetes 1.35 copies this label from the machine. Empty: no zone.
+            # Kubernetes 1.35 copies this label from the Node. If empty, no zone is set.
             - name: CAUCUS_ZONE
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
@@ -73,7 +73,7 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
             - {name: cluster, containerPort: 7600}
-          # A large store may take minutes to open.
+          # A large database may take minutes to open.
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 2
