@@ -24,7 +24,7 @@ const blocksOf = (guide, heading) =>
   ].map(block => block[1].split("\n"));
 
 const [makeSecret, config, setUp] = blocksOf("cluster.md", "Three machines");
-const [makeNewSecret, ...rounds] = blocksOf("secrets.md", "The cluster's secret").slice(0, 4);
+const [makeNewSecret, ...rounds] = blocksOf("secrets.md", "Cluster secret").slice(0, 4);
 
 const shell = (cwd, line) =>
   execFileSync("sh", ["-ec", line], { cwd, env: { PATH: `${dirname(binary)}:${process.env.PATH}` } });

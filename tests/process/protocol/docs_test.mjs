@@ -3,10 +3,11 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { issueCertificate } from "../lib/certs.mjs";
 import { binary, Node, run, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
@@ -128,6 +129,32 @@ test("the reference has every option", async () => {
     options.filter(option => !page.includes(`\`${option}\``)),
     [],
   );
+});
+
+test("the production configuration passes --check-config, for a cluster and for a single node", async t => {
+  const dir = tempDir();
+  t.after(() => rmSync(dir, { recursive: true }));
+  const guide = read("docs/guides/production.md")
+    .replace(/\/(etc|var\/lib)\/caucus/g, dir)
+    .replaceAll("= 0.0.0.0:", "= 127.0.0.1:");
+  const firstBlock = language => guide.split(`\`\`\`${language}\n`)[1].split("\n```")[0];
+  execFileSync("sh", ["-ec", firstBlock("sh")], { cwd: dir });
+  issueCertificate(dir, "cert");
+  renameSync(join(dir, "cert.key"), join(dir, "key.pem"));
+
+  const cluster = firstBlock("ini").split("\n");
+  const single = new Set(cluster);
+  for (const line of firstBlock("diff").split("\n")) {
+    if (line.startsWith("+")) single.add(line.slice(1));
+    else assert(single.delete(line.slice(1)), `not in the cluster's configuration: ${line}`);
+  }
+  for (const lines of [cluster, [...single]]) {
+    const file = join(dir, "caucus.conf");
+    writeFileSync(file, `${lines.join("\n")}\n`);
+    const { code, stdout, stderr } = await run(["--config", file, "--check-config"]);
+    assert.deepEqual({ code, stderr }, { code: 0, stderr: "" });
+    assert.match(stdout, /configuration is valid/);
+  }
 });
 
 test("the reference has every metric", async () => {
