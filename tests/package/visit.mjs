@@ -1,8 +1,8 @@
-// People visit an installed server, through the installed npm package.
-// ./dev check package runs this in a project of its own.
+// Smoke-tests an installed server through the installed npm package. ./dev check package runs this
+// script in a fresh project.
 //
 //   visit.mjs first SETUP_LINK   Ann becomes the operator, invites Bob, and sends a file
-//   visit.mjs again URL          Bob finds her message and its file, and answers
+//   visit.mjs again URL          Bob finds her message and its file, and replies
 import assert from "node:assert/strict";
 import { CaucusClient, login, register } from "caucus-chat";
 import WebSocket from "ws";

@@ -1,4 +1,4 @@
-"""Ann, whom visit.mjs has registered, chats through the installed wheel.
+"""Smoke-tests the installed Python wheel by chatting as Ann, whom visit.mjs has registered.
 
 Usage: visit.py URL
 """

@@ -1,5 +1,5 @@
-// /admin: people, keys, webhooks and the cluster. The tests tell one story on
-// one node, because a page costs more than its test.
+// Tests /admin: users, API keys, webhooks and cluster status. The tests share one node and depend
+// on each other, because opening a browser page costs more than a test.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -12,7 +12,8 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const limit = { timeout: LIMIT_MS };
 
-/** A day with a quiet night, a gap, and a node that is away for the last hour. */
+/** Fake statistics for one day, with low traffic at night, a gap, and a node that is down for the
+ * last hour. */
 function madeUpDay() {
   const points = Array.from({ length: 360 }, (_, i) => {
     const load = Math.max(0, 0.7 - Math.cos(i / 48) + Math.sin(i * i) / 8);
@@ -31,7 +32,7 @@ function madeUpDay() {
   return { node: 1, step_s: 240, points };
 }
 
-withNode("the page for admins", scene => {
+withNode("the admin console", scene => {
   let base, olga, zoe, page;
   const press = (name, within = page) => within.getByRole("button", { name, exact: true }).click();
   const confirm = name => press(name, page.getByRole("dialog"));
@@ -44,7 +45,7 @@ withNode("the page for admins", scene => {
     await page.getByRole("menu").getByText(item, { exact: true }).click();
   }
 
-  it("opens from the menu, and finds people", limit, async () => {
+  it("opens from the menu, and finds users", limit, async () => {
     base = scene.node.url.slice(0, -1);
     for (const [user, name] of [
       ["zoe", "Zoë Adler"],
@@ -65,7 +66,7 @@ withNode("the page for admins", scene => {
     await page.getByLabel("Search people").fill("");
   });
 
-  it("shows a member nothing, and an admin nothing of operators", limit, async () => {
+  it("shows nothing to a member, and no operator features to an admin", limit, async () => {
     zoe = await Person.arrive(scene.browser, `${base}/admin#keys`, "zoe");
     await zoe.knock(PASSWORD);
     await zoe.page.getByText("This page is for the admins").waitFor();
@@ -78,7 +79,7 @@ withNode("the page for admins", scene => {
     assert.equal(await rowOf(olga.name, zoe.page).getByRole("button").count(), 0);
   });
 
-  it("makes an operator, ends sessions, and disables", limit, async () => {
+  it("promotes a user to operator, revokes sessions, and disables an account", limit, async () => {
     await choose("zoe", "Operator");
     await confirm("Change role");
     await rowOf("zoe").getByText("operator").waitFor();
@@ -92,7 +93,7 @@ withNode("the page for admins", scene => {
     await zoe.page.getByText("Your session has ended").waitFor();
   });
 
-  it("makes a reset link", limit, async () => {
+  it("creates a password reset link", limit, async () => {
     await choose("ben", "Reset password");
     const link = await page.getByRole("dialog").getByRole("textbox").inputValue();
     await checkScreen(page, "admin_reset");
@@ -112,7 +113,7 @@ withNode("the page for admins", scene => {
     assert.equal((await logIn("ida")).user, "ida");
   });
 
-  it("makes a key, and revokes what it has made", limit, async () => {
+  it("creates an API key, and revokes what was created with the key", limit, async () => {
     await openTab("API keys");
     await page.getByLabel("Name").fill("billing");
     await press("Create key");
@@ -141,7 +142,7 @@ withNode("the page for admins", scene => {
     await page.getByText("No webhooks yet.").waitFor();
   });
 
-  it("draws curves, which the keyboard can read", limit, async () => {
+  it("draws charts that are keyboard accessible", limit, async () => {
     const nodes = page.getByRole("slider", { name: "Nodes up" });
     const shows = (title, value) => page.locator(`[aria-label^="${title}"][aria-valuetext^="${value} at"]`).waitFor();
     await openTab("Activity");

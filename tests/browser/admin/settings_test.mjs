@@ -1,4 +1,4 @@
-// /admin: the settings of the whole server.
+// Tests the server settings in /admin.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -10,13 +10,13 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 const limit = { timeout: LIMIT_MS };
 
 withNode(
-  "the tab with the settings",
+  "the settings tab",
   scene => {
     let page;
     const button = name => page.getByRole("button", { name, exact: true });
     const shows = text => page.getByText(text).waitFor();
 
-    it("changes a setting, but none that an option fixes", limit, async () => {
+    it("changes a setting, unless a command-line option overrides it", limit, async () => {
       const olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga.berg");
       ({ page } = olga);
       await olga.createAccount("Olga Berg");
@@ -42,7 +42,7 @@ withNode(
       await shows("keep-messages: 180d");
     });
 
-    it("takes a key file", limit, async () => {
+    it("accepts a key file", limit, async () => {
       await button("Change jwt-issuer").click();
       await page.getByLabel("Value").fill("issuer=shop,secret=FILE");
       await page

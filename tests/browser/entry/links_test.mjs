@@ -1,5 +1,5 @@
-// The screens of the setup link, of invite links and of reset links. The tests
-// tell one story on one node, because a page costs more than its test.
+// Tests the screens for setup links, invite links and password reset links. The tests share one
+// node and depend on each other, because opening a browser page costs more than a test.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -13,7 +13,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const limit = { timeout: LIMIT_MS };
 
-withNode("the links that let people in", scene => {
+withNode("setup, invite and reset links", scene => {
   let base, operator, olga, zoe, expiring, used;
   const ask = (op, fields) => command(base, operator, op, fields);
   const press = ({ page }, name) => page.getByRole("button", { name, exact: true }).click();
@@ -29,7 +29,7 @@ withNode("the links that let people in", scene => {
     return ask("invite.create", { conv, ...fields });
   }
 
-  it("the setup link makes an operator, once", limit, async () => {
+  it("the setup link creates an operator, once", limit, async () => {
     base = scene.node.url.slice(0, -1);
     const link = await scene.node.setupLink();
     olga = await Person.arrive(scene.browser, base, "olga.berg");
@@ -51,14 +51,14 @@ withNode("the links that let people in", scene => {
     await checkScreen(zoe.page, "login");
   });
 
-  it("a name logs in as the username that was suggested for it", limit, async () => {
+  it("a user can log in with the display name from which the username was suggested", limit, async () => {
     const phone = await Person.arrive(scene.browser, base, "Olga Berg");
     await phone.logIn();
     await phone.page.locator(".me-name", { hasText: "Olga Berg" }).waitFor();
     await phone.leave();
   });
 
-  it("an invite link registers a person, but never under a taken name", limit, async () => {
+  it("an invite link registers a user, but never under a taken name", limit, async () => {
     used = await inviteTo("Chess", { max_uses: 1 });
     await open(zoe, `#i=${used.code}`, "Join Chess");
     const { page } = zoe;
@@ -74,7 +74,7 @@ withNode("the links that let people in", scene => {
     assert.equal((await ask("user.info", { user: "zoe" })).name, "Zoë Lind");
   });
 
-  it("an invite link asks a person who is logged in", limit, async () => {
+  it("an invite link asks a logged-in user for confirmation", limit, async () => {
     const { code } = await inviteTo("Go");
     await open(zoe, `#i=${code}`, "Join Go");
     await checkScreen(zoe.page, "invite_logged_in");
@@ -114,7 +114,7 @@ withNode("the links that let people in", scene => {
     await zoe.connected();
   });
 
-  it("a reset link works once, and all devices learn who made it", limit, async () => {
+  it("a reset link works once, and all devices show who created it", limit, async () => {
     const hash = `#reset=${(await ask("user.reset", { user: "zoe" })).code}`;
     await open(olga, hash, "This link is for zoe");
     const phone = await Person.arrive(scene.browser, `${base}/${hash}`, "zoe");
@@ -133,7 +133,7 @@ withNode("the links that let people in", scene => {
     await scene.leave(phone, olga);
   });
 
-  it("an invite link lets a person log in whose session has ended", limit, async () => {
+  it("an invite link lets a user with an ended session log in", limit, async () => {
     await open(zoe, `#i=${(await inviteTo("Bridge")).code}`, "Join Bridge");
     await zoe.page.reload();
     await zoe.page.getByRole("tab", { name: "Log in" }).click();
@@ -141,7 +141,7 @@ withNode("the links that let people in", scene => {
     await isIn(zoe, "Bridge");
   });
 
-  it("a person who was logged out before a reset learns who made it", limit, async () => {
+  it("a user who was logged out before a password reset sees who reset it", limit, async () => {
     await ask("user.logout", { user: "zoe" });
     await zoe.page.getByText("Your session has ended").waitFor();
     const { code } = await ask("user.reset", { user: "zoe" });

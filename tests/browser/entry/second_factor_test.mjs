@@ -1,5 +1,5 @@
-// The screens of the second factor. The tests tell one story on one node, because a page costs
-// more than its test.
+// Tests the 2FA screens. The tests share one node and depend on each other, because opening a
+// browser page costs more than a test.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -13,7 +13,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const limit = { timeout: LIMIT_MS };
 
-withNode("a second factor", scene => {
+withNode("two-factor authentication", scene => {
   let base, olga, zoe, operate;
   const dialogOf = ({ page }) => page.getByRole("dialog");
   const press = (person, name) => dialogOf(person).getByRole("button", { name, exact: true }).click();
@@ -93,7 +93,7 @@ withNode("a second factor", scene => {
     await zoe.connected();
   });
 
-  it("is taken off by an operator, and turned off by its owner", limit, async () => {
+  it("is reset by an operator, and turned off by its owner", limit, async () => {
     await operate("PUT", "admin/settings/second-factor", { value: "optional" });
     await olga.page.goto(`${base}/admin`);
     const badge = olga.page.locator('li[data-user="zoe"]').getByText("2FA");

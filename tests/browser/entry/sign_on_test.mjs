@@ -1,5 +1,5 @@
-// Single sign-on with a real provider and a cluster of two nodes. The first node
-// is behind a proxy with a path.
+// Tests SSO with a real OpenID Connect provider and a two-node cluster. The first node is behind a
+// reverse proxy with a path prefix.
 
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -37,14 +37,15 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   const ask = (op, fields) => command(first.http, operator, op, fields);
   const start = node => startSignOn(node.http, { redirect_uri: proxy.url }, fetch);
 
-  /** Starts at one node, and ends at another. */
+  /** Starts the SSO flow on the node `from` and completes it on the node `to`. */
   async function signOn(sub, claims, [from, to] = [first, second]) {
     provider.people.set(sub, claims);
     const { url, attempt } = await start(from);
     return finishSignOn(to.http, { attempt, url: await provider.confirm(url, sub) }, fetch);
   }
 
-  /** The provider's pages would load a font from the internet. */
+  /** Opens the web client with requests intercepted, because the provider's pages would load a font
+   * from the internet. */
   const arrive = (address, base = proxy.url) =>
     Person.arrive(browser, base + address, "visitor", {
       serviceWorkers: "allow",
@@ -113,7 +114,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await ben.leave();
   });
 
-  it("re-authenticates an admin at the provider, and a logout ends both logins", async () => {
+  it("re-authenticates an admin at the provider, and a logout ends both sessions", async () => {
     provider.people.set("ada", { preferred_username: "ada", groups: ["staff"] });
     const ada = await arrive("");
     await button(ada.page).click();
@@ -140,7 +141,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await ada.leave();
   });
 
-  it("keeps an account with its person, whatever the claims say", async () => {
+  it("keeps an account tied to the same identity when the claims change", async () => {
     const idOf = async (sub, name) => (await signOn(sub, { preferred_username: name })).user;
     await ask("user.put", { user: "imported" });
     assert.deepEqual(
@@ -150,7 +151,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await assert.rejects(idOf("5", "imported"), /like imported exists/);
   });
 
-  it("gives and takes the role admin, and refuses a disabled person", async () => {
+  it("grants and revokes the admin role, and rejects a disabled user", async () => {
     for (const [groups, role] of [
       [["x", "staff"], "admin"],
       [undefined, "member"],
@@ -169,7 +170,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
       await until(`${line}`, () => line.test(second.said));
   });
 
-  it("takes a code once and with its verifier, for a session of a week", async () => {
+  it("accepts a code once and only with its PKCE verifier, for a one-week session", async () => {
     const { url: loginUrl, attempt } = await start(first);
     const url = await provider.confirm(loginUrl, "1");
     const finish = change => finishSignOn(first.http, { url, attempt: { ...attempt, ...change } }, fetch);
@@ -216,7 +217,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     for (const name of ["Dan", "olga"]) await assert.rejects(enter("8", name), /uses a different login method/);
   });
 
-  it("shows why a login is refused, and takes a link for one person", async t => {
+  it("shows why a login is rejected, and accepts a single-use link", async t => {
     const node = await Node.start({
       port: invitingPort,
       args: ["--oidc", `issuer=${provider.issuer},client_id=public,label=Example,invite=true`],

@@ -1,5 +1,5 @@
-// The story of docs/guides/team_chat.md: ten people on a new server, from its
-// first link to a reply. They use nothing but the page.
+// Follows docs/guides/team_chat.md: ten users on a new server get from the setup link to a reply,
+// using only the web client.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -23,7 +23,7 @@ const GUESTS = [
 const QUESTION = "Who brings the boards on Friday?";
 const ANSWER = "I do, and two clocks.";
 
-/** Returns the link that leads into the new group. */
+/** Creates a group and returns its invite link. */
 async function foundGroup({ page }, title) {
   const press = name => page.getByRole("button", { name, exact: true }).click();
   await press("Create a group");
@@ -37,7 +37,7 @@ async function foundGroup({ page }, title) {
   return link;
 }
 
-it("ten people get from the first link to a reply", { timeout: LIMIT_MS }, async t => {
+it("ten users get from the setup link to a reply", { timeout: LIMIT_MS }, async t => {
   const node = await Node.start({ args: ["--registration", "invite"] });
   t.after(() => node.remove());
   const browser = await launchBrowser();

@@ -1,4 +1,4 @@
-// examples/marketplace, started by its own script, with a model that this test plays.
+// Starts examples/marketplace with its own script, and tests it against a fake language model.
 
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
@@ -26,7 +26,7 @@ async function write(person, text) {
   await chatOf(person).locator("#composer").press("Enter");
 }
 
-/** Runs in the page. Returns a PNG in base64. */
+/** Runs in the browser. Returns a PNG in base64. */
 function drawBicycle() {
   const canvas = document.createElement("canvas");
   const pen = Object.assign(canvas.getContext("2d"), { fillStyle: "#fdf6e9", lineWidth: 5, lineJoin: "round" });
@@ -66,7 +66,7 @@ describe("examples/marketplace", { timeout: LIMIT_MS }, () => {
     assert.equal(status, 0, `${stdout}`);
   });
 
-  it("shows names, unread messages, and a picture", async () => {
+  it("shows names, unread messages, and an image", async () => {
     await open(ann, "Red racing bike");
     await chatOf(ann)
       .locator(".chat input[type=file]")
@@ -85,7 +85,7 @@ describe("examples/marketplace", { timeout: LIMIT_MS }, () => {
     await sees(ann, /Sam's Bicycles.*new tyres/);
   });
 
-  it("removes an address, and says why it refuses a message", async () => {
+  it("removes an address, and says why it rejects a message", async () => {
     await write(ann, "Write to ann@example.org");
     for (const person of [ann, sam]) await sees(person, "Write to [address removed]");
     await write(ann, "What is your IBAN?");
@@ -117,7 +117,7 @@ describe("examples/marketplace", { timeout: LIMIT_MS }, () => {
     await ann.leave();
   });
 
-  it("gives a buyer a token that is good for nothing else", async () => {
+  it("gives a buyer a token that permits nothing else", async () => {
     const base = await (await fetch(`${url}/chat-server`)).text();
     const { token } = await (await fetch(`${url}/chat-token?user=ann`, { method: "POST" })).json();
     const conv = "a:order-1234";

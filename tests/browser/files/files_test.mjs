@@ -1,4 +1,4 @@
-// Pictures and files, in Chromium with a real node.
+// Tests images and files, in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -13,7 +13,7 @@ const pdf = (name, size) => ({ name, mimeType: "application/pdf", buffer: Buffer
 
 const readImage = name => readFile(new URL(`images/${name}`, import.meta.url));
 
-/** Holds back requests until the function that it returns is called. */
+/** Delays matching requests. Returns a function that releases them. */
 async function hold(page, url, isHeld = () => true) {
   let release;
   const released = new Promise(resolve => {
@@ -36,7 +36,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     return { conv, ann, page: ann.page };
   }
 
-  /** The first file of the newest message, as Ben gets it. */
+  /** Fetches the first attachment of the latest message as Ben. */
   async function receive(conv) {
     const {
       seq,
@@ -68,7 +68,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     assert.deepEqual((await benOverHttp().fileLinks([id])).links, []);
   });
 
-  it("a pasted photo has its size at once, and camera data only as an original", async () => {
+  it("a pasted photo has its dimensions at once, and keeps EXIF data only if sent as an original", async () => {
     const { conv, ann, page } = await openGroup();
     const photo = await makePhoto(page, "tower.jpg", { orientation: 6 });
     const release = await hold(page, "**/api/v1/files/*");
@@ -99,7 +99,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     assert.deepEqual((await receive(conv)).bytes, photo.buffer);
   });
 
-  it("animated images keep their frames, but not their camera data", async () => {
+  it("animated images keep their frames, but not their EXIF data", async () => {
     const { conv, ann, page } = await openGroup();
     for (const format of ["webp", "png", "avif"]) {
       const [name, mimeType] = [`animated.${format}`, `image/${format}`];
@@ -185,7 +185,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     assert.deepEqual(await readFile(await saved.path()), map.buffer);
   });
 
-  it("an upload says that it waits while the store is away", async () => {
+  it("an upload shows that it is waiting while the file store is unavailable", async () => {
     const { ann, page } = await openGroup();
     let isAway = true;
     await page.route("**/api/v1/uploads/*", route => (isAway ? route.fulfill({ status: 503 }) : route.continue()));
@@ -196,7 +196,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     await ann.seesExactly(["the map"]);
   });
 
-  it("pictures open large until they are deleted, and a reaction stops no player", async () => {
+  it("images open in the viewer until they are deleted, and a reaction does not interrupt playback", async () => {
     const { conv, page } = await openGroup();
     const ben = benOverHttp();
     const upload = async hue => ({
@@ -233,7 +233,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     await checkScreen(page, "files-messages");
   });
 
-  it("a picture shows in a quote, a thread, the pins and a report", async () => {
+  it("an image shows in a quote, a thread, the pins and a report", async () => {
     const { conv, ann, page } = await openGroup();
     await chooseFiles(page, [await makePhoto(page)]);
     await ann.write("the view");
@@ -260,7 +260,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     await page.waitForFunction(() => !document.querySelector(".quote img"));
   });
 
-  it("people and groups get a picture, which others see", async () => {
+  it("users and groups get an avatar, which others see", async () => {
     const { conv, ann, page } = await openGroup();
     await club.say("ann", conv, "hello");
     const ben = await club.visit("ben", `#/c/${encodeURIComponent(conv)}`);
@@ -285,7 +285,7 @@ withClub("files", ["--max-file", "2MB"], club => {
 });
 
 withClub("a server without files and search", ["--max-file", "0", "--search", "off"], club => {
-  it("has no paper clip, and says so to whoever pastes or searches", async () => {
+  it("hides the attach button, and shows an explanation on paste or search", async () => {
     const conv = await club.group("ann", "Hiking");
     const { page } = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`);
     await giveFile(page.locator("#composer"), "paste", pdf("map.pdf", 99));

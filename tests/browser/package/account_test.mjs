@@ -1,5 +1,4 @@
-// Checks the HTTP requests of the client with a fake `fetch`, and the command
-// that each method of the client sends.
+// Tests the SDK's HTTP requests with a fake `fetch`, and the command that each SDK method sends.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -10,8 +9,8 @@ import { settled } from "../support/fake_timers.mjs";
 
 const BASE = "http://node:8080";
 
-/** Returns a fake `fetch` that answers `status` and `answer`, and its
- * requests. */
+/** Returns a fake `fetch` that responds with `status` and `answer`, and the list of requests that
+ * it records. */
 function listener(status, answer) {
   const heard = [];
   const fetch = async (url, { method, headers, body }) => {
@@ -78,7 +77,7 @@ describe("a token", () => {
     assert.equal(node.heard.findLast(({ op }) => op === "hello").token, "new");
   });
 
-  it("can be replaced after the node has refused it", async () => {
+  it("can be replaced after the node has rejected it", async () => {
     const node = oneConversation();
     const { client } = await connected(node);
     let told = 0;

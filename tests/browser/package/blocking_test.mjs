@@ -1,4 +1,4 @@
-// No command may ever block a client, whatever the node does with it.
+// Tests that no single command can block the SDK's send queue, however the server handles it.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -18,8 +18,8 @@ function twoConversations() {
 
 const textsOf = (node, conv = "c") => node.conversations.get(conv).log.map(({ body }) => body.text);
 
-/** Refuses every frame that contains `text`, like a node that cannot read it:
- * with one error for the whole frame, without a `rid`. */
+/** Makes the fake node reject every frame that contains `text` as unparsable: one error for the
+ * whole frame, without a `rid`. */
 function refuseFramesWith(node, text) {
   const { WebSocket } = node;
   node.refused = 0;
@@ -32,7 +32,7 @@ function refuseFramesWith(node, text) {
   };
 }
 
-describe("what is sent", () => {
+describe("outgoing data", () => {
   it("has no unpaired surrogates", () => {
     for (const [value, expected] of [
       ["\ud83d", "\ufffd"],
@@ -56,7 +56,7 @@ describe("what is sent", () => {
     assert.deepEqual(textsOf(node), ["half \ufffd", "whole"]);
   });
 
-  it("is refused at once if it cannot be written as JSON", async () => {
+  it("is rejected at once if it cannot be written as JSON", async () => {
     const node = oneConversation();
     const { client } = await connected(node);
     await assert.rejects(client.send("c", { text: 1n }), TypeError);
@@ -66,8 +66,8 @@ describe("what is sent", () => {
   });
 });
 
-describe("a frame that the node cannot read", () => {
-  it("gives up its command if there was only one, and later ones follow", async () => {
+describe("a frame that the node cannot parse", () => {
+  it("fails its command if it had only one, and later commands are sent", async () => {
     const node = oneConversation();
     refuseFramesWith(node, "poison");
     const { client, timers } = await connected(node);
@@ -101,7 +101,7 @@ describe("a frame that the node cannot read", () => {
     assert.equal(node.opened.length, 1, "on the same connection");
   });
 
-  it("can have the cursor: then the client lists the conversations again", async () => {
+  it("makes the client list the conversations again if it contained the cursor", async () => {
     const node = oneConversation(1);
     refuseFramesWith(node, '"cursor"');
     const { client, timers } = await connected(node);
@@ -114,7 +114,7 @@ describe("a frame that the node cannot read", () => {
   });
 });
 
-it("a page of sync is not requested again if the node fails with it", async () => {
+it("a sync page that makes the node fail is not requested again", async () => {
   const node = oneConversation(1);
   const { client, timers } = await connected(node);
   node.intercept = ({ op, rid }, socket) =>
@@ -125,7 +125,7 @@ it("a page of sync is not requested again if the node fails with it", async () =
 });
 
 describe("a message that the node never answers", () => {
-  it("is given up, while other messages are sent", async () => {
+  it("fails, while other messages are sent", async () => {
     const node = twoConversations();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, body }) => op === "msg.send" && body.text === "poison";
@@ -151,7 +151,7 @@ describe("a message that the node never answers", () => {
   });
 });
 
-describe("a message at which the connection breaks", () => {
+describe("a message that breaks the connection", () => {
   it("is sent last, so that the others arrive", async () => {
     const node = twoConversations();
     const { client, timers } = await connected(node);
@@ -163,7 +163,7 @@ describe("a message at which the connection breaks", () => {
     assert.ok(node.opened.length < 15, "less and less often");
   });
 
-  it("is given up if the close code says that the node cannot read it", async () => {
+  it("fails if the close code says that the node cannot parse it", async () => {
     const node = twoConversations();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, body }) => op === "msg.send" && body.text === "poison" && (node.drop(1009), true);
@@ -182,8 +182,7 @@ describe("a message at which the connection breaks", () => {
 });
 
 describe("an error for a message", () => {
-  /** Sends a message that is always refused with `err`, and another one after
-   * it. */
+  /** Sends a message that is always rejected with `err`, and another one after it. */
   async function refused(err) {
     const node = oneConversation();
     const { client, timers } = await connected(node);
@@ -195,7 +194,7 @@ describe("an error for a message", () => {
     return { node, client, timers, entry };
   }
 
-  it("that is final gives the message up", async () => {
+  it("that is permanent fails the message", async () => {
     for (const code of [
       "bad_request",
       "unknown_op",
@@ -224,10 +223,10 @@ describe("an error for a message", () => {
     }
   });
 
-  it("that is temporary holds nothing up once the message is gone", async () => {
+  it("that is temporary stops blocking the queue once the message has left it", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
-    // The node stores the message, but too late for its answer.
+    // The node stores the message, but responds with a timeout.
     const refusal = { code: "timeout", retry: true, retry_after_ms: 5000 };
     node.intercept = ({ op, rid }, socket) => op === "msg.send" && (socket.say({ re: rid, err: refusal }), true);
     const sent = client.send("c", { text: "late" });
@@ -256,7 +255,7 @@ describe("an error for a message", () => {
     }
   });
 
-  it("that is temporary, but never ends, gives the message up in the end", async () => {
+  it("that is temporary but persists fails the message eventually", async () => {
     const { node, timers, entry } = await refused({ code: "internal", retry: true });
     await timers.advance(20_000);
     assert.equal(entry.state, "sending");
@@ -264,7 +263,7 @@ describe("an error for a message", () => {
     assert.deepEqual([entry.state, textsOf(node)], ["failed", ["behind"]]);
   });
 
-  it("with a wait of hours gives the message up, so that the user can decide", async () => {
+  it("with a retry delay of hours fails the message, so that the user can decide", async () => {
     const { entry } = await refused({ code: "rate_limited", retry: true, retry_after_ms: 3_600_000 });
     await settled();
     assert.equal(entry.state, "failed");
@@ -272,8 +271,8 @@ describe("an error for a message", () => {
   });
 });
 
-describe("a message of long ago", () => {
-  it("is not sent automatically, because the node has forgotten its cid", async () => {
+describe("an old unsent message", () => {
+  it("is not sent automatically, because its idempotency key has expired", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, conv, cid, body }) =>
@@ -310,7 +309,7 @@ describe("an outbox", () => {
     assert.deepEqual(textsOf(node), ["anna's"]);
   });
 
-  it("takes over the messages that another page has left", async () => {
+  it("takes over the messages that another tab has left", async () => {
     const node = oneConversation();
     const { client } = await connected(node);
     const left = { conv: "c", cid: "k", body: { text: "left" }, mentions: [], at: Date.now(), user: "anna" };

@@ -1,4 +1,5 @@
-// The client's cache, with a fake node. converge_test.mjs restarts clients at random.
+// Tests the SDK's offline cache with a fake node. converge_test.mjs also restarts clients from the
+// cache at random.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -8,7 +9,7 @@ import { FakeNode } from "../support/fake_node.mjs";
 
 const textsOf = client => client.conversations.get("c").log.lines.map(({ body }) => body?.text);
 
-/** A client has loaded the group's messages, and has ended. */
+/** Fills the cache by running a client that loads the group's messages and then stops. */
 async function usedOnce(count, prepare = () => {}) {
   const { node, group } = oneGroup(count);
   const storage = new MemoryStorage();
@@ -24,7 +25,7 @@ function startOffline(storage, options) {
   return connected(Object.assign(new FakeNode(), { reachable: false }), { storage, ...options });
 }
 
-it("starts offline, keeps a read mark, and then asks only what has changed", async () => {
+it("starts offline, keeps a read receipt, and then fetches only the changes", async () => {
   const { node, group, storage } = await usedOnce(70);
   const { client } = await startOffline(storage);
   assert.deepEqual([client.me, textsOf(client).length, client.conversations.get("c").unread], ["anna", 50, 70]);
@@ -70,7 +71,7 @@ it("a tab whose socket is dead does not bring back deleted text either", async (
   assert.doesNotMatch(storage.text, /text 1/);
 });
 
-it("a saved read mark does not undo a later unread mark", async () => {
+it("a cached read receipt does not undo a later mark as unread", async () => {
   const { node, group, storage } = await usedOnce(2);
   const { client } = await startOffline(storage);
   client.markRead("c", 2);
@@ -108,7 +109,7 @@ it("is bounded, and lists the other conversations again", async () => {
   }
 });
 
-it("fills a storage that has vanished, but not one that it has erased", async () => {
+it("refills storage that was evicted, but not storage that the client erased", async () => {
   const { node, group, storage } = await usedOnce(1);
   const { client, timers } = await connected(node, { storage });
   storage.records = new Map();
@@ -135,7 +136,7 @@ it("works with a storage that fails, hangs or is damaged", async () => {
   }
 });
 
-it("drops another user's copy, by the token or else by the node's answer", async () => {
+it("drops another user's cache, detected by the token or by the node's response", async () => {
   const token = `x.${btoa('{"sub":"ben"}')}.x`;
   const bens = Object.assign(new FakeNode(), { user: "ben" });
   for (const start of [storage => startOffline(storage, { token }), storage => connected(bens, { storage })]) {

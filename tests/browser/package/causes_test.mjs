@@ -1,5 +1,5 @@
-// If a request can never work, both clients say why, at once. The sockets are
-// real, and the clock stands still, so a retry would never end.
+// Tests that CaucusClient and CaucusServer fail immediately, with the cause, if a request can never
+// succeed. The sockets are real but the clock is frozen, so a retry would hang the test.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -14,7 +14,7 @@ import { freePort } from "../../process/lib/node.mjs";
 import { connected, LONG_MS, oneConversation } from "../support/client.mjs";
 import { FakeTimers } from "../support/fake_timers.mjs";
 
-describe("a wrong address", () => {
+describe("a wrong URL", () => {
   const site = createServer(({ url }, response) =>
     url.startsWith("/moved") ? response.writeHead(301, { Location: "/" }).end() : response.end("<html>"),
   );
@@ -31,7 +31,7 @@ describe("a wrong address", () => {
 
   const serverAt = (url, options) => new CaucusServer({ url, key: "ck_1", timers: new FakeTimers(), ...options });
 
-  it("is an error for a back end and for a login", async () => {
+  it("is an error for a backend and for a login", async () => {
     const noTls = { code: "cannot_connect", retry: false, message: /does not use TLS/ };
     await assert.rejects(serverAt(`https://${host}`).user("ann"), noTls);
     await assert.rejects(serverAt(`https://${host}`).events().next(), noTls);
@@ -50,7 +50,7 @@ describe("a wrong address", () => {
     });
   });
 
-  it("stops a client, whose calls get the cause", async () => {
+  it("stops a client, whose calls fail with the cause", async () => {
     for (const [url, message] of [
       [`wss://${host}/ws`, /does not use TLS/],
       [`ws://${host}/other`, /response: 200/],
@@ -70,10 +70,10 @@ describe("a wrong address", () => {
     }
   });
 
-  it("does not stop a client that has another one", async () => {
+  it("does not stop a client that has another URL", async () => {
     const node = oneConversation();
     function Socket(url) {
-      return new node.WebSocket(new URL(url).href); // throws for the first one
+      return new node.WebSocket(new URL(url).href); // throws for the first URL
     }
     const { client, timers } = await connected(node, {
       url: ["no address", "ws://node/ws"],
@@ -94,7 +94,7 @@ describe("a wrong argument of the client", () => {
       () => client.send("c", { order: 1n }),
       () => client.edit("c", 1, { order: 1n }),
       () => client.history("c", { conv: "other" }),
-      () => client.unwatchGroup(undefined), // would end all watches
+      () => client.unwatchGroup(undefined), // would unsubscribe from all groups
       () => client.addContact(undefined),
       () => client.request("conv.info", { conv: "c", op: "conv.leave" }),
       () => client.request("conv.info", { conv: "c", as: undefined }),

@@ -1,4 +1,4 @@
-// Tests the client with a fake node: no port, no clock and no random numbers.
+// Tests CaucusClient deterministically: with a fake node, fake timers and no randomness.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -9,7 +9,7 @@ import { FakeNode } from "../support/fake_node.mjs";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
 describe("a client that starts", () => {
-  it("knows every conversation, its head and the number of unread messages", async () => {
+  it("loads every conversation with its latest seq and unread count", async () => {
     const node = new FakeNode();
     node.addConversation("c", 7, { read: 5 });
     const { client } = await connected(node);
@@ -58,7 +58,7 @@ describe("a client that starts", () => {
     assert.deepEqual([client.state, heard, reported], ["online", 1, ["a bug"]]);
   });
 
-  it("stops and says so if the node refuses its token", async () => {
+  it("stops and says so if the node rejects its token", async () => {
     const node = oneConversation();
     node.intercept = ({ op, rid }, socket) =>
       op === "hello" && (socket.say({ re: rid, err: { code: "bad_token", text: "" } }), true);
@@ -75,7 +75,7 @@ describe("a client that starts", () => {
   });
 });
 
-describe("messages that come in", () => {
+describe("incoming messages", () => {
   it("are shown once, even if their event comes twice", async () => {
     const node = oneConversation();
     const { shown } = await connected(node);
@@ -132,7 +132,7 @@ describe("messages that come in", () => {
     assert.deepEqual(shown, ["late"]);
   });
 
-  it("are fetched if only their heads arrive", async () => {
+  it("are fetched if only the latest seq is announced", async () => {
     const node = oneConversation();
     const { shown, timers } = await connected(node);
     node.append("c", "ben", "a");
@@ -187,7 +187,7 @@ describe("messages that come in", () => {
     );
   });
 
-  it("are requested with `seen`, the newest head that any node has reported", async () => {
+  it("are requested with `seen`, the latest seq that any node has reported", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     node.append("c", "ben", "a");
@@ -213,7 +213,7 @@ describe("messages that come in", () => {
     assert.equal(client.conversations.get("new").last.body.text, "surprise");
   });
 
-  it("move the delivered mark, unless they are one's own", async () => {
+  it("trigger a delivery receipt, unless the user sent them", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     await client.send("c", { text: "mine" });
@@ -242,7 +242,7 @@ describe("the user's own message", () => {
 });
 
 describe("a message that is sent", () => {
-  it("is shown once, whether its event comes before or after the answer", async () => {
+  it("is shown once, whether its event comes before or after the response", async () => {
     for (const early of [true, false]) {
       const node = oneConversation();
       const { client, shown } = await connected(node);
@@ -259,7 +259,7 @@ describe("a message that is sent", () => {
     }
   });
 
-  it("is sent again with the same cid if the answer was lost", async () => {
+  it("is sent again with the same cid if the response was lost", async () => {
     const node = oneConversation();
     const { client, timers, shown } = await connected(node);
     node.intercept = ({ op, conv, cid, body }) =>
@@ -290,7 +290,7 @@ describe("a message that is sent", () => {
     );
   });
 
-  it("waits as long as the node says, and no other message overtakes it", async () => {
+  it("waits for the node's retry delay, and no other message overtakes it", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     let refusals = 1;
@@ -309,7 +309,7 @@ describe("a message that is sent", () => {
     );
   });
 
-  it("is kept as failed if the node refuses it, until the user decides", async () => {
+  it("is kept as failed if the node rejects it, until the user decides", async () => {
     const node = oneConversation();
     const { client } = await connected(node);
     node.intercept = ({ op, rid }, socket) =>

@@ -1,4 +1,4 @@
-// Contacts, and the group that the page watches. With a fake node.
+// Tests contacts, and the web client's subscription to the open group, with a fake node.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -12,13 +12,13 @@ import { settled } from "../support/fake_timers.mjs";
 async function storeOf(node) {
   const { client, timers } = await connected(node, {});
   const store = new Store(client);
-  // The store was created after the client's first `ready` event.
+  // Emit `ready` again, because the store was created after the client's first `ready` event.
   client.emit("ready", { resumed: false });
   await settled();
   return { store, timers };
 }
 
-describe("an event about presence survives the older answer to", () => {
+describe("a presence event survives a stale response to", () => {
   const row = { user: "ben", status: "offline", last_seen: 5 };
   for (const [op, ok, ask] of [
     ["conv.members", { members: [row] }, store => store.loadMembers("c")],
@@ -84,7 +84,7 @@ describe("contacts", () => {
     assert.deepEqual(late.users, ["ben", "clara", "dora"]);
   });
 
-  it("stay the same if the node refuses a change", async () => {
+  it("stay the same if the node rejects a change", async () => {
     const node = oneConversation();
     const { store } = await storeOf(node);
     node.intercept = ({ op, rid }, socket) =>
@@ -101,7 +101,7 @@ describe("contacts", () => {
   });
 });
 
-describe("the watch of a group", () => {
+describe("the subscription to a group", () => {
   const group = conv => ({ conv, kind: "group" });
 
   function twoGroups() {
@@ -127,7 +127,7 @@ describe("the watch of a group", () => {
     assert.equal(node.count("presence.watch"), 3);
   });
 
-  it("starts again after a refusal, a reconnect and a resync", async () => {
+  it("starts again after a rejection, a reconnect and a resync", async () => {
     const node = twoGroups();
     const { client, timers } = await connected(node);
     const store = new CaucusStore(client, { timers });
@@ -159,7 +159,7 @@ describe("the watch of a group", () => {
   });
 });
 
-/** The entry is made after the next answer, but arrives before it. */
+/** Creates an entry after the node has built its next response, but delivers the entry first. */
 function overtakeAnswer(node, makeEntry) {
   node.intercept = () => {
     node.intercept = () => false;
@@ -167,7 +167,7 @@ function overtakeAnswer(node, makeEntry) {
   };
 }
 
-it("a removal survives an older second page of members", async () => {
+it("a removal survives a stale second page of members", async () => {
   const node = oneConversation();
   const group = node.addLunchGroup();
   const { store } = await storeOf(node);
@@ -187,7 +187,7 @@ it("a receipt survives an older first page of members, without a second request"
   assert.deepEqual([store.membersOf("g").get("ben").read, node.count("conv.members")], [1, 1]);
 });
 
-it("a deletion survives an older list of pins", async () => {
+it("a deletion survives a stale list of pins", async () => {
   const node = oneConversation();
   const group = node.addLunchGroup();
   group.pin("anna", 1);
@@ -198,7 +198,7 @@ it("a deletion survives an older list of pins", async () => {
   assert.deepEqual(store.pins.messages, []);
 });
 
-it("a change from another device survives the answer to an older one", async () => {
+it("a change from another device survives the response to an earlier change", async () => {
   const node = oneConversation();
   const { store } = await storeOf(node);
   node.intercept = ({ op, rid }, socket) => {

@@ -1,5 +1,4 @@
-// Whatever goes wrong on the way, the client must show the node's data in the
-// end.
+// Tests that the SDK eventually converges on the server's data, despite random faults.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -20,7 +19,7 @@ function chance(seed) {
   };
 }
 
-/** Does something that a user might do: writes, edits, deletes, reacts. */
+/** Performs a random user action, such as a send, an edit, a deletion or a reaction. */
 function act(group, pick) {
   const from = USERS[pick(USERS.length)];
   const messages = group.lines().filter(({ ev, deleted }) => ev === undefined && deleted === undefined);
@@ -44,8 +43,7 @@ function act(group, pick) {
   }
 }
 
-/** Disturbs the client: drops the connection, or loses, delays or reorders
- * events. */
+/** Injects a random fault: drops the connection, or loses, delays or reorders events. */
 async function meddle({ node, client, timers, waiting, pick }) {
   switch (pick(7)) {
     case 0:
@@ -63,7 +61,7 @@ async function meddle({ node, client, timers, waiting, pick }) {
   }
 }
 
-it("a client has the same data as its node in the end", async () => {
+it("a client converges on its node's data", async () => {
   for (let seed = 1; seed <= ROUNDS; ++seed) {
     const pick = chance(seed);
     const node = new FakeNode();
@@ -75,11 +73,11 @@ it("a client has the same data as its node in the end", async () => {
     for (let step = 0; step < STEPS; ++step) {
       waiting.push(act(group, pick));
       if (seed % 3 === 0 && pick(20) === 0)
-        // old entries go away
+        // Old entries expire.
         group.row.first_seq += pick(group.log.length + 2 - group.row.first_seq);
       await meddle({ node, client, timers, waiting, pick });
       if (seed % 2 === 0 && pick(10) === 0) {
-        // the page crashes, and starts from its cache
+        // The web client crashes and restarts from its cache.
         node.drop();
         ({ client, timers } = await connected(node, { storage }));
       }
@@ -96,7 +94,7 @@ it("a client has the same data as its node in the end", async () => {
   }
 });
 
-/** A line as a page of history has it. */
+/** Converts an entry to the form that a history page returns. */
 function plain({ ev, ...line }) {
   return JSON.parse(JSON.stringify(ev === "message" ? line : { ev, ...line }));
 }

@@ -1,4 +1,4 @@
-// The first page of conversations and the cursor, with a fake node.
+// Tests conversation list pagination and the sync cursor, with a fake node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -7,7 +7,7 @@ import { Store } from "../../../web/state/store.js";
 import { connected, LONG_MS, oneConversation, reconnect } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 
-/** "old" is not among the newest 100. */
+/** Creates so many conversations that the one named "old" is not among the newest 100. */
 function manyConversations() {
   const node = new FakeNode();
   node.addConversation("old", 1, { read: 1 });
@@ -15,7 +15,7 @@ function manyConversations() {
   return node;
 }
 
-/** Answers the next such command with `reply(command)`. */
+/** Responds to the next `op` command with `reply(command)`. */
 function answerOnce(node, op, reply) {
   node.intercept = (command, socket) => {
     if (command.op !== op) return false;
@@ -34,7 +34,7 @@ it("lists one page, and the rest on demand, also after an error", async () => {
   assert.deepEqual([client.hasAllConversations, client.conversations.size], [true, 121]);
 });
 
-it("the page opens a conversation that is not on the first page", async () => {
+it("the web client opens a conversation that is not on the first page", async () => {
   const { client, timers } = await connected(manyConversations());
   const store = new Store(client);
   store.open("old");
@@ -42,7 +42,7 @@ it("the page opens a conversation that is not on the first page", async () => {
   assert.equal(store.current.log.lines.length, 1);
 });
 
-it("brings every missed message, in pages, also of unlisted conversations", async () => {
+it("fetches every missed message, in pages, also of unlisted conversations", async () => {
   const node = manyConversations();
   const { timers, shown } = await connected(node);
   const convs = [...node.conversations.keys()].sort();
@@ -56,7 +56,7 @@ it("brings every missed message, in pages, also of unlisted conversations", asyn
   );
 });
 
-it("brings all messages since the user joined, offline or online", async () => {
+it("fetches all messages since the user joined, offline or online", async () => {
   for (const node of [oneConversation(1), manyConversations()]) {
     const { timers, shown } = await connected(node);
     const texts = Array.from({ length: 70 }, (_, i) => `text ${i + 11}`);
@@ -96,7 +96,7 @@ it("moves the cursor once after changes in five conversations", async () => {
   );
 });
 
-it("a level that overtakes an older row holds in the end", async () => {
+it("a new notification level survives a stale conversation row", async () => {
   const node = oneConversation(1);
   const { client, timers } = await connected(node);
   const stored = node.conversations.get("c");
@@ -110,7 +110,7 @@ it("a level that overtakes an older row holds in the end", async () => {
   assert.deepEqual(client.conversations.get("c").notify, { level: "nothing" });
 });
 
-it("a refusal that is older than a new membership does not end it", async () => {
+it("a stale rejection does not end a newer membership", async () => {
   const node = new FakeNode();
   const { client } = await connected(node);
   answerOnce(node, "conv.info", () => {
@@ -121,7 +121,7 @@ it("a refusal that is older than a new membership does not end it", async () => 
   assert.equal((await client.known("c")).conv, "c");
 });
 
-it("asks again after a partial answer", async () => {
+it("retries after a partial response", async () => {
   const node = oneConversation(1);
   const partial = ({ cursor }) => ({ ok: { conversations: [], cursor, partial: true } });
   answerOnce(node, "conv.list", partial);
@@ -134,7 +134,7 @@ it("asks again after a partial answer", async () => {
   assert.deepEqual(shown, ["missed"]);
 });
 
-it("forgets everything after a refused cursor, even if the logs have grown again", async () => {
+it("forgets everything after a rejected cursor, even if the logs have grown again", async () => {
   const node = manyConversations();
   const { client, timers } = await connected(node);
   await client.loadOlder("old");

@@ -1,4 +1,4 @@
-// Edits, deletions and reactions in the client, with a fake node.
+// Tests how the SDK handles edits, deletions and reactions, with a fake node.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -8,7 +8,7 @@ import { settled } from "../support/fake_timers.mjs";
 
 const linesOf = client => client.conversations.get("c").log.lines;
 
-describe("pages", () => {
+describe("history pages", () => {
   it("count messages, however many edits follow them", async () => {
     const { node, group } = oneGroup(3);
     for (let i = 1; i <= 300; ++i) group.edit("ben", 3, `edit ${i}`);
@@ -39,12 +39,12 @@ describe("pages", () => {
     assert.equal(node.count("msg.history"), 2, "one is the rollback check; sync has left no hole");
   });
 
-  it("do not continue a run unless they say what changed", async () => {
+  it("do not extend the loaded range unless they report what changed", async () => {
     const { node, group } = oneGroup(25);
     const { client, timers } = await connected(node);
     await client.loadOlder("c");
     group.edit("ben", 1, "edited");
-    node.cursors.forEach(rows => rows.clear()); // as if she had joined again
+    node.cursors.forEach(rows => rows.clear()); // as if the user had rejoined
     await reconnect(node, timers);
     assert.equal(linesOf(client)[0].body.text, "edited");
   });
@@ -71,7 +71,7 @@ describe("entries before first_seq", () => {
     assert.equal(node.count("msg.history"), 1);
   });
 
-  it("leave the client when the node no longer has them", async () => {
+  it("are dropped by the client when the node no longer has them", async () => {
     const { node, group } = oneGroup(5);
     const { client, timers } = await connected(node);
     await client.loadOlder("c");
@@ -81,7 +81,7 @@ describe("entries before first_seq", () => {
     assert.equal(client.conversations.get("c").log.hasOlder, false);
   });
 
-  it("are no hole: the client says that it starts again", async () => {
+  it("are not a gap: the client reports a reset", async () => {
     const { node, group } = oneGroup(2);
     const { client, timers, shown } = await connected(node);
     let restarted = 0;
@@ -233,7 +233,7 @@ describe("a change that the user makes", () => {
     assert.equal(node.count("msg.react"), 2);
   });
 
-  it("waits as long as the node says", async () => {
+  it("waits for the node's retry delay", async () => {
     const { node } = oneGroup(1);
     const { client, timers } = await connected(node);
     let refusals = 1;
@@ -248,7 +248,7 @@ describe("a change that the user makes", () => {
     assert.equal((await done).changed, true);
   });
 
-  it("is refused by the client if it is too large for a frame", async () => {
+  it("is rejected by the client if it is too large for a frame", async () => {
     const { node } = oneGroup(1);
     const { client } = await connected(node);
     await assert.rejects(client.edit("c", 1, { text: "ä".repeat(31_000) }), { code: "too_large" });
@@ -256,7 +256,7 @@ describe("a change that the user makes", () => {
     assert.equal(client.state, "online");
   });
 
-  it("fails if the node refuses it, and later if the node cannot be reached", async () => {
+  it("fails if the node rejects it, and later if the node cannot be reached", async () => {
     const { node } = oneGroup(1);
     const { client, timers } = await connected(node);
     node.intercept = ({ op, rid }, socket) =>

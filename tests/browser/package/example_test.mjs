@@ -1,5 +1,5 @@
-// The bot of clients/javascript/README.md, exactly as printed there. It runs in its
-// own process, with a real node.
+// Runs the example bot from clients/javascript/README.md, unmodified, in its own process against a
+// real node.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";

@@ -1,5 +1,4 @@
-// The client's log of a conversation: no message twice and no gap, in whatever
-// order they arrive.
+// Tests that the SDK's message log has no duplicates and no gaps, in whatever order messages arrive.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -43,7 +42,7 @@ describe("a message log", () => {
     assert.equal(log.head, 15);
   });
 
-  it("accepts older messages only if they join the known ones", () => {
+  it("accepts older messages only if they adjoin the loaded ones", () => {
     const log = new MessageLog(10);
     log.offer({ seq: 11 });
     assert.deepEqual(log.prepend(page(2, 8)), []);
@@ -63,7 +62,7 @@ describe("a message log", () => {
     assert.equal(log.missing, 0);
   });
 
-  it("has a limited number of lines, and forgets the oldest", () => {
+  it("holds a limited number of entries, and evicts the oldest", () => {
     const log = new MessageLog(0);
     range(1, 10_002).forEach(message => log.offer(message));
     assert.equal(log.lines.length, 10_000);
@@ -77,7 +76,7 @@ describe("a message log", () => {
   });
 });
 
-describe("the wait before the next attempt", () => {
+describe("the reconnect backoff", () => {
   it("doubles up to a limit, and half of it is fixed", () => {
     for (let attempt = 0; attempt < 40; ++attempt) {
       const [least, most] = [0, 0.999].map(r => backoffMs(attempt, () => r));

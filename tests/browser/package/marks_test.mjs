@@ -1,4 +1,4 @@
-// Tests how the client gathers marks.
+// Tests how the SDK batches read and delivery receipts.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -8,7 +8,7 @@ import { settled } from "../support/fake_timers.mjs";
 
 const marksAt = node => node.heard.filter(({ op }) => op.startsWith("mark.")).map(({ op, seq }) => `${op} ${seq}`);
 
-it("the first read mark leaves at once, and those of the next second as one", async () => {
+it("the first read receipt is sent at once, and those of the next second are batched", async () => {
   const node = oneConversation(3);
   const { client, timers } = await connected(node);
   [1, 2, 3].forEach(seq => client.markRead("c", seq));
@@ -18,7 +18,7 @@ it("the first read mark leaves at once, and those of the next second as one", as
   assert.deepEqual(marksAt(node), ["mark.read 1", "mark.read 3"]);
 });
 
-it("a large group gets no delivered mark", async () => {
+it("a large group gets no delivery receipt", async () => {
   const { node, group } = oneGroup(1);
   for (let i = 0; i < 99; ++i) group.people.set(`user${i}`, "member");
   const { timers } = await connected(node);
@@ -27,7 +27,7 @@ it("a large group gets no delivered mark", async () => {
   assert.deepEqual(marksAt(node), []);
 });
 
-it("a gathered mark leaves before `markUnread`, and before the client closes", async () => {
+it("a batched receipt is sent before `markUnread`, and before the client closes", async () => {
   const node = oneConversation(3);
   const { client } = await connected(node);
   [1, 2].forEach(seq => client.markRead("c", seq));

@@ -1,4 +1,4 @@
-// With several addresses, requests over HTTP move on from a node that is dead or hangs.
+// Tests that an SDK with several node URLs fails over its HTTP requests when a node is down or hangs.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -16,7 +16,7 @@ const hangs = (_path, { signal }) =>
   new Promise((_resolve, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
 const isReadyBut = node => (path, options) => (path === "/readyz" ? works : node)(path, options);
 
-/** `asked` has the index of the node for each request that is no probe. */
+/** Creates a fake cluster. `asked` records the node index of each request, except for health probes. */
 function clusterOf(...nodes) {
   const url = nodes.map((_node, index) => `http://n${index}`);
   const timers = new FakeTimers();
@@ -29,28 +29,28 @@ function clusterOf(...nodes) {
   return { url, fetch, timers, asked, nodes, server: new CaucusServer({ url, key: "ck_1", fetch, timers }) };
 }
 
-describe("a client with several addresses", () => {
-  it("passes nodes that are dead, cut off or hang, and stays with the one that works", async () => {
+describe("a client with several URLs", () => {
+  it("skips nodes that are down, partitioned or hung, and stays with the one that works", async () => {
     const { server, timers, asked } = clusterOf(isDead, refuses(503), hangs, works);
     await Promise.all([server.asUser("ann").send("a:1", {}), timers.advance(5_000)]);
     await server.putUser("bob");
     assert.deepEqual(asked, [0, 1, 2, 3, 3]);
   });
 
-  it("takes a refusal as the answer", async () => {
+  it("does not fail over after a rejection", async () => {
     const { url, fetch, asked } = clusterOf(isDead, refuses(401, "bad_credentials"), works);
     await assert.rejects(login(url, {}, fetch), { code: "bad_credentials" });
     assert.deepEqual(asked, [0, 1]);
   });
 
-  it("sends an unsafe request once, to a node that is ready", async () => {
+  it("sends a non-idempotent request once, to a node that is ready", async () => {
     const { server, url, fetch, asked } = clusterOf(isDead, refuses(503), isReadyBut(isDead), works);
     await assert.rejects(register(url, {}, fetch), { code: "disconnected" });
     await assert.rejects(server.command("invite.create"), { code: "disconnected" });
     assert.deepEqual(asked, [2, 2]);
   });
 
-  it("leaves a long poll only when its node is silent and another one is not", async () => {
+  it("abandons a long poll only when its node is unresponsive and another node responds", async () => {
     const { server, timers, asked, nodes } = clusterOf(isReadyBut(hangs), works);
     const event = server.events({ after: "1" }).next();
     await timers.advance(10_000);
@@ -62,5 +62,5 @@ describe("a client with several addresses", () => {
     assert.equal((await event).value.cursor, "2");
   });
 
-  it("refuses an empty list", () => assert.throws(() => clusterOf(), TypeError));
+  it("rejects an empty list", () => assert.throws(() => clusterOf(), TypeError));
 });

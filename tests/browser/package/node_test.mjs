@@ -1,4 +1,4 @@
-// The client library in Node.js, with the `ws` package and a real node.
+// Tests the SDK in Node.js, with the `ws` package and a real node.
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
@@ -41,7 +41,7 @@ async function arrive(user) {
   return client;
 }
 
-describe("the library in Node.js", { timeout: LIMIT_MS }, () => {
+describe("the SDK in Node.js", { timeout: LIMIT_MS }, () => {
   before(async () => {
     node = await Node.start();
   });

@@ -1,5 +1,5 @@
-// The package caucus-chat as people install it: what `npm pack` makes works in a
-// fresh project, and its types fit its code.
+// Tests the npm package caucus-chat: the output of `npm pack` works in a fresh project, and its
+// types match its code.
 
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";

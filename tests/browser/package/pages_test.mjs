@@ -1,4 +1,4 @@
-// The client requests only as many pages at once as the node allows.
+// Tests that the SDK stays within the server's limit on concurrent history requests.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -8,8 +8,8 @@ import { FakeNode } from "../support/fake_node.mjs";
 
 const IN_FLIGHT_MAX = 4;
 
-/** A fake node with a gap in each of ten conversations. It holds back its
- * answers to `msg.history`. */
+/** A fake node with a gap in each of ten conversations. The node delays its responses to
+ * `msg.history`. */
 async function holes() {
   const node = new FakeNode();
   const convs = Array.from({ length: 10 }, (_, i) => `c${i}`);
@@ -23,7 +23,7 @@ async function holes() {
   return { node, client, timers, shown, held, convs };
 }
 
-it("page requests wait for their turn, and all pages arrive", async () => {
+it("history requests are queued, and all pages arrive", async () => {
   const { node, timers, shown, held, convs } = await holes();
   assert.equal(held.length, IN_FLIGHT_MAX);
   while (held.length > 0) {
@@ -42,7 +42,7 @@ it("page requests wait for their turn, and all pages arrive", async () => {
   );
 });
 
-it("a refused page request makes room for the next one", async () => {
+it("a rejected history request frees its slot", async () => {
   const { timers, held } = await holes();
   const {
     command: { rid },
@@ -53,7 +53,7 @@ it("a refused page request makes room for the next one", async () => {
   assert.equal(held.length, IN_FLIGHT_MAX + 1);
 });
 
-it("waiting page requests end with the connection", async () => {
+it("queued history requests end with the connection", async () => {
   const { node, client, timers, shown, convs } = await holes();
   node.intercept = () => false;
   await reconnect(node, timers);

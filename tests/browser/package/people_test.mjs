@@ -1,5 +1,4 @@
-// Changes to groups and their members, and the number of unread messages, in
-// the client with a fake node.
+// Tests how the SDK handles group changes, membership changes and unread counts, with a fake node.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -51,7 +50,7 @@ describe("a change to a group", () => {
     assert.equal(client.conversations.get("c").title, "New");
   });
 
-  it("loads a new group once, and tries again until there is an answer", async () => {
+  it("loads a new group once, and retries until there is a response", async () => {
     const node = new FakeNode();
     const { client, timers } = await connected(node);
     node.addConversation("c", 0, { kind: "group", title: "Late" });
@@ -113,7 +112,7 @@ describe("a change to a group", () => {
     assert.equal(client.conversations.get("c").log.lines.length, 2);
   });
 
-  it("removes the group if the node refuses its missing messages", async () => {
+  it("removes the group if the node rejects its missing messages", async () => {
     const { node } = oneGroup();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, rid }, socket) =>
@@ -147,7 +146,7 @@ describe("a change to a group", () => {
 });
 
 describe("the number of unread messages", () => {
-  it("comes from the node until the read mark is loaded", async () => {
+  it("comes from the node until messages up to the read position are loaded", async () => {
     const node = oneConversation(60);
     const group = node.conversations.get("c");
     group.row.read = 20;
@@ -169,11 +168,11 @@ describe("the number of unread messages", () => {
     group.row.read = 20;
     const { client } = await connected(node);
     const one = client.conversations.get("c");
-    node.tellEntry(group.erase("ben", 30)); // the node had counted it
-    node.tellEntry(group.erase("ben", 10)); // was read already
+    node.tellEntry(group.erase("ben", 30)); // included in the node's unread count
+    node.tellEntry(group.erase("ben", 10)); // already read
     assert.equal(one.unread, 39);
     node.tellEntry(group.say("ben", "one more"));
-    node.tellEntry(group.erase("ben", 63)); // had come as an event
+    node.tellEntry(group.erase("ben", 63)); // received as an event
     assert.equal(one.unread, 39);
     await client.loadOlder("c", 50);
     assert.equal(one.unread, 39);

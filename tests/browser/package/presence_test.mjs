@@ -1,4 +1,4 @@
-// What the page asks about presence, and when the package ends typing.
+// Tests which presence requests the web client makes, and when the SDK clears a typing indicator.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -7,7 +7,7 @@ import { Typists } from "../../../clients/javascript/client/typists.js";
 import { Presence } from "../../../clients/javascript/store/presence.js";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
-describe("the presence on the screen", () => {
+describe("the presence of visible users", () => {
   function makeScene() {
     const calls = [];
     const timers = new FakeTimers();
@@ -18,7 +18,7 @@ describe("the presence on the screen", () => {
     return { calls, client, timers, presence: new Presence(client, { timers, onChange() {} }) };
   }
 
-  it("is loaded in one command, whose answer does not undo an event", async () => {
+  it("is loaded in one command, whose response does not undo an event", async () => {
     const { calls, client, presence } = makeScene();
     ["ann", "bob", "ann"].forEach(user => presence.want(user));
     await settled();
@@ -43,7 +43,7 @@ describe("the presence on the screen", () => {
     );
   });
 
-  it("is asked for again after the pause that a refusal names", async () => {
+  it("is requested again after the retry delay of a rejection", async () => {
     const { calls, presence, timers } = makeScene();
     for (const [waitMs, count] of [
       [0, 1],

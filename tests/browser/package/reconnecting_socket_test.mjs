@@ -1,4 +1,4 @@
-// A client's connection, when two things happen at the same time.
+// Tests race conditions in the SDK's reconnecting socket.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -16,7 +16,7 @@ class OpenSocket {
 }
 
 describe("a socket", () => {
-  it("stays closed if it is closed while the greeting ends", async () => {
+  it("stays closed if it is closed while the handshake completes", async () => {
     let answer;
     const greeted = new Promise(resolve => (answer = resolve));
     let ready = 0;

@@ -1,4 +1,4 @@
-// The client after a lost connection, with a fake node.
+// Tests how the SDK resumes after a lost connection, with a fake node.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -55,7 +55,7 @@ describe("a client that reconnects", () => {
     assert.equal(store.dividerOf("c"), 0);
   });
 
-  it("does not take a late page for a restored backup", async () => {
+  it("does not mistake a late history page for a restored backup", async () => {
     const node = oneConversation(5);
     const { client, timers, shown } = await connected(node);
     const { log } = client.conversations.get("c");
@@ -133,7 +133,7 @@ describe("a client that reconnects", () => {
     assert.equal(node.count("sync"), 4);
   });
 
-  it("sends a read mark again that was lost with the connection", async () => {
+  it("resends a read receipt that was lost with the connection", async () => {
     const node = oneConversation(4);
     const { client, timers } = await connected(node);
     client.markRead("c", 4);
@@ -144,7 +144,7 @@ describe("a client that reconnects", () => {
     assert.equal(marks.at(-1).seq, 4);
   });
 
-  it("sends a delivered mark again that was lost with the connection", async () => {
+  it("resends a delivery receipt that was lost with the connection", async () => {
     const node = oneConversation(4);
     const { timers } = await connected(node);
     node.tellEntry(node.append("c", "ben", "five"));
@@ -188,7 +188,7 @@ describe("a client that reconnects", () => {
     assert.equal(node.count("conv.list"), 2);
   });
 
-  it("also notices then what the user has left, and what was restored", async () => {
+  it("detects left and restored conversations after close code 4100", async () => {
     const node = oneConversation(5);
     node.addConversation("left", 2);
     node.addConversation("same", 2);
@@ -217,7 +217,7 @@ describe("a client that reconnects", () => {
     assert.equal(client.conversations.size, 0);
   });
 
-  it("does not come back if the node has closed it as abusive", async () => {
+  it("does not reconnect after being disconnected for abuse", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     node.drop(4200);
@@ -238,7 +238,7 @@ describe("a client that reconnects", () => {
   });
 });
 
-describe("the address of the next attempt", () => {
+describe("the URL of the next connection attempt", () => {
   const urlsOf = node => node.opened.map(url => new URL(url).host);
 
   it("comes from a goaway, or is the first one again if nobody answers there", async () => {
@@ -281,7 +281,7 @@ describe("the address of the next attempt", () => {
     assert.deepEqual(urlsOf(node), ["a", "b"]);
   });
 
-  it("is taken from all given addresses in turn", async () => {
+  it("is chosen round-robin from the configured URLs", async () => {
     const node = oneConversation();
     node.dead = ["a", "b"];
     const { client, timers } = await connected(node, { url: ["ws://a/ws", "ws://b/ws", "ws://c/ws"] });
@@ -315,7 +315,7 @@ describe("a user with several devices", () => {
     assert.equal(node.count("presence.set"), 0, "only people choose it");
   });
 
-  it("says a change of activity once, and again in each hello", async () => {
+  it("reports a change of activity once, and again in each hello", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     client.setActive(false);
@@ -351,7 +351,7 @@ describe("a user with several devices", () => {
     assert.equal(client.status, "invisible");
   });
 
-  it("keeps the status of the hello if an earlier choice had no answer", async () => {
+  it("keeps the status of the hello if an earlier choice had no response", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     node.intercept = ({ op }) => op === "presence.set";

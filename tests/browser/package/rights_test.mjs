@@ -1,4 +1,4 @@
-// The client keeps the user's rights up to date.
+// Tests that the SDK keeps the user's permissions up to date.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -13,7 +13,7 @@ async function withRights() {
   return { node, group, client, timers, conversation: client.conversations.get("c") };
 }
 
-describe("the rights in a conversation", () => {
+describe("the permissions in a conversation", () => {
   for (const [name, cause] of Object.entries({
     "new settings": ({ node, group }) => node.tellEntry(group.update("ben", {})),
     "a new role": ({ node, group }) => node.tellEntry(group.giveRole("ben", ["anna"], "member")),
@@ -35,7 +35,7 @@ describe("the rights in a conversation", () => {
     assert.equal(node.count("conv.info"), 1);
   });
 
-  it("return when a mute runs out, and the client then stops asking", async () => {
+  it("return when a member's timeout expires, and the client then stops polling", async () => {
     const { node, group, client, timers, conversation } = await withRights();
     Object.assign(group.row, { rights: [], muted_until: timers.now() + LONG_MS });
     await client.loadRights("c");
@@ -46,7 +46,7 @@ describe("the rights in a conversation", () => {
     assert.equal(node.count("conv.info"), 3);
   });
 
-  it("do not come from an answer that a change has overtaken", async () => {
+  it("are not taken from a stale response", async () => {
     const { node, group, client } = await withRights();
     node.intercept = () => true;
     const loading = client.loadRights("c");

@@ -1,5 +1,4 @@
-// The back end's part of the package: requests over HTTP that are repeated until
-// they have an outcome, the event feed, and webhooks.
+// Tests the server-side SDK: HTTP requests with retries, the event feed, and webhook verification.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -14,7 +13,7 @@ function refusal(status, code, headers = {}) {
   return new Response(JSON.stringify({ status, code, detail: "no" }), { status, headers });
 }
 
-/** A server that gives these answers in turn. `asked` has the requests. */
+/** Creates a CaucusServer that receives these responses in order. `asked` records its requests. */
 function serverWith(...answers) {
   const timers = new FakeTimers();
   const asked = [];
@@ -28,8 +27,8 @@ function serverWith(...answers) {
   return { server, timers, asked };
 }
 
-describe("the back end's client", () => {
-  it("needs a key", () =>
+describe("the backend client", () => {
+  it("needs an API key", () =>
     assert.throws(() => new CaucusServer({ url: "http://node", key: undefined }), /caucus admin key add/));
 
   it("splits a request for more than 100 profiles", async () => {
@@ -54,7 +53,7 @@ describe("the back end's client", () => {
     assert.deepEqual(await server.getMessages("a:1", seqs), { conv: "a:1", messages: [1, 101], more: true });
   });
 
-  it("names the key, the user and the ids", async () => {
+  it("sends the API key, the user and the ids", async () => {
     const { server, asked } = serverWith({ seq: 1 }, { user: "a+b@c.d" });
     await server.asUser("ann").send("a:order|1", { text: "hi" }, { cid: "c" });
     await server.putUser("a+b@c.d", { name: "A" });
@@ -74,7 +73,7 @@ describe("the back end's client", () => {
     ]);
   });
 
-  it("repeats a message with the same cid until it has an answer", async () => {
+  it("retries a message with the same cid until it gets a response", async () => {
     const { server, timers, asked } = serverWith(LOST, refusal(503, "unavailable", { "Retry-After": "2" }), {
       ok: { seq: 1 },
     });
@@ -85,7 +84,7 @@ describe("the back end's client", () => {
     assert.equal(new Set(asked.map(({ body }) => body.cid)).size, 1);
   });
 
-  it("waits as long as the server says", async () => {
+  it("waits for the server's retry delay", async () => {
     const { server, timers, asked } = serverWith(refusal(429, "rate_limited", { "Retry-After": "7" }), {});
     const answer = server.user("ann");
     await timers.advance(6_999);
@@ -94,7 +93,7 @@ describe("the back end's client", () => {
     await answer;
   });
 
-  it("reports a refusal at once, and gives up after a while", async () => {
+  it("reports a rejection at once, and gives up after a while", async () => {
     const refused = serverWith(refusal(403, "forbidden"));
     await assert.rejects(refused.server.token("ann"), { code: "forbidden", retry: false, message: "no" });
     const full = serverWith(refusal(429, "quota_exceeded"));
@@ -105,7 +104,7 @@ describe("the back end's client", () => {
     await lost;
   });
 
-  it("has deleted a conversation if a repeated attempt finds none", async () => {
+  it("treats a deletion as successful if the retry finds no conversation", async () => {
     const { server, timers } = serverWith(LOST, refusal(404, "conv_not_found"), refusal(404, "conv_not_found"));
     const deleted = server.deleteConversation("a:1");
     await timers.advance(1_000);
@@ -113,7 +112,7 @@ describe("the back end's client", () => {
     await assert.rejects(server.deleteConversation("a:1"), { code: "conv_not_found" });
   });
 
-  it("imports messages, again if the answer was lost", async () => {
+  it("imports messages, and retries if the response was lost", async () => {
     const { server, timers, asked } = serverWith(LOST, { ok: { conv: "a:1", added: 1 } });
     const messages = [{ from: "ann", ts: 1, cid: "c", body: {} }];
     const added = server.importMessages("a:1", messages);
@@ -130,7 +129,7 @@ describe("the back end's client", () => {
   });
 });
 
-describe("a wrong argument of the back end's client", () => {
+describe("an invalid argument to the backend client", () => {
   const BAD_IDS = [
     "",
     ".",
@@ -151,7 +150,7 @@ describe("a wrong argument of the back end's client", () => {
     ["ann"],
   ];
 
-  it("is an error in each place of an id, and nothing is sent", async () => {
+  it("is an error wherever an id is expected, and nothing is sent", async () => {
     const { server, asked } = serverWith();
     const calls = {
       asUser: async id => server.asUser(id),
@@ -165,7 +164,7 @@ describe("a wrong argument of the back end's client", () => {
       createInvite: conv => server.createInvite({ conv }),
       invites: conv => server.invites({ conv }),
     };
-    // A new method is tried with the id as its first argument.
+    // Covers future methods too: by default, the invalid id is passed as the first argument.
     const names = [CaucusServer, Commands]
       .flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))
       .filter(name => !name.startsWith("_"))
@@ -253,7 +252,7 @@ describe("a wrong argument of the back end's client", () => {
 describe("the event feed", () => {
   const askedAfter = asked => asked.map(({ url }) => new URL(url).searchParams.get("after"));
 
-  it("saves where it begins, and each event after it was handled", async () => {
+  it("saves its initial cursor, and the cursor after each handled event", async () => {
     const { server, asked } = serverWith(
       { events: [], next: "c0" },
       {
@@ -326,7 +325,7 @@ describe("a webhook", () => {
         await assert.rejects(call, /secret is empty or malformed/);
   });
 
-  it("is refused if anything is wrong with it", async () => {
+  it("is rejected if anything is wrong with it", async () => {
     const forged = { code: "bad_signature" };
     await assert.rejects(verify({}, BODY.replace("4", "5")), forged);
     await assert.rejects(verify({ "webhook-id": "msg_1" }), forged);

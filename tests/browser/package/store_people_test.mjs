@@ -1,4 +1,5 @@
-// Typing, presence and receipts in the store, with a real node and a product's users.
+// Tests typing, presence and receipts in CaucusStore, with a real node and the users of an
+// embedding application.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -13,7 +14,7 @@ import { CaucusServer } from "../../../clients/javascript/server.js";
 import { CaucusStore } from "../../../clients/javascript/store.js";
 import { Node, binary } from "../../process/lib/node.mjs";
 
-it("the store follows a restricted user's fellow members, also after a reconnect", { timeout: 120_000 }, async t => {
+it("the store follows a restricted user's co-members, also after a reconnect", { timeout: 120_000 }, async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const url = node.url.slice(0, -1);
@@ -57,7 +58,7 @@ it("the store follows a restricted user's fellow members, also after a reconnect
       check();
     });
   const conv = "a:order";
-  store.watchConversation(conv); // before it exists
+  store.watchConversation(conv); // before the conversation exists
   store.watchReceipts(conv);
   await connect(ann);
   await shop.putConversation(conv, { members: ["ann", "sam"] });

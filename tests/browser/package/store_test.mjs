@@ -1,4 +1,4 @@
-// Immutable snapshots, and the React hooks over them.
+// Tests the immutable snapshots of CaucusStore, and the React hooks that are built on them.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -24,7 +24,7 @@ async function withStore(count = 2) {
   return { node, client, timers, store };
 }
 
-/** Lets the node answer `op` with what `reply(command)` returns. */
+/** Makes the fake node respond to `op` with `reply(command)`. */
 function answer(node, op, reply) {
   node.intercept = (command, socket) => {
     if (command.op === op) socket.say({ re: command.rid, ...reply(command) });
@@ -37,7 +37,7 @@ const capitals = ({ users }) => ({
 });
 
 describe("a snapshot", () => {
-  it("never changes, and the next one shares what is the same", async () => {
+  it("is immutable, and shares unchanged parts with the next one", async () => {
     const { node, store } = await withStore();
     const [before, other] = [store.conversation("c"), store.conversation("other")];
     const copy = structuredClone(before);
@@ -73,7 +73,7 @@ describe("a snapshot", () => {
     assert.deepEqual([...counts], ["1 unsent, 0 stored", "0 unsent, 1 stored"]);
   });
 
-  it("says why a message was refused", async () => {
+  it("says why a message was rejected", async () => {
     const { node, client, store } = await withStore();
     answer(node, "msg.send", () => ({ err: { code: "refused", text: "No links." } }));
     await assert.rejects(client.send("c", { text: "hi" }));
@@ -126,7 +126,8 @@ describe("a snapshot", () => {
   });
 });
 
-/** The package's folder has no React, so this gives it that of the tests. */
+/** Imports the hooks with the tests' copy of React, because React is not installed in the SDK's
+ * directory. */
 function importHooks() {
   const url = new URL("../../../clients/javascript/react.js", import.meta.url);
   const code = readFileSync(url, "utf8")
@@ -145,7 +146,7 @@ it("<CaucusChat> renders on a server", async () => {
   );
 });
 
-it("the hooks show typing, presence and receipts, and end their watches", async () => {
+it("the hooks show typing, presence and receipts, and unsubscribe", async () => {
   const { CaucusProvider, usePresence, useReceipts, useTyping } = await importHooks();
   const { window, document } = parseHTML("<main></main>");
   Object.assign(globalThis, { window, IS_REACT_ACT_ENVIRONMENT: true });

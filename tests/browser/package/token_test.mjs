@@ -1,4 +1,4 @@
-// A client gets a new token before its old one expires.
+// Tests that the SDK renews its token before the token expires.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -26,7 +26,7 @@ function nodeWithTokens(days) {
   return { node, renewals };
 }
 
-describe("a login of 30 days", () => {
+describe("a 30-day session", () => {
   const token = `.${btoa(JSON.stringify({ auth_time: 1, iat: 1, exp: 1 + 30 * 24 * 3600 }))}.`;
 
   it("is renewed once it is a day old, and only once if the server rejects that", async t => {
@@ -88,7 +88,7 @@ describe("a token that expires", () => {
     client.close();
   });
 
-  it("is requested again after a temporary error, but not after a refusal", async () => {
+  it("is requested again after a temporary error, but not after a rejection", async () => {
     const { node, renewals } = nodeWithTokens(1);
     let asked = 0;
     const failures = [
@@ -126,7 +126,7 @@ describe("a token that expires", () => {
     }
   });
 
-  it("is requested again with backoff after it has ended", async () => {
+  it("is requested again with backoff after it has expired", async () => {
     const node = oneConversation(1);
     let asked = 0;
     let renew = () => new Promise(() => {}); // the first call hangs
@@ -150,7 +150,7 @@ describe("a token that expires", () => {
     client.close();
   });
 
-  it("ends the client if the node refuses each new one", async () => {
+  it("stops the client if the node rejects every new token", async () => {
     const node = oneConversation();
     node.intercept = ({ rid }, socket) => (socket.say({ re: rid, err: { code: "bad_token" } }), true);
     let made = 0;

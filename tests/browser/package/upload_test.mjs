@@ -1,4 +1,4 @@
-// How an upload deals with failures, against a tus server in memory.
+// Tests how uploads handle failures, against an in-memory tus server.
 
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
@@ -10,7 +10,8 @@ import { FakeTimers } from "../support/fake_timers.mjs";
 const BYTES = randomBytes(300_000);
 const refuse = (status, code) => new Response(JSON.stringify({ code }), { status });
 
-/** `fault(number, request)` may replace the answer to a request that was served. */
+/** Runs an upload. `fault(number, request)` may replace the response after the server has processed
+ * a request. */
 async function upload(fault, signal) {
   const timers = new FakeTimers();
   const files = [];
@@ -67,12 +68,12 @@ describe("an upload", () => {
       methods: "POST PATCH HEAD POST PATCH PATCH PATCH",
     }));
 
-  it("ends at once without quota", async () => {
+  it("fails at once if the quota is exceeded", async () => {
     const { outcome, methods } = await upload(() => refuse(429, "quota_exceeded"));
     assert.deepEqual([outcome.code, methods], ["quota_exceeded", "POST"]);
   });
 
-  it("gives up if it only ever begins again", async () => {
+  it("gives up after repeated restarts", async () => {
     const { outcome } = await upload(number => number % 3 === 0 && refuse(404, "gone"));
     assert.equal(outcome.code, "gone");
   });

@@ -1,4 +1,4 @@
-// The client sends and understands the examples of tests/vectors.
+// Tests the SDK against the protocol examples in tests/vectors.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
 const vectors = name => JSON.parse(readFileSync(new URL(`../../vectors/${name}.json`, import.meta.url), "utf8"));
 
-/** An open connection. `sent` has the frames that it sends. */
+/** Opens a connection. `sent` records its outgoing frames. */
 async function open() {
   const sent = [];
   const heard = [];
@@ -43,7 +43,7 @@ describe("the examples in tests/vectors", () => {
     );
     assert.ok(good.length > 50);
     for (const { name, json } of good) {
-      // Halves of an emoji are replaced before they are sent.
+      // The SDK replaces unpaired surrogates before sending.
       const { op, rid, ...fields } = JSON.parse(toJson(JSON.parse(json)));
       const answer = connection.request(op, fields);
       await settled();

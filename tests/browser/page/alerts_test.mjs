@@ -1,5 +1,4 @@
-// Notification levels, the page's notifications, and "Mark as unread", with
-// a page in Chromium and a real node.
+// Tests notification levels, desktop notifications and "Mark as unread", in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -12,7 +11,7 @@ import { checkScreen } from "../support/screens.mjs";
 import { waitUntilStored } from "../support/storage.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-/** Runs in the page. A headless browser shows no notification. */
+/** Runs in the browser. Records notifications, because a headless browser does not display them. */
 function recordAlerts() {
   window.shown = [];
   window.notes = 0;
@@ -32,7 +31,8 @@ function recordAlerts() {
   };
 }
 
-/** Anna has a page and a phone. Ben and Tom share the groups with her. */
+/** Creates groups with Anna, Ben and Tom. Anna has the web client open, and a second connection as
+ * her phone. */
 async function meet(scene, ...titles) {
   const [anna] = await scene.people("anna");
   const base = scene.node.url.slice(0, -1);
@@ -52,7 +52,9 @@ async function meet(scene, ...titles) {
 }
 
 withNode("notifications", scene => {
-  it("of a window without the focus follow levels, blocks and the sound's switch", { timeout: LIMIT_MS }, async () => {
+  it("of an unfocused window respect notification levels, blocks and the sound setting", {
+    timeout: LIMIT_MS,
+  }, async () => {
     const {
       anna,
       phone,
@@ -106,7 +108,7 @@ withNode("notifications", scene => {
     await scene.leave(anna);
   });
 
-  it("are offered once, follow the settings, and an idle person is away and reads nothing", {
+  it("are offered once and follow the settings; an idle user is away and marks nothing as read", {
     timeout: LIMIT_MS,
   }, async () => {
     const {
@@ -176,7 +178,7 @@ withNode("notifications", scene => {
     await scene.leave(anna);
   });
 
-  it("do not repeat what has come since the last visit", { timeout: LIMIT_MS }, async () => {
+  it("are not shown for messages that arrived since the last visit", { timeout: LIMIT_MS }, async () => {
     const {
       anna,
       ben,

@@ -1,4 +1,4 @@
-// The page as an app: few requests, icons, and a start without a network.
+// Tests the web client as a progressive web app: request count, icons and offline start.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -11,10 +11,11 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const REQUESTS_MAX = 5;
 const BYTES_MAX = 200_000;
-// The Arabic catalogue is close to this limit. Lazily loaded features add to the same catalogue.
+// The Arabic translation catalogue is close to this limit. Lazily loaded features add their strings
+// to the same catalogue.
 const CATALOGUE_BYTES_MAX = 27_000;
 
-/** The requests of this view that went over the network. */
+/** Returns the requests of the current page load that were not served from a cache. */
 function transfersOf(page) {
   return page.evaluate(() =>
     performance
@@ -28,7 +29,8 @@ function waitForWorker(page) {
   return page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
 }
 
-/** Serves the node's page as the build `site.build`. With none, answers 502. */
+/** Serves the web client as the build named by `site.build`. Responds with 502 if `site.build` is
+ * unset. */
 async function startSite(node) {
   const site = createServer(async ({ url }, answer) => {
     if (!site.build) return answer.writeHead(502).end();
@@ -42,7 +44,7 @@ async function startSite(node) {
   return site.unref();
 }
 
-withNode("the page as an app", scene => {
+withNode("the web client as a PWA", scene => {
   const arrive = (url, serviceWorkers = "allow") =>
     Person.arrive(scene.browser, url, scene.name("anna"), { serviceWorkers });
 
@@ -109,7 +111,7 @@ withNode("the page as an app", scene => {
     await anna.leave();
   });
 
-  it("a reload brings a new build, and its worker drops the old one", { timeout: LIMIT_MS }, async () => {
+  it("a reload fetches a new build, whose service worker drops the old one", { timeout: LIMIT_MS }, async () => {
     const site = Object.assign(await startSite(scene.node), { build: 1 });
     const url = `http://127.0.0.1:${site.address().port}/`;
     const anna = await arrive(url);
@@ -139,7 +141,7 @@ withNode("the page as an app", scene => {
     await anna.leave();
   });
 
-  it("without a network the page starts, says so, and connects later", { timeout: LIMIT_MS }, async () => {
+  it("the web client starts offline, says so, and connects later", { timeout: LIMIT_MS }, async () => {
     const anna = await arrive(scene.node.url);
     const { page, context } = anna;
     const startOffline = async () => {
@@ -151,7 +153,7 @@ withNode("the page as an app", scene => {
     await startOffline();
     await context.setOffline(false);
     await anna.register();
-    await scene.node.kill(); // `setOffline` does not cut off the worker
+    await scene.node.kill(); // `setOffline` does not affect the service worker
     await startOffline();
     await checkScreen(page, "offline");
     await scene.node.up();

@@ -1,4 +1,4 @@
-// Polls and approvals in the page, with a real node.
+// Tests polls and approval buttons in the web client, with a real node.
 
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
@@ -53,7 +53,7 @@ withClub("buttons", [], club => {
     const { seq } = (await club.ask("ann", "conv.info", { conv })).last;
     await showsChoices(ben, "Tea 1*, Coffee 0");
     await button(ben, "Coffee 0").hover();
-    await ben.mouse.down(); // another vote in the middle of a click must not swallow it
+    await ben.mouse.down(); // a vote that arrives mid-click must not swallow the click
     await act("zola", conv, seq, "2");
     await showsChoices(ben, "Tea 1*, Coffee 1");
     await ben.mouse.up();
@@ -83,7 +83,7 @@ withClub("buttons", [], club => {
     await button(ann, "Approve").click({ trial: true });
     await ann.evaluate(() =>
       new MutationObserver((_, observer) => {
-        // a click 0.4 s after the edit
+        // Click 0.4 s after the edit.
         if (![...document.querySelectorAll(".message")].some(row => row.textContent.includes("Deploy 1.5?"))) return;
         observer.disconnect();
         setTimeout(() => {
@@ -106,7 +106,7 @@ withClub("buttons", [], club => {
     await zola.locator(".choices").waitFor({ state: "detached" });
   });
 
-  it("name the API key that has clicked for a person", async () => {
+  it("name the API key that clicked on behalf of a user", async () => {
     const conv = await club.group("olga", "Refunds", ["ann"]);
     const seq = await club.say("olga", conv, "Pay 40?", { actions, once: true });
     const { page } = await club.visit("ann", `#/c/${conv}`);

@@ -1,11 +1,11 @@
-// Edits, deletions and reactions, with two pages in Chromium and a real node.
+// Edits, deletions and reactions, in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-withNode("what is done to a message", scene => {
+withNode("message changes", scene => {
   it("both users see an edit, even after a reload", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("Helo");
@@ -61,7 +61,7 @@ withNode("what is done to a message", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("changes are not unread, and users who were away see them", { timeout: LIMIT_MS }, async () => {
+  it("changes do not count as unread, and users who were offline see them", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.write("one");
     await anna.write("two");

@@ -1,4 +1,4 @@
-// Two users with two pages in Chromium and a real node.
+// Tests a chat between two users in Chromium, with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -6,7 +6,7 @@ import { it } from "node:test";
 import { pairByForms, PHONE } from "../support/person.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-withNode("two people in two browsers", scene => {
+withNode("two users in two browsers", scene => {
   it("register, find each other and talk", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await pairByForms(scene.browser, scene.node.url, "anna", "ben");
     await anna.write("Hello Ben");
@@ -26,7 +26,7 @@ withNode("two people in two browsers", scene => {
     const [anna, ben] = await scene.pair("anna", "ben");
     await anna.seesStatus("Online");
     await Promise.all([
-      // it is shown only for some seconds
+      // The typing indicator is visible for only a few seconds.
       ben.begin("I am about to"),
       anna.seesStatus("typing"),
       anna.page.locator(".typing-bubble").waitFor(),
@@ -142,7 +142,7 @@ withNode("two people in two browsers", scene => {
     await anna.knock("wrong one");
     await anna.page.getByText("Unknown username or wrong password.").waitFor();
     await anna.logIn();
-    await anna.page.reload(); // the page has stored the new session
+    await anna.page.reload(); // the web client has stored the new session
     await anna.connected();
     await anna.open(ben.name);
     await anna.seesExactly(["still here?"]);
@@ -150,12 +150,12 @@ withNode("two people in two browsers", scene => {
   });
 });
 
-/** Takes the browser offline. The page gets the event and checks its
- * connection, which does not answer. */
+/** Takes the browser offline. The web client receives the `offline` event, probes its connection,
+ * and gets no response. */
 async function cutOff(person) {
   await person.context.setOffline(true);
-  // The browser's own event may come before Chromium stops the traffic. An
-  // answer would then still arrive, and the page would stay online.
+  // Chromium may fire its own `offline` event before it blocks traffic. The web client's probe
+  // would then succeed, so fire the event again.
   await person.page.evaluate(() => dispatchEvent(new Event("offline")));
   await person.disconnected();
 }
@@ -165,8 +165,7 @@ async function restore(person) {
   await person.connected();
 }
 
-/** Sends `count` numbered messages quickly, with a client that uses the page's
- * session. */
+/** Sends `count` numbered messages quickly, with an SDK client that uses the web client's session. */
 async function fill(person, count) {
   await person.page.evaluate(
     async ({ last }) => {
@@ -194,16 +193,16 @@ async function scrollToStart({ page }) {
   }
 }
 
-/** Runs in the page. Returns by how many pixels the top message moved. */
+/** Runs in the browser. Returns by how many pixels the top message moved. */
 async function scrollUpOnce() {
   const scroller = document.querySelector(".scroller");
   const list = scroller.querySelector(".messages");
   const start = scroller.querySelector(".history-start");
   scroller.scrollTop = 50;
-  scroller.dispatchEvent(new Event("scroll")); // draws the rows there now
+  scroller.dispatchEvent(new Event("scroll")); // renders the rows at this position now
   const top = [...list.children].find(node => node.dataset.seq && node.offsetTop >= scroller.scrollTop);
-  // Measured from the top of the scroller, because a banner above it may be
-  // closing. The row itself loses its top padding when an older message joins it.
+  // Measured from the top of the scroller, because a banner above it may be closing. The row itself
+  // loses its top padding when an older message is grouped with it.
   const where = () =>
     list.querySelector(`[data-seq="${top.dataset.seq}"] .bubble`).getBoundingClientRect().top -
     scroller.getBoundingClientRect().top;

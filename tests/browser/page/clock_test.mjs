@@ -1,4 +1,4 @@
-// The page works in a browser whose clock is wrong by days.
+// Tests that the web client works in a browser whose clock is wrong by days.
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 const DAY_MS = 24 * 3600 * 1000;
 const WEB = new URL("../../../web/", import.meta.url);
 
-it("no file of the page reads the browser's date, except for drafts and idleness", () => {
+it("the web client reads the browser's clock only for drafts and idle detection", () => {
   const folders = readdirSync(WEB, { withFileTypes: true })
     .filter(entry => entry.isDirectory() && entry.name !== "node_modules")
     .map(({ name }) => `${name}/`);

@@ -1,4 +1,4 @@
-// The status page, with a real node and with made-up clusters.
+// Tests the cluster status page with a real node and with fake status responses.
 
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
@@ -16,7 +16,7 @@ const PATH = "**/api/v1/admin/cluster";
 let node;
 let browser;
 
-/** Makes a token like `caucus admin token` (decisions/0010-admin-tokens.md). */
+/** Creates the same token as `caucus admin token` (decisions/0010-admin-tokens.md). */
 async function adminToken() {
   const part = object => Buffer.from(JSON.stringify(object)).toString("base64url");
   const now = Math.floor(Date.now() / 1000);

@@ -1,4 +1,4 @@
-// <caucus-chat> in plain HTML. examples/marketplace_test.mjs has it in React.
+// Tests <caucus-chat> in plain HTML. examples/marketplace_test.mjs tests it in React.
 
 import assert from "node:assert/strict";
 import { after, afterEach, it } from "node:test";
@@ -9,7 +9,6 @@ import { Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { Site } from "../support/site.mjs";
 
-/** Without a node the tests are skipped, and nothing would stop it. */
 const site = await Site.start();
 
 const set = (page, id, name, value) =>
@@ -34,7 +33,7 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
   after(() => site.stop());
   afterEach(() => visitor.leave());
 
-  /** The page sets `getToken` before the element is defined. */
+  /** Opens a host page that sets `getToken` before the custom element is defined. */
   async function visit(body, getToken = user => club.sessions[user].token) {
     site.html = `<!doctype html><html lang="en-GB"><title>Shop</title>
       <script type="module" src="${club.base}/element.js"></script><main><h1>Shop</h1>
@@ -96,7 +95,7 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
     await reports(page, "one", 0);
   });
 
-  it("reads nothing and is not active while it is hidden, or only its edge shows", async () => {
+  it("marks nothing as read and is inactive while hidden or barely visible", async () => {
     const conv = await club.group("ben", "Pop-up", ["ann"]);
     const page = await visit(`<caucus-chat id="one" user="ann" conv="${conv}"></caucus-chat>`);
     await club.say("ben", conv, "Hello");
@@ -228,11 +227,11 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
           postMessage("done");
         }),
     );
-    await page.evaluate(() => getToken("ann")); // arrives after any call of the element
+    await page.evaluate(() => getToken("ann")); // arrives after any earlier call by the element
     assert.equal(asked, before + 1);
   });
 
-  it("has a frame that talks only to the origin in its address", async () => {
+  it("has a frame that talks only to the origin in its URL", async () => {
     const page = await visit(`<script>heard = []; onmessage = ({ source }) => heard.push(source)</script>
       <iframe src="${club.base}/embed.html#origin=http://other.localhost"></iframe>
       <iframe src="${club.base}/embed.html#origin=${site.origin}"></iframe>`);
@@ -241,11 +240,11 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
     await page.frames()[2].getByText("You are logged out.").waitFor();
     assert.equal(await page.frames()[1].locator("#app").textContent(), "Loading…");
     assert.equal(await page.evaluate(() => heard.includes(frames[0])), false);
-    // The browser reports each message that it has held back.
+    // The browser logs an error for each cross-origin message that it blocks.
     visitor.faults = visitor.faults.filter(fault => !fault.includes("other.localhost"));
   });
 
-  it("leaves /caucus.js for pages with an interface of their own", async () => {
+  it("still serves /caucus.js for pages with their own UI", async () => {
     const page = await visit("");
     assert.equal(
       await page.evaluate(async url => typeof (await import(url)).CaucusClient, `${club.base}/caucus.js`),

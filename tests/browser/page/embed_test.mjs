@@ -1,5 +1,5 @@
-// Pages of other sites: what they can do with and without --allow-origin, and
-// the conversation that a page shows in a frame, without <caucus-chat>.
+// Tests cross-origin access with and without --allow-origin, and embedding a conversation in a
+// plain iframe, without <caucus-chat>.
 
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
@@ -18,7 +18,7 @@ import { Site } from "../support/site.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
 const SECRET = "a secret of 32 bytes or more, for tests";
-/** So short that the frame needs several tokens during the test. */
+/** The token lifetime is short, so that the iframe has to renew its token during the test. */
 const TOKEN_S = 20;
 
 const encode = part => Buffer.from(JSON.stringify(part)).toString("base64url");
@@ -35,8 +35,8 @@ function tokenFor(user) {
   return `${text}.${signature.digest("base64url")}`;
 }
 
-/** Runs in a page. Returns the status and the error code of the answer, or
- * "blocked" if the browser keeps it from the page. */
+/** Runs in the browser. Returns the response's status and error code, or "blocked" if CORS blocks
+ * the response. */
 async function ask([url, options]) {
   try {
     const response = await fetch(url, options);
@@ -47,7 +47,7 @@ async function ask([url, options]) {
   }
 }
 
-/** Runs in a page. Returns whether a WebSocket opens. */
+/** Runs in the browser. Returns whether a WebSocket opens. */
 function opensSocket(url) {
   return new Promise(resolve => {
     const socket = new WebSocket(url);
@@ -59,8 +59,8 @@ function opensSocket(url) {
   });
 }
 
-/** Runs in a page: shows `url` in a frame. Returns what the frame has said when
- * it is loaded. */
+/** Runs in the browser. Loads `url` in an iframe, and returns what the iframe has posted by the
+ * time it has loaded. */
 function showFrame(url) {
   return new Promise(resolve => {
     const said = [];
@@ -72,7 +72,7 @@ function showFrame(url) {
   });
 }
 
-/** A client of this user outside the browser. Resolves when it is ready. */
+/** Connects an SDK client for this user outside the browser, and waits until it is ready. */
 async function connect(node, user) {
   const client = new CaucusClient({
     url: `${node.url.replace("http", "ws")}ws`,
@@ -86,7 +86,7 @@ async function connect(node, user) {
   return client;
 }
 
-/** Resolves when somebody else's message with this text arrives. */
+/** Resolves when another user's message with this text arrives. */
 function hear(client, text) {
   return new Promise(resolve =>
     client.on("messages", ({ messages }) => {
@@ -95,12 +95,12 @@ function hear(client, text) {
   );
 }
 
-describe("pages of other sites", { timeout: LIMIT_MS }, () => {
+describe("cross-origin pages", { timeout: LIMIT_MS }, () => {
   let folder;
-  let friend; // the site that `node` allows
+  let friend; // the origin that `node` allows
   let stranger;
   let node;
-  let closed; // a node without the option
+  let closed; // a node without --allow-origin
   let browser;
 
   before(async () => {
@@ -172,7 +172,7 @@ describe("pages of other sites", { timeout: LIMIT_MS }, () => {
         assert.equal(await page.evaluate(ask, [`${node.url}${path}`]), "blocked");
     }));
 
-  it("without the option, and for strangers, all is closed", async () => {
+  it("everything is blocked without --allow-origin, and for other origins", async () => {
     for (const [site, other] of [
       [friend, closed],
       [stranger, node],
@@ -195,7 +195,7 @@ describe("pages of other sites", { timeout: LIMIT_MS }, () => {
       });
   });
 
-  /** Writes a page with a frame for this conversation of `node`. */
+  /** Serves a host page that embeds the conversation in an iframe. */
   function publish(conv) {
     friend.html = `<!doctype html><title>Shop</title>
       <iframe id="chat" title="Chat" width="400" height="600"
@@ -215,7 +215,7 @@ describe("pages of other sites", { timeout: LIMIT_MS }, () => {
     await ben.send(conv, { text: "Hello Ann" });
     publish(conv);
     const hasRead = new Promise(resolve => ben.on("mark", ({ user, read }) => user === "ann" && read > 0 && resolve()));
-    let renew; // called when the frame asks after its first token has expired
+    let renew; // called when the iframe requests a token after its first one expired
     const isRenewed = new Promise(resolve => {
       renew = resolve;
     });
@@ -230,7 +230,7 @@ describe("pages of other sites", { timeout: LIMIT_MS }, () => {
     const frame = ann.page.frameLocator("#chat");
     const shown = text => frame.locator(".bubble .text", { hasText: text }).waitFor();
     await shown("Hello Ann");
-    await frame.locator("#composer").click(); // reading needs the focus
+    await frame.locator("#composer").click(); // marking as read requires focus
     await hasRead;
     const write = async text => {
       const heard = hear(ben, text);
@@ -270,7 +270,7 @@ describe("pages of other sites", { timeout: LIMIT_MS }, () => {
     const composer = frame.locator("#composer");
     const tell = message => person.page.evaluate(data => frames[0].postMessage(data, "*"), message);
     const logIn = name => tell({ caucus: "token", token: tokenFor((user = name)) });
-    /** Writes a message. Returns its author. */
+    /** Sends a message from the iframe, and returns the author that the server recorded. */
     const write = async text => {
       const heard = hear(cleo, text);
       await composer.fill(text);
@@ -348,7 +348,7 @@ describe("pages of other sites", { timeout: LIMIT_MS }, () => {
     await page.close();
   });
 
-  it("the frame takes a token only from the page around it", async () => {
+  it("the frame accepts a token only from its parent page", async () => {
     publish("a:1");
     const page = await browser.newPage();
     const sent = [];

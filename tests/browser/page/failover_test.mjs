@@ -1,4 +1,4 @@
-// The page moves to another node when its own one is dead (decision 0051).
+// Tests that the web client fails over to another node when its node is down (decision 0051).
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
@@ -12,7 +12,7 @@ import { chooseFiles, LOADED, makePhoto } from "../support/files.mjs";
 import { ReverseProxy } from "../support/proxy.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
-describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
+describe("the web client in a three-node cluster", { timeout: LIMIT_MS }, () => {
   const cluster = new Cluster();
   let browser;
   before(async () => {
@@ -26,7 +26,7 @@ describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
     await cluster.remove();
   });
 
-  it("hears of no other node behind a proxy", async () => {
+  it("receives no URLs of other nodes behind a proxy", async () => {
     const [first, ...others] = cluster.nodes;
     const proxy = await ReverseProxy.start(first, "/");
     const told = async url => ({
@@ -49,7 +49,7 @@ describe("the page in a cluster of three nodes", { timeout: LIMIT_MS }, () => {
     assert.equal(status, 403);
   });
 
-  it("goes on talking, logs out and logs in after its node is killed", async () => {
+  it("keeps chatting, logs out and logs in after its node is killed", async () => {
     const [own, , other] = cluster.nodes;
     const [, benAccount] = await own.accounts("anna", "ben");
     const anna = await Person.arrive(browser, own.http, "anna");

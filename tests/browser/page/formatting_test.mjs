@@ -26,7 +26,7 @@ withNode("formatting and emoji", scene => {
       "bring cake",
       "Less is more",
     ]);
-    // Without the right to write, the button falls back to the selection.
+    // Without the clipboard permission, the button falls back to copying a selection.
     for (const [{ context, page }, rights] of [
       [anna, ["clipboard-write"]],
       [ben, []],
@@ -43,7 +43,7 @@ withNode("formatting and emoji", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("emoji come from codes, from the search and from the recent ones", { timeout: LIMIT_MS }, async () => {
+  it("emoji can be entered by shortcode, by search and from the recent list", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.pair("anna", "ben");
     const { page } = anna;
     await anna.begin("Hi :smil");

@@ -1,4 +1,4 @@
-// Mentions and contacts, with pages in Chromium and a real node.
+// Mentions and contacts, in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -6,7 +6,7 @@ import { it } from "node:test";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("users who know each other", scene => {
-  it("can mention each other, and users who were away see it", { timeout: LIMIT_MS }, async () => {
+  it("can mention each other, and users who were offline see it", { timeout: LIMIT_MS }, async () => {
     const [anna, ben, clara] = await scene.people("anna", "ben", "clara");
     await anna.startConversation([ben.name, clara.name], "Lunch");
     await ben.open("Lunch");
@@ -37,7 +37,7 @@ withNode("users who know each other", scene => {
     await scene.leave(anna, ben, clara);
   });
 
-  it("can keep contacts and see their status, without asking them", { timeout: LIMIT_MS }, async () => {
+  it("can add contacts and see their status, without approval", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await scene.people("anna", "ben");
     await anna.page.getByRole("button", { name: "Contacts", exact: true }).click();
     const row = anna.page.locator(`.contacts-dialog [data-user="${ben.name}"]`);

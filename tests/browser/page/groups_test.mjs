@@ -1,17 +1,17 @@
-// Groups and their members, with pages in Chromium and a real node.
+// Groups and their members, in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-/** Waits until the page has told the user `text`. It is shown for 6 s, which may
- * be over already. */
+/** Waits for a toast with `text`. A toast is visible for only 6 s, so a hidden toast also counts. */
 function wasTold({ page }, text) {
   return page.locator(".toast", { hasText: text }).waitFor({ state: "attached" });
 }
 
-/** Anna and Ben have a group, and both have it open. `strangers` are not members. */
+/** Creates a group that Anna and Ben both have open. `strangers` are additional users who are not
+ * members. */
 async function groupOfTwo(scene, ...strangers) {
   const people = await scene.people("anna", "ben", ...strangers);
   const [anna, ben] = people;
@@ -63,7 +63,7 @@ withNode("a group", scene => {
     await scene.leave(anna, ben);
   });
 
-  it("needs an owner, who can make another one and leave", { timeout: LIMIT_MS }, async () => {
+  it("needs an owner, who can appoint another owner and leave", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await groupOfTwo(scene);
     const dialog = await anna.openGroup();
     const leaveGroup = async () => {
@@ -108,7 +108,7 @@ withNode("a group", scene => {
     await scene.leave(anna, ben, clara);
   });
 
-  it("can be joined by its link if it is open, and can get a new title", { timeout: LIMIT_MS }, async () => {
+  it("can be joined by its link if it is public, and can get a new title", { timeout: LIMIT_MS }, async () => {
     const [anna, ben, clara] = await groupOfTwo(scene, "clara");
     const link = anna.page.url();
     await clara.page.goto(link);

@@ -1,6 +1,6 @@
-// docs/guides/embed.md exactly as printed there: its key, its back end, its event
-// feed, its webhooks and its stream in JavaScript, and its page in Chromium.
-// tests/process/clients/clients_test.mjs runs the Python files.
+// Runs the examples in docs/guides/embed.md unmodified: the API key, the JavaScript backend, event
+// feed, webhooks and streaming, and the host page in Chromium.
+// tests/process/clients/clients_test.mjs runs the Python examples.
 
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
@@ -23,7 +23,7 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
   const folder = mkdtempSync(join(tmpdir(), "caucus-guide-"));
   const programs = [];
   const secrets = {}; // the guide's environment variables
-  let port; // of the shop
+  let port; // the port of the example shop
   let hookPort;
   let checkPort;
   let node;
@@ -33,7 +33,7 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
   const hereAndNow = text =>
     text.replace(/8080|300[012]/g, old => ({ 8080: node.port, 3000: port, 3001: hookPort, 3002: checkPort })[old]);
 
-  /** Runs a command of the guide that sets this variable. */
+  /** Runs the guide's command that sets the environment variable `name`. */
   function set(name) {
     const [, command] = new RegExp(`export ${name}=.*caucus (admin [^)]*)`).exec(GUIDE);
     secrets[name] = execFileSync(
@@ -43,13 +43,13 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
     ).trim();
   }
 
-  /** Writes a file of the guide. */
+  /** Extracts the file `name` from the guide and writes it to disk. */
   function write(name) {
     const [, text] = new RegExp(`\`\`\`\\w+\n((?://|<!--) ${name}.*?)\`\`\``, "s").exec(GUIDE);
     writeFileSync(join(folder, name), hereAndNow(text));
   }
 
-  /** Starts a program of the guide. Returns the lines that it prints. */
+  /** Starts an example script from the guide, and returns its output lines. */
   function run(name) {
     write(name);
     const program = spawn(process.execPath, [name], {
@@ -61,7 +61,7 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
     return createInterface(program.stdout)[Symbol.asyncIterator]();
   }
 
-  /** Opens the order in Ann's inbox. */
+  /** Opens the conversation about the order in Ann's inbox. */
   async function visit() {
     const ann = await Person.arrive(browser, `http://localhost:${port}/chat.html`, "ann");
     const chat = ann.page.frameLocator("iframe");
@@ -97,14 +97,14 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
     rmSync(folder, { recursive: true });
   });
 
-  it("leads to a page with chat, and a back end that hears of it", async () => {
+  it("results in a page with chat, and a backend that receives its events", async () => {
     const heard = run("events.mjs");
     const hooked = run("hook.mjs");
     await until(() => {
       try {
         return readFileSync(join(folder, "cursor.txt"), "utf8");
       } catch {
-        return false; // the feed has not begun
+        return false; // the feed reader has not started yet
       }
     });
     write("chat.html");
@@ -136,7 +136,7 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
     await ann.leave();
   });
 
-  it("has a check that refuses a message, and an answer that is streamed", async () => {
+  it("has a moderation webhook that rejects a message, and a streamed reply", async () => {
     set("CHECK_SECRET");
     assert.equal((await run("check.mjs").next()).value, "checking");
     const { ann, chat, texts, say } = await visit();

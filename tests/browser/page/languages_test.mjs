@@ -1,5 +1,5 @@
-// The page in other languages, and in a pseudo-language that shows what is not translated
-// or does not fit.
+// Tests the web client's translations. Pseudo-localisation reveals strings that are untranslated or
+// overflow.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -12,14 +12,14 @@ import { storeSessionOnce } from "../support/with_node.mjs";
 
 const PLAIN = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const ACCENTED = "áƀçďéƒğĥíĵķľɱñóþɋŕšţúʋŵχýžÁƁÇĎÉƑĞĤÍĴĶĽṀÑÓÞɊŔŠŢÚƲŴΧÝŽ";
-/** What stays in plain letters: the test's people, keys, and technical names. */
+/** Strings that are not translated: test user names, keyboard keys and technical names. */
 const UNTRANSLATED = new RegExp(
   "Caucus|olga|berg|ann|lee|ben|ott|mile|zola|Ctrl|Alt|Shift|Enter|Esc|\\bK\\b|billing|archive|https" +
     "|(ws|http)://\\S+",
   "gi",
 );
 
-/** Has no plain letter, and is 35 % longer. */
+/** Pseudo-localises a string: the result has no ASCII letters and is 35% longer. */
 function pseudo(text) {
   return text.replace(/\{\w+\}|[a-z]+/gi, word =>
     word[0] === "{"
@@ -28,7 +28,7 @@ function pseudo(text) {
   );
 }
 
-/** It takes the place of Japanese, whose dates have no plain letters either. */
+/** Serves the pseudo-locale in place of Japanese, whose dates contain no ASCII letters either. */
 function servePseudoLanguage(page) {
   const catalogue = Object.fromEntries(
     [...extractMessages()].map(([key, { msgid, msgid_plural }]) => [
@@ -41,7 +41,8 @@ function servePseudoLanguage(page) {
   );
 }
 
-/** Runs in the page. Returns all texts and accessible names that claim the page's language. */
+/** Runs in the browser. Returns all strings and accessible names that are marked as being in the UI
+ * language. */
 function listTexts() {
   return [...document.querySelectorAll("#app *")]
     .filter(element => element.closest("[lang]") === document.documentElement)
@@ -53,14 +54,14 @@ function listTexts() {
     .filter(Boolean);
 }
 
-/** Runs in the page. Returns the translated texts that are cut off or leave their box. */
+/** Runs in the browser. Returns the translated strings that are clipped or overflow their container. */
 function listMisfits() {
   const isOutside = (text, box) => text.left < box.left - 1 || text.right > box.right + 1;
   const misfits = [];
   const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   for (let node; (node = texts.nextNode()); ) {
     const parent = node.parentElement;
-    // These lines have the texts of people too, and are meant to end in an ellipsis.
+    // Skip lines that also contain user content, because they are meant to end in an ellipsis.
     if (
       !node.data.includes("é") ||
       !parent.checkVisibility({ visibilityProperty: true }) ||
@@ -92,8 +93,8 @@ async function listFindings(page) {
   return findings;
 }
 
-withClub("the page's languages", [], club => {
-  it("a pseudo-language finds no text that is not in the catalogue or does not fit", async () => {
+withClub("translations", [], club => {
+  it("pseudo-localisation finds no untranslated or overflowing string", async () => {
     const conv = await club.group("olga", "1", ["ann", "ben"]);
     const seq = await club.say("ann", conv, "2");
     await club.say("olga", conv, "3", { reply_to: seq });
@@ -195,7 +196,7 @@ withClub("the page's languages", [], club => {
     await page.getByText("Esta página está pensada para insertarse").waitFor();
   });
 
-  it("errors, pushes and a start without a network are in the reader's language", async () => {
+  it("errors, push notifications and the offline start are in the user's language", async () => {
     const conv = await club.group("ann", "Tee", ["ben"]);
     const ben = await club.visit("ben", `#/c/${conv}`, { locale: "de", serviceWorkers: "allow" });
     const { page, context } = ben;

@@ -16,7 +16,7 @@ const hasDraft = ({ page }, text) =>
   page.waitForFunction(wanted => document.querySelector("#composer").value === wanted, text);
 
 withClub("the list of conversations", [], club => {
-  it("begins with old mentions and favourites, and holds on all devices", async () => {
+  it("begins with old mentions and favourites, and is the same on all devices", async () => {
     const convs = {};
     for (const title of ["Budget", "Chess", "Noise"]) convs[title] = await club.group("ben", title, ["olga"]);
     const seq = await club.say("ben", convs.Budget, "@olga, yes or no?", { mentions: ["olga"] });

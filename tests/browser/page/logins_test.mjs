@@ -1,4 +1,4 @@
-// The list of one's own logins, with pages in Chromium and a real node.
+// Tests the list of active sessions, in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -15,8 +15,8 @@ const IPHONE =
   "(KHTML, like Gecko) Version/17.5 Mobile/15E148 Safari/604.1";
 const PROGRAM = `<img src=x>${"w".repeat(100)}`;
 
-withNode("the user's own logins", scene => {
-  it("are listed, and end one by one or all together", { timeout: LIMIT_MS }, async () => {
+withNode("active sessions", scene => {
+  it("are listed, and can be revoked one by one or all together", { timeout: LIMIT_MS }, async () => {
     const anna = await Person.arrive(scene.browser, scene.node.url, "anna");
     await anna.register();
     const phone = await Person.arrive(scene.browser, scene.node.url, "anna", { userAgent: IPHONE });
@@ -92,7 +92,7 @@ withNode("the user's own logins", scene => {
     await scene.leave(olga);
   });
 
-  it("end at the next contact after a logout while offline", { timeout: LIMIT_MS }, async () => {
+  it("are revoked on reconnect after an offline logout", { timeout: LIMIT_MS }, async () => {
     const ben = await Person.arrive(scene.browser, scene.node.url, "ben");
     const { page } = ben;
     await ben.register();

@@ -1,4 +1,4 @@
-// The user's own account, with pages in Chromium and a real node.
+// The user's own account, in Chromium with a real node.
 
 import { it } from "node:test";
 
@@ -63,13 +63,13 @@ withNode("the user's own account", scene => {
     await dora.write("For the capital one");
     await bob.open(ids[2]);
     await bob.sees("For the capital one");
-    const phone = await arrive("Bob"); // its keyboard has made the capital
+    const phone = await arrive("Bob"); // a phone keyboard capitalises the first letter
     await phone.logIn("the password of bob");
     await phone.startConversation(["Dora@shop.example"]);
     await scene.leave(bob, dora, phone);
   });
 
-  it("can be logged out everywhere, after a question", { timeout: LIMIT_MS }, async () => {
+  it("can be logged out everywhere, after a confirmation", { timeout: LIMIT_MS }, async () => {
     const [anna] = await scene.people("anna");
     const phone = await anotherDevice(scene, anna);
     await anna.chooseSetting("Log out everywhere");

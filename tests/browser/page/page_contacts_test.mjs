@@ -1,4 +1,4 @@
-// Contacts on the page, in Chromium with a fake node.
+// Tests contacts in the web client, in Chromium with a fake node.
 
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
@@ -18,7 +18,7 @@ async function annaAt(options = {}) {
   return anna;
 }
 
-describe("contacts on the page", {
+describe("contacts in the web client", {
   skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
   before(async () => {

@@ -1,4 +1,4 @@
-// Somebody who was imported with a capital letter logs in on the page.
+// Tests that an imported user whose name has a capital letter can log in to the web client.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

@@ -1,5 +1,4 @@
-// The page must draw even the longest and slowest messages quickly. In
-// Chromium.
+// Tests in Chromium that the web client renders worst-case messages quickly.
 
 import assert from "node:assert/strict";
 import { after, before, it } from "node:test";
@@ -12,15 +11,15 @@ import { chromiumIsHere, launchBrowser } from "../support/person.mjs";
 import { MESSAGE_LENGTH, textOfLength, TEXTS } from "../support/worst_texts.mjs";
 
 const LIMIT_MS = 600_000;
-/** The limit of CPU time. Quadratic code would take a second, and more on a slow
+/** The CPU time limit for rendering. A quadratic algorithm would take a second, or more on a slow
  * machine. */
 const DRAWN_MS = 500;
-/** Chromium itself needs about 350 ms if the direction changes at each letter. */
+/** Chromium itself needs about 350 ms if the text direction changes at each letter. */
 const MIXED_DIRECTIONS = { unit: "aא", drawnMs: 1500 };
 
 let browser;
 
-/** The bundle exports nothing, so the test makes a script of its own. */
+/** The bundle exports nothing, so the test bundles its own script. */
 const {
   outputFiles: [SCRIPT],
 } = buildSync({
@@ -32,8 +31,7 @@ const {
   define: { "import.meta.url": "location.href" },
 });
 
-/** Runs in the page: builds a message, makes the browser lay it out, and
- * removes it. */
+/** Runs in the browser: builds a message, makes the browser lay it out, and removes it. */
 function draw({ text, mentions }) {
   const node = document.querySelector(".message").cloneNode(true);
   const buildMention = textContent =>
@@ -44,8 +42,8 @@ function draw({ text, mentions }) {
   node.remove();
 }
 
-/** Returns a function for the CPU time of the page's thread, so that other
- * programs do not count. */
+/** Returns a function that reads the CPU time of the renderer thread, which other processes do not
+ * affect. */
 async function clockOf(page) {
   const session = await page.context().newCDPSession(page);
   await session.send("Performance.enable", { timeDomain: "threadTicks" });
@@ -60,7 +58,7 @@ before(async () => {
 });
 after(() => browser?.close());
 
-it("the page draws the slowest messages quickly", {
+it("the web client renders worst-case messages quickly", {
   skip: chromiumIsHere() ? false : "needs Chromium",
   timeout: LIMIT_MS,
 }, async () => {

@@ -17,7 +17,7 @@ let group;
 /** The registrations that the node received. */
 let registered;
 
-/** Opens the page for Anna, who is not logged in. */
+/** Opens the web client for Anna, who is not logged in. */
 async function knock({ registration = "open", ...options } = {}) {
   const anna = await arriveAt(node, browser, {
     ...options,

@@ -1,4 +1,4 @@
-// Mentions on the page, in Chromium with a fake node.
+// Tests mentions in the web client, in Chromium with a fake node.
 
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";

@@ -1,4 +1,4 @@
-// Pinned messages on the page, in Chromium with a fake node.
+// Tests pinned messages in the web client, in Chromium with a fake node.
 
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
@@ -20,7 +20,7 @@ async function annaInGroup() {
   return anna;
 }
 
-/** The bar with the newest pin. */
+/** Locates the bar that shows the latest pinned message. */
 const barOf = ({ page }, text) => page.locator(".pin-bar", { hasText: text });
 
 describe("pinned messages", {
@@ -51,7 +51,7 @@ describe("pinned messages", {
     await anna.leave();
   });
 
-  it("follow what happened while the page was offline", { timeout: LIMIT_MS }, async () => {
+  it("follow what happened while the web client was offline", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     await anna.sees("At noon");
     group.pin("ben", 1);
@@ -71,7 +71,7 @@ describe("pinned messages", {
     await anna.leave();
   });
 
-  it("can only be changed by those who may", { timeout: LIMIT_MS }, async () => {
+  it("can be changed only with permission", { timeout: LIMIT_MS }, async () => {
     group.people.set("anna", "member");
     const anna = await annaInGroup();
     await anna.message("When?").locator(".bubble").hover();

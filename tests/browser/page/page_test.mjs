@@ -1,5 +1,5 @@
-// The page in Chromium with a fake node: what the keyboard and a screen reader
-// can reach, and which errors are shown.
+// Tests the web client's keyboard and screen reader access and its error messages, in Chromium with
+// a fake node.
 
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
@@ -14,7 +14,7 @@ let browser;
 let node;
 let group;
 
-/** Opens Anna's page with the group. */
+/** Opens the group in Anna's web client. */
 async function annaInGroup() {
   const anna = await arriveAt(node, browser, { hash: "#/c/g" });
   await anna.connected();
@@ -27,7 +27,7 @@ function refuse(op, code, text) {
     command.op === op && (socket.say({ re: command.rid, err: { code, text } }), true);
 }
 
-describe("the page", {
+describe("the web client", {
   skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
   before(async () => {
@@ -65,14 +65,14 @@ describe("the page", {
     const chip = page.getByRole("button", { name: "❤️ 1: anna" });
     await chip.waitFor();
     assert.equal(await chip.getAttribute("aria-pressed"), "true");
-    // The page has drawn the message again, and the focus is still on it.
+    // The message keeps the focus after it is rendered again.
     await page.locator('.message[data-seq="1"]:focus').waitFor();
     await chip.click();
     await chip.waitFor({ state: "detached" });
     await anna.leave();
   });
 
-  it("edits the user's last message with ArrowUp in the empty box", { timeout: LIMIT_MS }, async () => {
+  it("edits the user's last message with ArrowUp in the empty composer", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     const box = anna.page.getByRole("textbox", { name: "Message" });
     await box.press("ArrowUp");
@@ -103,7 +103,7 @@ describe("the page", {
     await anna.leave();
   });
 
-  it("keeps a choice until the node has answered, whatever else happens", { timeout: LIMIT_MS }, async () => {
+  it("keeps a selected value until the node responds, despite other updates", { timeout: LIMIT_MS }, async () => {
     let held;
     node.intercept = (command, socket) =>
       command.op === "conv.update" &&
@@ -124,7 +124,7 @@ describe("the page", {
     assert.equal(await box.isChecked(), true);
     node.intercept = ({ op, rid, conv }, socket) =>
       op === "conv.update" && (socket.say({ re: rid, ok: { conv, changed: false } }), true);
-    await box.click(); // somebody else was faster
+    await box.click(); // another user made the change first
     node.tellEntry(group.update("ben", { open: false }));
     await anna.seesNotice("ben made the group private");
     node.tellEntry(group.update("ben", { open: true }));
@@ -187,7 +187,7 @@ describe("the page", {
     await anna.leave();
   });
 
-  it("loads a refused page of messages again, but not immediately", { timeout: LIMIT_MS }, async () => {
+  it("loads a rejected page of messages again, but not immediately", { timeout: LIMIT_MS }, async () => {
     let refusals = 2;
     node.intercept = ({ op, rid }, socket) =>
       op === "msg.history" &&

@@ -1,5 +1,5 @@
-// Texts that the user has written survive reloads, closed tabs and expired
-// sessions, and are never sent for another user. In Chromium with a fake node.
+// Tests that drafts and unsent messages survive reloads, closed tabs and expired sessions, and are
+// never sent as another user. Runs in Chromium with a fake node.
 
 import assert from "node:assert/strict";
 import { after, before, beforeEach, describe, it } from "node:test";
@@ -23,7 +23,7 @@ async function annaInGroup(options = {}) {
 
 const boxOf = ({ page }) => page.getByRole("textbox", { name: "Message" });
 
-/** Waits until the box has this text. */
+/** Waits until the composer contains this text. */
 const boxHas = ({ page }, text) =>
   page.waitForFunction(wanted => document.getElementById("composer")?.value === wanted, text);
 
@@ -44,7 +44,7 @@ function refuseMessages(err) {
   node.intercept = (command, socket) => command.op === "msg.send" && (socket.say({ re: command.rid, err }), true);
 }
 
-/** Sends a key event as an input method does. */
+/** Dispatches a key event as an input method editor (IME) does. */
 function press(locator, key, fields) {
   return locator.evaluate(
     (input, [name, more]) =>
@@ -53,7 +53,7 @@ function press(locator, key, fields) {
   );
 }
 
-describe("what the user has written", {
+describe("unsent text", {
   skip: chromiumIsHere() ? false : "needs Chromium",
 }, () => {
   before(async () => {
@@ -72,7 +72,7 @@ describe("what the user has written", {
     node.addConversation("d", 1, { peer: "clara" });
   });
 
-  it("is still in the box after a reload, in its conversation", { timeout: LIMIT_MS }, async () => {
+  it("is still in the composer after a reload, in its conversation", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     await boxOf(anna).fill("At noon, I\nthink");
     await anna.open("clara");
@@ -170,9 +170,9 @@ describe("what the user has written", {
     await anna.leave();
   });
 
-  it("is deleted by a logout, after a question", { timeout: LIMIT_MS }, async () => {
+  it("is deleted by a logout, after a confirmation", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
-    node.intercept = ({ op }) => op === "conv.draft"; // a draft that the node has is not lost
+    node.intercept = ({ op }) => op === "conv.draft"; // a draft that reached the server would not be lost
     await boxOf(anna).fill("a secret");
     await anna.choose("Log out");
     await anna.confirm("Cancel");
@@ -189,7 +189,7 @@ describe("what the user has written", {
     await anna.leave();
   });
 
-  it("can be put back into the box if the node refuses it", { timeout: LIMIT_MS }, async () => {
+  it("can be put back into the composer if the node rejects it", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     const { page } = anna;
     refuseMessages({ code: "too_large", text: "Too long.", retry: false });
@@ -199,7 +199,7 @@ describe("what the user has written", {
     node.intercept = () => false;
     await anna.write("behind them");
     await anna.seesTick("behind them", "sent");
-    await page.reload(); // the page must not send it again by itself
+    await page.reload(); // must not resend the message automatically
     await page.getByText("Not sent. Too long.").nth(1).waitFor();
     await anna.connected();
     await boxOf(anna).fill("begun");
@@ -250,7 +250,7 @@ describe("what the user has written", {
     await anna.leave();
   });
 
-  it("is not lost if the node refuses an edit", { timeout: LIMIT_MS }, async () => {
+  it("is not lost if the node rejects an edit", { timeout: LIMIT_MS }, async () => {
     group.say("anna", "At noon");
     const anna = await annaInGroup();
     node.intercept = (command, socket) =>

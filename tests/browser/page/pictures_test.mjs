@@ -1,6 +1,5 @@
-// Makes the pictures in docs/screenshots, with a real node and pages in
-// Chromium. Runs only with CAUCUS_SCREENSHOTS=1; CAUCUSD is the path of the
-// program. Install fonts-inter and fonts-noto-color-emoji first.
+// Generates the images in docs/screenshots, in Chromium with a real node. Runs only with
+// CAUCUS_SCREENSHOTS=1. Install fonts-inter and fonts-noto-color-emoji first.
 
 import { after, before, describe, it } from "node:test";
 
@@ -13,7 +12,7 @@ const LIMIT_MS = 600_000;
 const ON_PHONE = { viewport: PHONE, deviceScaleFactor: 2, isMobile: true, hasTouch: true };
 const DARK = { colorScheme: "dark" };
 
-/** The author, the text, and the index of the line that it answers. */
+/** Each item has the author, the text, and optionally the index of the message that it replies to. */
 const DIRECT = [
   ["ben", "Hi Anna, did you get the tickets?"],
   ["anna", "Yes! Two seats, row 14. The booking code is `QX7-14B`"],
@@ -45,7 +44,7 @@ let node;
 let browser;
 let club;
 
-/** Returns the seqs. */
+/** Sends the messages and returns their seqs. */
 async function talk(conv, lines) {
   const seqs = [];
   for (const [name, text, original] of lines)
@@ -92,7 +91,7 @@ async function lookAtDirect(anna, picture) {
   await anna.picture(picture);
 }
 
-describe("pictures", {
+describe("screenshots", {
   skip: CAUCUS_SCREENSHOTS === "1" ? false : "set CAUCUS_SCREENSHOTS=1",
   timeout: LIMIT_MS,
 }, () => {
@@ -113,7 +112,7 @@ describe("pictures", {
     await anna.leave();
   });
 
-  it("on a desk", async () => {
+  it("on a desktop", async () => {
     await onDevice(DARK, async (anna, page) => {
       await page.getByRole("button", { name: "3 replies" }).click();
       await page.locator(".thread .own").waitFor();

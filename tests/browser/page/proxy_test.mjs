@@ -1,5 +1,4 @@
-// A node behind `location /chat/` of a reverse proxy. The node needs no option
-// for it.
+// Tests a node behind a reverse proxy with `location /chat/`. The path prefix needs no server option.
 
 import assert from "node:assert/strict";
 import { after, before, it } from "node:test";
@@ -8,14 +7,14 @@ import { PASSWORD, Person } from "../support/person.mjs";
 import { ReverseProxy } from "../support/proxy.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
-withNode("behind a proxy that serves the node in a folder", scene => {
+withNode("behind a proxy with a path prefix", scene => {
   let proxy;
   before(async () => {
     proxy = await ReverseProxy.start(scene.node, "/chat/");
   });
   after(() => proxy?.stop());
 
-  it("two users register and talk, and no request leaves the folder", { timeout: LIMIT_MS }, async () => {
+  it("two users register and talk, and no request leaves the prefix", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await Promise.all(
       ["anna", "ben"].map(name => Person.arrive(scene.browser, proxy.url, scene.name(name))),
     );
@@ -49,7 +48,7 @@ withNode("behind a proxy that serves the node in a folder", scene => {
       await anna.leave();
     });
 
-  it("the page installs itself and its push worker for that folder only", { timeout: LIMIT_MS }, async () => {
+  it("the PWA and its service worker are scoped to the prefix", { timeout: LIMIT_MS }, async () => {
     const anna = await Person.arrive(scene.browser, proxy.url, scene.name("anna"), { serviceWorkers: "allow" });
     const { start, scope } = await anna.page.evaluate(async () => {
       const link = document.querySelector("link[rel=manifest]").href;

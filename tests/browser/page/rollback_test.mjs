@@ -7,13 +7,13 @@ import { withClub } from "../support/club.mjs";
 import { waitUntilStored } from "../support/storage.mjs";
 
 withClub("after a rollback", [], club => {
-  it("the page reloads, and a saved edit does not reach the message that has its seq", async () => {
+  it("the web client reloads, and a saved edit is not applied to a new message that reuses the seq", async () => {
     const { node } = club;
     const conv = await club.group("ben", "Team", ["ann"]);
     const rollBack = await snapshot(node);
     const ben = await club.visit("ben", `#/c/${conv}`);
     const { page } = ben;
-    await ben.write("lost!"); // as long as its successor, whose row must be drawn anew
+    await ben.write("lost!"); // same length as the message that reuses its seq, which must still be re-rendered
     await ben.seesExactly(["lost!"]);
     await ben.act("lost!", "Edit");
     await ben.begin(" and edited");

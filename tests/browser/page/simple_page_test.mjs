@@ -1,5 +1,4 @@
-// The page on caucus-redis: two people chat, and what the program cannot do is
-// hidden.
+// Tests the web client against caucus-redis: two users chat, and unsupported features are hidden.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -7,7 +6,7 @@ import { test } from "node:test";
 import { Redis, startSimple } from "../../process/lib/redis.mjs";
 import { chromiumIsHere, launchBrowser, pairByForms } from "../support/person.mjs";
 
-test("the page works on caucus-redis, and shows only what it can do", {
+test("the web client works on caucus-redis, and shows only supported features", {
   skip: chromiumIsHere() ? false : "needs Chromium",
 }, async t => {
   const browser = await launchBrowser();

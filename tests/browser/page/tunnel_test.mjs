@@ -1,4 +1,4 @@
-// The page without a network: it starts from the browser's storage.
+// Tests that the web client starts offline from browser storage.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -8,8 +8,8 @@ import { chooseFiles, LOADED, makePhoto } from "../support/files.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { waitUntilStored } from "../support/storage.mjs";
 
-withClub("the page in a tunnel", [], club => {
-  it("what has come in the meantime stays unread until it is seen", async () => {
+withClub("the web client offline", [], club => {
+  it("messages that arrived in the meantime stay unread until they are seen", async () => {
     const conv = await club.group("ben", "News", ["olga"]);
     const { page } = await club.visit("olga", `#/c/${encodeURIComponent(conv)}`);
     await waitUntilStored(page, "News");
@@ -23,7 +23,7 @@ withClub("the page in a tunnel", [], club => {
     await page.waitForFunction(() => /^\((9|10|11)\)/.test(document.title));
   });
 
-  it("starts, takes a text and a photo, sends each once from two tabs, and forgets", async () => {
+  it("starts, queues a message and a photo, sends each once from two tabs, and clears its storage", async () => {
     const conv = await club.group("ben", "Hiking", ["ann", "zola"]);
     await club.ask("ann", "block.add", { user: "zola" });
     await club.say("zola", conv, "Rude words");
@@ -44,7 +44,7 @@ withClub("the page in a tunnel", [], club => {
     const second = await context.newPage();
     await second.goto(page.url());
     await second.getByText("On my way").first().waitFor();
-    await page.reload(); // the second tab takes the photo over
+    await page.reload(); // the second tab takes over the pending upload
     await second.getByText("Sends after the upload").waitFor();
     await checkScreen(second, "tunnel");
 

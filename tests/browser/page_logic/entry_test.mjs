@@ -1,11 +1,11 @@
-// The links that let people in, and the usernames that the page suggests.
+// Tests how the web client parses setup, invite and reset links, and which usernames it suggests.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { entryLinkIn, suggestUsername } from "../../../web/entry/links.js";
 
-it("reads a link that was copied with the end of its sentence", () => {
+it("parses a link that was copied with trailing punctuation", () => {
   assert.deepEqual(entryLinkIn("#i=a-B_1)."), { kind: "invite", code: "a-B_1" });
   for (const hash of ["", "#i=", "#i=..", "#activation=a", "#/c/i=a"]) assert.equal(entryLinkIn(hash), null, hash);
 });

@@ -1,4 +1,4 @@
-// The page's decisions about files, without a browser.
+// Tests the web client's attachment logic, without a browser.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -8,8 +8,8 @@ import { FileLinks } from "../../../web/files/links.js";
 import { removeMp4Metadata } from "../../../web/files/mp4.js";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
-describe("a file of a stranger", () => {
-  it("is a card if it could run, or is too large to load unasked", () => {
+describe("an untrusted file", () => {
+  it("is shown as a download if it could execute, or is too large to load automatically", () => {
     for (const [type, size] of [
       ["image/svg+xml", 1],
       ["text/html", 1],
@@ -18,16 +18,17 @@ describe("a file of a stranger", () => {
       assert.equal(kindOf({ type, size }), "file");
   });
 
-  it("cannot fill the screen, or hide its ending", () => {
+  it("cannot fill the screen, or hide its extension", () => {
     assert.deepEqual(boxOf({ width: 1, height: 1e9 }), { width: 64, height: 320 });
     assert.equal(fileNameOf({ name: "a\u202egpj\n.exe" }), "agpj.exe");
   });
 
-  it("has a short size", () => assert.deepEqual([0, 1234, 100 << 20].map(sizeText), ["0 bytes", "1.2 KB", "100 MB"]));
+  it("has a compactly formatted size", () =>
+    assert.deepEqual([0, 1234, 100 << 20].map(sizeText), ["0 bytes", "1.2 KB", "100 MB"]));
 });
 
-describe("the addresses of files", () => {
-  it("share a request, follow the node, and are renewed before they end", async () => {
+describe("signed file URLs", () => {
+  it("share a request, follow the node, and are renewed before they expire", async () => {
     const timers = new FakeTimers();
     const asked = [];
     const client = {
@@ -63,13 +64,13 @@ describe("an MP4 file", () => {
     );
   const tagged = film(type => box(type, "Paris"));
 
-  it("loses its tags, and nothing moves", async () =>
+  it("loses its metadata, and all offsets stay the same", async () =>
     assert.deepEqual(
       Buffer.from(await (await removeMp4Metadata(new Blob([tagged]))).arrayBuffer()),
       film(() => box("free", "\0".repeat(5))),
     ));
 
-  it("keeps its size or is refused, whichever byte is damaged", async () => {
+  it("keeps its size or is rejected, whichever byte is damaged", async () => {
     for (const index of tagged.keys())
       for (const byte of [0, 1, 255]) {
         const damaged = Buffer.from(tagged).fill(byte, index, index + 1);

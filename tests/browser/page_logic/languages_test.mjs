@@ -1,4 +1,4 @@
-// Catalogues, and the texts of the page's source: no browser.
+// Tests the translation catalogues and the strings in the web client's source, without a browser.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { CATALOGUES } from "../../../web/i18n/catalogues.js";
 
 const read = path => readFileSync(new URL(`../../../web/${path}`, import.meta.url), "utf8");
 const messages = extractMessages();
-// As the bundler does. The modules below read the list when they are imported.
+// Register the catalogues as the bundler does. The modules below read the list when they are imported.
 for (const [tag, catalogue] of readCatalogues(messages, read)) CATALOGUES[tag] = async () => ({ default: catalogue });
 CATALOGUES.fr = () => Promise.reject(new Error("no network"));
 const { direction, language, setLanguage, t } = await import("../../../web/i18n/i18n.js");
@@ -19,11 +19,11 @@ const { errorText } = await import("../../../web/i18n/errors.js");
 const { membersText } = await import("../../../web/ui/format.js");
 const { noticeText } = await import("../../../web/ui/notices.js");
 
-/** A capital word, or two words. */
+/** Matches English prose: a capitalised word, or two words. */
 const PROSE = /^[A-Z][a-z]|[a-z]{2} [a-z]{2}/;
 const KEY = /^(Arrow\w+|Page(Up|Down)|Enter|Esc(ape)?|Home|End|Tab|Backspace|Shift|Ctrl|Alt)$/;
 const CSS = /^(quiet|primary) danger$|^icon icon-|\.icon-|system-ui|color-mix|px solid/;
-/** Names, words of protocols, and errors that no person sees. */
+/** Strings that need no translation: names, protocol keywords, and errors that users never see. */
 const NOT_SHOWN = [
   "Caucus",
   "CaucusError",
@@ -100,7 +100,7 @@ test("Arabic runs from right to left, and has six plural forms", async () => {
   ]);
 });
 
-test("a name in the other direction is isolated", async () => {
+test("a name with the opposite text direction is isolated", async () => {
   const joined = from => noticeText({ ev: "conv.member_added", from, members: [from] }, "me", null);
   await setLanguage("en");
   assert.deepEqual([joined("ann"), joined("سارة")], ["ann joined", "\u2068سارة\u2069 joined"]);
@@ -108,7 +108,7 @@ test("a name in the other direction is isolated", async () => {
   assert.equal(joined("ann"), "انضم \u2068ann\u2069");
 });
 
-test("every error code of the contract and of the client has a text", async () => {
+test("every error code of the contract and of the client has a message", async () => {
   const codes = ["protocol.d.ts", "types.d.ts"].flatMap(file =>
     read(`../clients/javascript/${file}`)
       .match(/export type (ErrorCode|TokenReason) =[^;]+/g)

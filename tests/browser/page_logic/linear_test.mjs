@@ -1,5 +1,4 @@
-// Everything that the page does with a text must take time in proportion to its
-// length, even if somebody has made the text to be slow.
+// Tests that all text processing in the web client takes linear time, even for adversarial input.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -15,11 +14,11 @@ import { convOf, namesIn } from "../../../web/ui/names.js";
 import { MESSAGE_LENGTH, textOfLength, TEXTS } from "../support/worst_texts.mjs";
 
 const LONGER = 8;
-/** For a slow machine: most take a few milliseconds. */
+/** A generous limit for slow machines. Most inputs take a few milliseconds. */
 const MESSAGE_MAX_MS = 100;
 /** Shorter times are too inexact to compare. */
 const NOISE_MS = 2;
-/** The parser makes many objects, and only a long text pays for collecting them. */
+/** The parser allocates many objects, and only long inputs trigger garbage collection. */
 const PARSER_NOISE_MS = 15;
 
 const USERS = Array.from({ length: 50 }, (_, i) => `a${i}`).concat("anna", "a");
@@ -43,14 +42,13 @@ const FORMATTERS = {
   suggestions: text => suggestions(text, USERS),
 };
 
-/** The CPU time of this process, so that other programs do not count. */
+/** Returns the CPU time of this process, which other processes do not affect. */
 function nowMs() {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }
 
-/** The shortest of several attempts, because garbage collection can delay some
- * of them. */
+/** Returns the shortest time of several attempts, because garbage collection can delay some of them. */
 function timeOf(format, text, goodEnoughMs) {
   let best = Infinity;
   for (let i = 0; i < 5 && best > goodEnoughMs; ++i) {
@@ -61,17 +59,18 @@ function timeOf(format, text, goodEnoughMs) {
   return best;
 }
 
-describe("the time for a text is in proportion to its length", () => {
+describe("text processing takes linear time", () => {
   for (const [name, format] of Object.entries(FORMATTERS))
     it(name, () => {
       const noiseMs = name === "parseText" ? PARSER_NOISE_MS : NOISE_MS;
-      // The page calls `withIds` only for a text with an @. Others would just test the parser again.
+      // The web client calls `withIds` only for text that contains an @. Other inputs would only
+      // test the parser again.
       for (const parts of TEXTS.filter(parts => name !== "withIds" || `${parts}`.includes("@"))) {
         const what = `${name} of ${JSON.stringify(parts)}`;
         const shortMs = timeOf(format, textOfLength(MESSAGE_LENGTH, parts), noiseMs);
         assert.ok(shortMs < MESSAGE_MAX_MS, `${what}: ${shortMs} ms`);
-        // Allows four times more than proportional time. Quadratic time would
-        // be eight times more.
+        // Allow four times the linear estimate. A quadratic algorithm would take eight times the
+        // estimate.
         const allowedMs = 4 * LONGER * Math.max(shortMs, noiseMs);
         const longMs = timeOf(format, textOfLength(LONGER * MESSAGE_LENGTH, parts), allowedMs);
         assert.ok(longMs < allowedMs, `${what}: ${shortMs} ms, then ${longMs} ms`);

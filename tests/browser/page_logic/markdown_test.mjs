@@ -53,7 +53,7 @@ test("ordinary text stays as it was typed", () => {
     check(text);
 });
 
-test("paths, patterns, code and smileys keep their signs", () => {
+test("paths, patterns, code and smileys keep their punctuation", () => {
   for (const text of String.raw`del C:\tmp\*.log on \\nas\team\_old
     edit __init__.py
     if __name__ == "__main__":
@@ -90,7 +90,7 @@ test("paths, patterns, code and smileys keep their signs", () => {
   check("if a:\n\n    b\n    c");
 });
 
-test("a list keeps its numbers, and signs that may mean something", () => {
+test("a list keeps its numbers, and markers that may carry meaning", () => {
   for (const text of [
     "3. Mai\n10. Mai\n17. Mai",
     "+ on\n- off",
@@ -118,12 +118,12 @@ test("a code block may begin and end anywhere in a line", () => {
   check("type ``` first\nthen code");
 });
 
-test("bold needs no blanks in Japanese, Chinese and Korean", () => {
+test("bold needs no spaces in Japanese, Chinese and Korean", () => {
   check("これは**「重要」**です", "これは<strong|「重要」>です");
   check("**注意：**请看**这个。**好 **A(b)**는", "<strong|注意：>请看<strong|这个。>好 <strong|A(b)>는");
 });
 
-test("a mail address is a link, but a login at a host is not", () => {
+test("an email address is a link, but user@host is not", () => {
   check(
     "_ann@example.org_, jo_ß+x@www.b.de.",
     "<em|<a mailto:ann@example.org|ann@example.org>>, " + "<a mailto:jo_ß+x@www.b.de|jo_ß+x@www.b.de>.",
@@ -131,17 +131,17 @@ test("a mail address is a link, but a login at a host is not", () => {
   check("git@a.example.org:app db://u:key@example.org @bob@example.org react@19.3.1");
 });
 
-test("a known code is its emoji, except in code and addresses", () => {
+test("a known shortcode becomes an emoji, except in code and URLs", () => {
   check(":tada::+1: :nothing: `:tada:`", "🎉👍 :nothing: <code|:tada:>");
   check("1:100:2 std::cat::x fe80::a:b");
   assert.equal(plain("http://a/-:tada:-"), "http://a/-:tada:-");
 });
 
-test("the escapes that rc.1's hooks and importers have stored vanish", () => {
+test("escapes stored by rc.1's incoming webhooks and importers are not shown", () => {
   const text = String.raw`\# 2\*3 \_\_init\_\_.py C:\tmp\\\*.log \\\nas ¯\\\_(ツ)\_/¯`;
   for (const source of [{ hook: "CI" }, { imported: true, cid: "slack-1.2" }])
     assert.equal(summaryOf({ ...source, body: { text } }), String.raw`# 2*3 __init__.py C:\tmp\*.log \\nas ¯\_(ツ)_/¯`);
-  // Somebody has typed this one, before the server was exported.
+  // A user typed this message before the server's data was exported, so its backslashes stay.
   assert.equal(summaryOf({ imported: true, cid: "a1", body: { text } }), text);
 });
 
@@ -151,7 +151,7 @@ test("a star inside a word or a formula is no formatting", () => {
   check("*2*3* **un**fair 很*好*的", "<em|2*3> <strong|un>fair 很<em|好>的");
 });
 
-test("addresses become links, and have no formatting inside", () => {
+test("URLs become links, and have no formatting inside", () => {
   check("(www.a.org).", "(<a https://www.a.org|www.a.org>).");
   check("[a](www.a.org) [](http://b)", "<a https://www.a.org|a> <a http://b|http://b>");
   const url = "http://a/__init__.py/*/x/*/y";
@@ -175,7 +175,7 @@ test("a link that names another host also shows where it leads", () => {
   check("[www.a.org](http://www.a.org/x)", "<a http://www.a.org/x|www.a.org>");
 });
 
-test("an address in pieces, or with a login, shows its true host too", () => {
+test("a URL that is split up or has credentials also shows its real host", () => {
   for (const text of [
     "[bank](E)[.](E)[example](E)",
     "bank.[example/login](E)",
@@ -213,7 +213,7 @@ test("plain text has one line and no markup", () => {
   assert.equal(plain("**a**b\n- [c](http://x)\n- d\n```\ne\n```"), "ab c d e");
 });
 
-test("an emoji is found by its code, its name or a related word", () => {
+test("an emoji is found by its shortcode, its name or a related word", () => {
   const table = readEmoji();
   for (const [query, emoji] of [
     ["smile", "😄"],
@@ -226,7 +226,7 @@ test("an emoji is found by its code, its name or a related word", () => {
     assert.equal(searchEmoji(table, query)[0]?.emoji, emoji);
 });
 
-test("times, smileys and code are no codes of emoji", () => {
+test("times, smileys and code are not emoji shortcodes", () => {
   assert.deepEqual(codeAt("a :Smi b", 6), { start: 2, code: "smi", isClosed: false });
   for (const text of ["10:30", ":D", ":-D", "std::cat", "`a :cat", "```\n:cat:"])
     assert.equal(codeAt(text, text.length), null, text);

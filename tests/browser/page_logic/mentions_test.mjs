@@ -1,5 +1,4 @@
-// Users who are mentioned with an @, and the conversations that are marked for
-// it.
+// Tests @mentions and the mention badge on conversations.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -14,7 +13,7 @@ import { settled } from "../support/fake_timers.mjs";
 const USERS = ["ben", "ben.b", "clara", "ann"];
 const isUser = name => USERS.includes(name);
 
-/** The parts of Anna's page that need no browser. */
+/** Creates Anna's web client state, without a browser. */
 async function storeOf(node) {
   const { client, timers } = await connected(node);
   return { store: new Store(client), client, timers };
@@ -46,7 +45,7 @@ describe("a mention", () => {
       assert.deepEqual(mentionsIn(text, isUser), users, text);
   });
 
-  it("can name users whose ids a product has made", () => {
+  it("can name users whose ids come from an embedding application", () => {
     assert.deepEqual(
       mentionsIn("@Bob, @_x", name => ["bob", "Bob", "_x"].includes(name)),
       ["Bob", "_x"],
@@ -69,7 +68,7 @@ describe("a mention", () => {
     assert.deepEqual(suggestions("kj", ids), ["kJ8sF"]);
   });
 
-  it("may be a name that was typed through, if only one member has it", () => {
+  it("may be a name that was typed in full, if only one member has it", () => {
     const people = new Map(
       Object.entries({
         u1: "Anna Lee",
@@ -170,7 +169,7 @@ describe("a message with a mention", () => {
     assert.equal(one.mentions("anna"), false);
   });
 
-  it("comes with the row, like preferences that changed while offline", async () => {
+  it("is loaded with the conversation, like preferences that changed while offline", async () => {
     const { node, group } = oneGroup();
     const { seq } = group.say("ben", "@anna");
     group.say("ben", "and more");

@@ -1,5 +1,4 @@
-// Notifications while the page is closed: the parts of the page and of its
-// service worker, without a browser.
+// Tests Web Push in the web client and in its service worker, without a browser.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -8,8 +7,7 @@ import { runInNewContext } from "node:vm";
 import { t, tn } from "../../../web/i18n/i18n.js";
 import { Notifications } from "../../../web/notifications.js";
 
-/** A fake browser with service workers, and the page's `Notifications` in
- * it. */
+/** Creates a fake browser with service workers, and the web client's `Notifications` object. */
 function fakeBrowser({ permission = "granted", refuses = false } = {}) {
   const asked = [];
   let subscription = null;
@@ -69,7 +67,7 @@ test("without the user's permission, nothing is registered", async () => {
   assert.deepEqual(asked, []);
 });
 
-test("if the node refuses, notifications stay off", async () => {
+test("if the node rejects, notifications stay off", async () => {
   const { notifications, subscribed } = fakeBrowser({ refuses: true });
   await assert.rejects(notifications.toggle(), /no/);
   assert.equal(subscribed(), null);
@@ -113,7 +111,7 @@ function workerHandlers(registration, fetch, clients) {
   return handlers;
 }
 
-test("a rejected test shows the push service's response", async () => {
+test("a rejected test notification shows the push service's response", async () => {
   const client = { request: () => Promise.reject({ code: "refused", message: "HTTP 403" }) };
   const notifications = new Notifications(client, { workers: null, storage: { getItem: () => "web" } });
   await assert.rejects(notifications.sendTest(), /test notification failed: .?HTTP 403/);

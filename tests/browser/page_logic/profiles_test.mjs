@@ -1,4 +1,4 @@
-// What the page remembers of names and blocks, with a fake client.
+// Tests the web client's cache of display names and blocked users, with a fake client.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -28,7 +28,7 @@ function profilesOf(names) {
 }
 
 describe("names", () => {
-  it("are asked for in batches, and once, also for unknown users", async () => {
+  it("are requested in batches, and once, also for unknown users", async () => {
     const { profiles, asked } = profilesOf({ u0: "Ann" });
     const draw = () => Array.from({ length: 150 }, (_, i) => profiles.nameOf(`u${i}`));
     assert.equal(draw()[0], "u0");
@@ -41,7 +41,7 @@ describe("names", () => {
     );
   });
 
-  it("have the id beside them if they could be somebody else's", async () => {
+  it("are shown with the user id if they are ambiguous", async () => {
     const names = {
       a: "Zoë",
       b: "zo\u200be",
@@ -91,14 +91,14 @@ describe("names", () => {
     }
   });
 
-  it("follow an event that has overtaken an answer", async () => {
+  it("are not overwritten by a stale response", async () => {
     const { profiles, client } = profilesOf({ a: "Old" });
     client.beforeAnswer = () => client.emit("profile", { user: "a", name: "New" });
     await profiles.load(["a"]);
     assert.equal(profiles.nameOf("a"), "New");
   });
 
-  it("are asked for again only after the pause that the node wants", async () => {
+  it("are requested again only after the node's retry delay", async () => {
     const { profiles, client, timers, asked } = profilesOf({ a: "Ann" });
     client.beforeAnswer = () => Promise.reject({ retry: true, retry_after_ms: 9000 });
     await profiles.load(["a"]);

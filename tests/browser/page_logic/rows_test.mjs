@@ -1,4 +1,4 @@
-// The rows of a conversation, and the texts that the page shows.
+// Tests how the web client builds the rows of a message list, and formats display strings.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -119,7 +119,7 @@ describe("a change to a group", () => {
     assert.deepEqual([found[1].last, found[5].first], [true, true]);
   });
 
-  it("is left out if only rights, the check or data have changed", () => {
+  it("is hidden if only permissions, the moderation webhook or custom data changed", () => {
     const changes = [
       { check: "a" },
       { check: "b" },
@@ -145,26 +145,26 @@ describe("a change to a group", () => {
   });
 });
 
-describe("ticks", () => {
+describe("receipt ticks", () => {
   const members = (...marks) =>
     new Map([
       ["anna", { delivered: 9, read: 9 }],
       ...marks.map(([delivered, read], i) => [`u${i}`, { delivered, read }]),
     ]);
 
-  it("need the marks of all other members", () => {
+  it("need the receipts of all other members", () => {
     assert.equal(tickOf(5, members([5, 5], [5, 5]), "anna"), "read");
     assert.equal(tickOf(5, members([5, 5], [5, 2]), "anna"), "delivered");
     assert.equal(tickOf(5, members([5, 5], [2, 2]), "anna"), "sent");
   });
 
-  it("promise nothing if the members are not known", () => {
+  it("claim no delivery if the members are unknown", () => {
     assert.equal(tickOf(5, undefined, "anna"), "sent");
     assert.equal(tickOf(5, members(), "anna"), "sent");
   });
 });
 
-describe("texts", () => {
+describe("text helpers", () => {
   it("link web addresses and nothing else", () => {
     const text = "see https://a.example/x?y=1, or javascript:alert(1).";
     assert.deepEqual(linkParts(text), [
@@ -174,7 +174,7 @@ describe("texts", () => {
     ]);
   });
 
-  it("link an address as people write it, without the text around it", () => {
+  it("link a URL as users type it, without the text around it", () => {
     const wiki = "https://en.wikipedia.org/wiki/Mercury_(planet)";
     for (const [text, ...links] of [
       [wiki, wiki],
@@ -237,7 +237,7 @@ describe("texts", () => {
     assert.equal(listNames(["a", "b", "c", "d"]), "a, b and 2 others");
   });
 
-  it("drop a capital only from a name that the node does not know", async () => {
+  it("lower-case a name only if the node does not know it as typed", async () => {
     const exists = name => ["Bob", "bob", "ann"].includes(name);
     const profiles = async names => ({ profiles: names.filter(exists).map(user => ({ user })) });
     const store = { may: () => true, client: { profiles } };
@@ -266,7 +266,7 @@ describe("texts", () => {
     for (const noLink of ["", "two words", "https://x.example/", "#/c/%"]) assert.equal(convOf(noLink), null);
   });
 
-  it("tell whose token it is", () => {
+  it("extract the user from a token", () => {
     const claims = Buffer.from('{"sub":"ann~~?"}').toString("base64url");
     assert.equal(userIn(`e30.${claims}.x`), "ann~~?");
     for (const text of ["", "x", "a.b.c", "e30.e30.x", `ck_${claims}`]) assert.equal(userIn(text), "");
@@ -279,7 +279,7 @@ describe("texts", () => {
     assert.equal(typingText(["a", "b", "c"], "group"), "Several people are typing");
   });
 
-  it("give each name the same colour and letters every time", () => {
+  it("give each name the same colour and initials every time", () => {
     for (const name of ["anna", "ben", "clara", "frank.o", "Ünal", ""]) {
       assert.equal(hueOf(name), hueOf(name));
       assert.ok(hueOf(name) >= 0 && hueOf(name) < 10);

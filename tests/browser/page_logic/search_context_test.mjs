@@ -1,11 +1,12 @@
-// The text of a search result.
+// Tests the snippet that a search result shows.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { contextOf } from "../../../web/search/context.js";
 
-/** Bars enclose the matches: the node's in `marked`, and the page's in the result. */
+/** Returns the snippet for `marked`. Vertical bars enclose the server's matches in the input, and
+ * the highlights in the result. */
 function show(marked) {
   let end = 0;
   const matches = marked

@@ -1,4 +1,4 @@
-// The session of the page in several tabs, without a browser.
+// Tests a web client session that is shared by several tabs, without a browser.
 
 import assert from "node:assert/strict";
 import { beforeEach, describe, it } from "node:test";
@@ -24,7 +24,7 @@ const { Session } = await import("../../../web/session.js");
 
 const sessionOf = (user, token) => ({ user, token, expires_ms: Date.now() + 1e9 });
 
-/** A tab of Anna, who logged in with the token "first". */
+/** Opens a tab for Anna, who logged in with the token "first". */
 function openTab() {
   const client = new Emitter();
   client.close = () => {};
@@ -45,12 +45,12 @@ describe("a logout", () => {
     two.renew("of-two");
     one.session.logOut();
     assert.equal(rememberedSession(), null);
-    two.session.followOut(); // the browser tells the other tab
+    two.session.followOut(); // the browser notifies the other tab
     assert.deepEqual([one.ended, two.ended], [[false], [false]]);
     assert.deepEqual(revoked, ["of-one", "of-two"]);
   });
 
-  it("also ends a token that arrives a moment later", () => {
+  it("also revokes a token that arrives a moment later", () => {
     const { session, renew } = openTab();
     session.logOut();
     renew("late");

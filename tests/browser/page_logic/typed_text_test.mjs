@@ -1,4 +1,5 @@
-// The law of decision 0081, with random texts: every typed letter and digit is shown.
+// Checks the invariant of decision 0081 with random text: every letter and digit that a user types
+// is displayed.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -31,16 +32,16 @@ test("a message and a pin show every letter and digit", () => {
     assertShown(text, draw({ body: { text } }));
 });
 
-test("a stream shows them after each append", () =>
+test("a streamed message shows every letter and digit after each append", () =>
   checkTexts(100, whole => {
     let text = "";
     for (const character of whole) assertShown((text += character), draw({ body: { text } }));
   }));
 
-test("previews, quotes and notifications show them", () =>
+test("previews, quotes and notifications show every letter and digit", () =>
   checkTexts(5000, (text, message) => assertShown(text, summaryOf(message, Infinity))));
 
-test("a search result shows them, or says that it is cut", () =>
+test("a search result shows every letter and digit, or indicates truncation", () =>
   checkTexts(1000, rest => {
     const text = `found\n${rest}`;
     const shown = contextOf({ body: { text }, matches: [{ start: 0, end: 5 }] }).join("");

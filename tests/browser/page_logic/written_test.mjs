@@ -1,5 +1,5 @@
-// What the browser stores of a user's texts: limited, separate for each user,
-// and shared by all tabs.
+// Tests the browser storage for drafts and unsent messages, which is bounded, separate for each
+// user, and shared by all tabs.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -10,7 +10,7 @@ import { Written } from "../../../web/state/written.js";
 import { connected, oneConversation, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
-/** A browser's storage with space for `room` characters. */
+/** A fake localStorage with a capacity of `room` characters. */
 class Storage {
   #items = new Map();
 
@@ -70,11 +70,11 @@ describe("unsent messages", () => {
     one.save([entry("old", Date.now() - 60_000), entry("new")]);
     assert.deepEqual(cids(two.leftBehind()), ["old"]);
     assert.deepEqual(two.leftBehind(), []);
-    two.save([]); // it was sent
+    two.save([]); // the message was sent
     assert.deepEqual(cids(new Written("anna", storage).load()), ["new"]);
   });
 
-  it("that the node refused are not sent again after a reload", async () => {
+  it("that the node rejected are not sent again after a reload", async () => {
     const storage = new Storage();
     const node = oneConversation();
     node.intercept = ({ op, rid }, socket) =>
@@ -120,7 +120,7 @@ describe("drafts", () => {
     assert.deepEqual([anna.draft("c").text, annabel.draft("c").text], ["", "annabel's"]);
   });
 
-  it("are not stored after the logout, when an edit under way fails", () => {
+  it("are not stored after the logout, when an in-flight edit fails", () => {
     const storage = new Storage();
     const written = new Written("anna", storage);
     written.forget();
@@ -155,7 +155,8 @@ describe("drafts", () => {
 });
 
 describe("drafts on the node", () => {
-  /** The node has `draft`. `answer()` lets it store the oldest one under way. */
+  /** Opens a tab while the server holds `draft`. `answer()` completes the oldest in-flight request
+   * to save a draft. */
   function openTab(draft, storage = new Storage()) {
     const one = { conv: "c", unknown: false, draft };
     const waiting = [];
@@ -179,7 +180,7 @@ describe("drafts on the node", () => {
     return { client, one, drafts, storage, write, answer };
   }
 
-  it("do not come back if the message was sent while the draft was under way", async () => {
+  it("do not come back if the message was sent while the draft was in flight", async () => {
     const { one, drafts, storage, write, answer } = openTab(null);
     write("c", "hello");
     write("c", "");
@@ -189,7 +190,7 @@ describe("drafts on the node", () => {
     assert.deepEqual([one.draft, storage.length], [undefined, 0]);
   });
 
-  it("of a thread leave that of the room alone", async () => {
+  it("of a thread do not affect the draft of the main conversation", async () => {
     const { drafts, write, answer } = openTab({ text: "room", threads: { 3: null } });
     write("c/7", "thread");
     await answer();
@@ -199,7 +200,7 @@ describe("drafts on the node", () => {
     );
   });
 
-  it("that are too long stay here, and do not hold up the end of another", async () => {
+  it("that are too long stay local, and do not block clearing another draft", async () => {
     const { one, drafts, write, answer } = openTab({ text: "room" });
     write("c/7", "x".repeat(9000));
     write("c", "");
@@ -207,7 +208,7 @@ describe("drafts on the node", () => {
     assert.deepEqual([one.draft, drafts.get("c/7").text.length], [undefined, 9000]);
   });
 
-  it("that the node has never got stay, whatever another device does", async () => {
+  it("that never reached the node are kept, whatever another device does", async () => {
     const { client, storage, write } = openTab(null);
     client.setDraft = () => Promise.reject(new Error("disconnected"));
     write("c", "A long letter");
@@ -215,7 +216,7 @@ describe("drafts on the node", () => {
     assert.equal(openTab({ text: "Hi" }, storage).drafts.get("c").text, "A long letter");
   });
 
-  it("of a closed tab stay, unless another device has gone on with them", () => {
+  it("of a closed tab are kept, unless another device has edited them", () => {
     const { storage, write } = openTab(null);
     write("c", "On");
     assert.equal(openTab(null, storage).drafts.get("c").text, "On");

@@ -1,4 +1,4 @@
-// Finding people and open groups, with pages in Chromium and a real node.
+// Tests the search for users and public groups, in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -11,7 +11,7 @@ function chosenOption(page, name) {
 }
 
 withClub("the directory", [], club => {
-  it("completes strangers from the first letter, and lists open groups", async () => {
+  it("autocompletes unknown users from the first letter, and lists public groups", async () => {
     await club.group("ben", "Chess", [], true);
     await club.group("ben", "Rowing", [], true);
     await club.group("ben", "Chairs only");
@@ -62,7 +62,7 @@ withClub("the directory", [], club => {
     await button(page, "Remove Émile Zola").waitFor();
   });
 
-  it("completes a mention of a member whom the page has not loaded", async () => {
+  it("completes a mention of a member whom the web client has not loaded", async () => {
     const members = Array.from({ length: 100 }, (_, i) => `m${i}`);
     for (const user of members) await club.ask("olga", "user.put", { user });
     const conv = await club.group("ben", "Everybody", [...members, "zola"]);

@@ -1,4 +1,4 @@
-// "Download my data" in the page.
+// Tests "Download my data" in the web client.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -11,7 +11,7 @@ const UNZIP = `import json, sys, zipfile
 archive = zipfile.ZipFile(sys.argv[1])
 print(json.dumps({name: archive.read(name).decode() for name in archive.namelist()}))`;
 
-withNode("a person's own data", scene => {
+withNode("a user's data export", scene => {
   it("has their messages and files, and none of others", { timeout: LIMIT_MS }, async () => {
     const [ann, bob] = await scene.pair("ann", "bob");
     await bob.write("Not hers");

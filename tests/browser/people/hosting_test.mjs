@@ -8,7 +8,7 @@ import { Person } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 function openTab({ page }, name) {
-  return page.getByRole("link", { name: new RegExp(`^${name}( \\d+)?$`) }).click(); // with a badge
+  return page.getByRole("link", { name: new RegExp(`^${name}( \\d+)?$`) }).click(); // the label may include a count
 }
 
 withClub("an operator", ["--server-name", "St Mary’s"], club => {
@@ -111,7 +111,7 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     assert.deepEqual((await club.ask("olga", "report.list")).reports, []);
   });
 
-  it("creates a hook, sees its messages marked, and revokes it", async () => {
+  it("creates an incoming webhook, sees its messages labelled, and revokes it", async () => {
     await club.group("olga", "Ops", ["ann"]);
     const olga = await club.visit("olga");
     const { page } = olga;

@@ -1,4 +1,4 @@
-// A group of more than 100 people, about whom the node sends no events unasked.
+// Tests a group with more than 100 members, for which profile and presence events require a subscription.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -16,7 +16,7 @@ withClub("a large group", [], club => {
     const seq = await club.say("ann", conv, "At eight");
     const ann = await club.visit("ann", `#/c/${conv}`);
     const { page } = ann;
-    // The first change may come before the watch, but the second needs an event.
+    // The first rename may precede the subscription, but the second can only arrive as an event.
     for (const name of ["Ben Berg", "Ben Lind"]) {
       await club.ask("ben", "profile.set", { name });
       await ann.message("When?").getByText(name, { exact: true }).waitFor();

@@ -1,4 +1,5 @@
-// A group's topic, the searches in it, and its disabled owner, in Chromium with a real node.
+// Tests a group's topic, searching within the group, and replacing a disabled owner, in Chromium
+// with a real node.
 
 import assert from "node:assert/strict";
 import { before, it } from "node:test";
@@ -7,7 +8,7 @@ import { button, withClub } from "../support/club.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { upload } from "../../process/lib/uploads.mjs";
 
-withClub("a lived-in group", ["--server-name", "Lakeside Rowing"], club => {
+withClub("a long-lived group", ["--server-name", "Lakeside Rowing"], club => {
   let conv;
   before(async () => {
     const crowd = Array.from({ length: 100 }, (_, i) => `rower${i}`);
@@ -19,7 +20,7 @@ withClub("a lived-in group", ["--server-name", "Lakeside Rowing"], club => {
     await club.say("ann", conv, "All of them");
   });
 
-  it("is searched by person and date, and lists its files", async () => {
+  it("is searched by author and date, and lists its files", async () => {
     const { page } = await club.visit("ann", `#/c/${conv}`);
     const finds = (...texts) =>
       page.waitForFunction(

@@ -1,4 +1,4 @@
-// Moderating a group, and what the page hides from users who lack rights.
+// Tests group moderation, and that the web client hides actions for which the user lacks permission.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -15,7 +15,7 @@ const buttonsIn = part =>
 withNode(
   "moderation",
   scene => {
-    it("an owner mutes a member and changes the rules, and a member sees why she cannot write", {
+    it("an owner times out a member and changes the rules, and a member sees why she cannot write", {
       timeout: LIMIT_MS,
     }, async () => {
       const club = await GroupScene.found(scene);
@@ -80,7 +80,7 @@ withNode(
       await club.close();
     });
 
-    it("a block folds what the blocked person posts through a hook", { timeout: LIMIT_MS }, async () => {
+    it("blocking a user collapses their messages from an incoming webhook", { timeout: LIMIT_MS }, async () => {
       const club = await GroupScene.found(scene);
       await club.ask("anna", "conv.update", { members: [scene.name("ben")], role: "admin" });
       const { path } = await club.ask("ben", "hook.create", { name: "News" });
@@ -92,7 +92,7 @@ withNode(
       await club.close();
     });
 
-    it("a restricted user sees no forbidden button, and reads why a check has refused", {
+    it("a restricted user sees no forbidden button, and reads why a moderation webhook rejected a message", {
       timeout: LIMIT_MS,
     }, async t => {
       const { node } = scene;

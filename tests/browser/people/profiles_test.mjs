@@ -1,4 +1,4 @@
-// Names, cards and blocks, with pages in Chromium and a real node.
+// Tests display names, profiles and blocking, in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -6,7 +6,7 @@ import { it } from "node:test";
 import { button, withClub } from "../support/club.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
-withClub("people on the page", [], club => {
+withClub("users in the web client", [], club => {
   it("have names everywhere, which follow changes and cost few requests", async () => {
     const conv = await club.group("ben", "Choir", ["ann"]);
     await club.ask("ben", "conv.add", { conv, members: ["zola"] });
@@ -18,7 +18,8 @@ withClub("people on the page", [], club => {
     await ann.seesNotice("Ben Ott added Émile Zola");
     await ann.seesReaction("Hi @Ann Lee", "👍 1: Émile Zola");
     await ann.row("Ben Ott: Hi @Ann Lee").waitFor();
-    // The list asks for Ben before the group's watch begins, so he is asked for again.
+    // The conversation list requests Ben's profile before the group subscription starts, so the
+    // profile is requested twice.
     assert.match(
       club.sent
         .filter(({ op }) => op === "profile.get")
@@ -50,7 +51,7 @@ withClub("people on the page", [], club => {
     });
   });
 
-  it("can be blocked, which folds their words wherever a group shows them", async () => {
+  it("can be blocked, which collapses their messages wherever a group shows them", async () => {
     const conv = await club.group("ben", "Hikes", ["ann", "zola"]);
     const seq = await club.say("ben", conv, "rude one");
     await club.ask("ben", "msg.pin", { conv, seq, on: true });

@@ -1,4 +1,4 @@
-// Removing a person in the page: one's own account, and somebody else at /admin.
+// Tests account deletion in the web client, both by the account's owner and by an admin in /admin.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -16,7 +16,7 @@ async function confirmRemoval({ page }, way, user) {
   await page.keyboard.press("Enter");
 }
 
-withNode("removing a person", scene => {
+withNode("account deletion", scene => {
   let olga;
 
   it("deletes one's own account, and others see a former member", limit, async () => {
@@ -52,7 +52,8 @@ withNode("removing a person", scene => {
     await olga.choose("Administration");
     await rowOf("mia").getByRole("button").click();
     await page.getByRole("menuitem", { name: "Remove", exact: true }).click();
-    // The progress may be over before a busy test looks, so the page watches for it.
+    // On a busy machine the progress text may disappear before the test polls, so a
+    // MutationObserver records it.
     await page.evaluate(() =>
       new MutationObserver(() => {
         window.sawProgress ||= /Removing: \d+%/.test(document.body.textContent);

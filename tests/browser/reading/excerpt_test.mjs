@@ -1,5 +1,5 @@
-// Older parts of a conversation and the numbers of replies, while events
-// overtake pages. Needs no browser.
+// Tests excerpts (windows into older history) and reply counts when events arrive before a pending
+// history page. Needs no browser.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -18,7 +18,7 @@ async function openAt(seq, count, options) {
   return { node, group, timers, reading: store.reading };
 }
 
-it("an excerpt takes the events that have overtaken its last page", async () => {
+it("an excerpt applies events that arrived before its last page", async () => {
   const {
     node,
     group,
@@ -41,7 +41,7 @@ it("an excerpt takes the events that have overtaken its last page", async () => 
   );
 });
 
-it("an excerpt drops lines at its far end, and loads them again", async () => {
+it("an excerpt drops messages at its far end, and loads them again", async () => {
   const {
     reading: { excerpt },
   } = await openAt(1, 1100);

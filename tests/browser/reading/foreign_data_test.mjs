@@ -1,5 +1,5 @@
-// What other people write is shown as typed, and breaks at most its own row. In
-// Chromium with a real node. Each test also fails if the page logs an error.
+// Tests that content from other users is displayed as typed, and can break at most its own row.
+// Runs in Chromium with a real node. Each test also fails if the web client logs an error.
 
 import assert from "node:assert/strict";
 import { after, it } from "node:test";
@@ -16,7 +16,6 @@ const PLACEHOLDER = "Unsupported message";
 const PATHS =
   String.raw`del C:\tmp\*.log on \\nas\team\_old, edit __init__.py` + " in src/*/a/*.js, count(*), sum(*), rm *.*";
 
-/** Without a node the tests are skipped, and nothing would stop it. */
 const site = await Site.start();
 
 const rowAt = (view, seq) => view.locator(`.message[data-seq="${seq}"]`).first();
@@ -34,7 +33,7 @@ async function openFrame(club, { context, name, faults }, conv) {
   return frame;
 }
 
-/** Leaves a message with `body` in each state. Returns the texts to expect, by seq. */
+/** Creates one message with `body` in each possible message state. Returns the expected texts by seq. */
 async function writeInAllStates(club, user, conv, body) {
   const ask = (op, fields) => club.ask(user, op, { conv, ...fields });
   const send = fields => club.say(user, conv, "", fields);
@@ -65,7 +64,7 @@ async function writeInAllStates(club, user, conv, body) {
   ];
 }
 
-withClub("data of other people", ["--allow-origin", site.origin], club => {
+withClub("untrusted content", ["--allow-origin", site.origin], club => {
   after(() => site.stop());
 
   it("random bodies, names and data break nothing, in any state or view", async () => {
@@ -85,7 +84,7 @@ withClub("data of other people", ["--allow-origin", site.origin], club => {
     }
     await checkRows(frame);
     await checkRows(page);
-    await page.reload(); // now they come from the history
+    await page.reload(); // loads the same messages from the history
     await checkRows(page);
     for (const view of [frame, page]) {
       await view.locator(".replies").first().click();
@@ -118,7 +117,7 @@ withClub("data of other people", ["--allow-origin", site.origin], club => {
     }
   });
 
-  it("an odd body is one placeholder, which can be reported and deleted", async () => {
+  it("a malformed body is one placeholder, which can be reported and deleted", async () => {
     const conv = await club.group("olga", "Odd", ["ben"]);
     const seq = await club.say("ben", conv, "", { stream: true });
     await club.ask("ben", "msg.close", { conv, seq });
@@ -134,8 +133,8 @@ withClub("data of other people", ["--allow-origin", site.origin], club => {
     await olga.seesExactly(["Message deleted", "next"]);
   });
 
-  it("a row that throws keeps its menu, and spares the reply that quotes it", async () => {
-    const node = new FakeNode(); // a real one refuses these fields
+  it("a row that fails to render keeps its menu, and does not break a reply that quotes it", async () => {
+    const node = new FakeNode(); // a real node rejects these fields
     node.addConversation("c", 0, { kind: "group", role: "owner" });
     for (const fields of [{ reactions: { x: 5 } }, { files: [{ name: 5 }] }]) {
       const { seq } = Object.assign(node.append("c", "ben", ""), fields);
@@ -153,7 +152,7 @@ withClub("data of other people", ["--allow-origin", site.origin], club => {
     await anna.context.close();
   });
 
-  it("a text looks as it was typed, also after a hook has translated it", async () => {
+  it("text is displayed as typed, also after conversion by an incoming webhook", async () => {
     const conv = await club.group("olga", "Typed", ["ben"]);
     const texts = [
       ["3. Mai\n10. Mai\n2026. Mai\n\n+ on\n- off", "3. Mai10. Mai2026. Mai+ on- off"],

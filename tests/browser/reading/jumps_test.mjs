@@ -1,4 +1,4 @@
-// Jumps to messages, receipts and keys, in Chromium with a real node.
+// Tests jumping to messages, read receipts and keyboard shortcuts, in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -11,7 +11,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 const LIMIT = { timeout: LIMIT_MS };
 const button = (within, name) => within.getByRole("button", { name, exact: true });
 
-withNode("finding one's way", scene => {
+withNode("navigation", scene => {
   it("a link leads through the login to an old message, and a jump marks nothing as read", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const seqs = await club.fill("line", 500);
@@ -110,7 +110,7 @@ withNode("finding one's way", scene => {
     await club.close();
   });
 
-  it("keys walk the list, find conversations and people, and explain themselves", LIMIT, async () => {
+  it("keyboard shortcuts move through the list, find conversations and users, and show help", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     await club.register("zola", "Émile Zola");
     await club.createGroup("Emigrés");

@@ -1,4 +1,4 @@
-// The cards of links, in Chromium with a real node and a web site.
+// Tests link previews, in Chromium with a real node and a web site.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -19,7 +19,9 @@ const url = "http://chess.test/final";
 withNode(
   "link previews",
   scene => {
-    it("the writer sees the card and can remove it; a reader calls no other host", { timeout: LIMIT_MS }, async () => {
+    it("the sender sees the preview and can remove it; a recipient contacts no other host", {
+      timeout: LIMIT_MS,
+    }, async () => {
       const club = await GroupScene.found(scene);
       const anna = await club.arrive();
       const { page } = anna;
@@ -42,7 +44,7 @@ withNode(
       );
       assert.equal((await club.clients.anna.ask("file.list")).files.length, 1);
 
-      // As a reader: the row has its final height before the card's code is here.
+      // As a recipient: the row has its final height before the link preview module has loaded.
       const hosts = new Set();
       const fetches = sites.requests.length;
       page.on("request", request => hosts.add(new URL(request.url()).host));
@@ -68,7 +70,7 @@ withNode(
       await club.close();
     });
 
-    it("a card lends its name neither to a redirect nor to another link", { timeout: LIMIT_MS }, async () => {
+    it("a preview's site name cannot be spoofed by a redirect or by another link", { timeout: LIMIT_MS }, async () => {
       const club = await GroupScene.found(scene);
       const { page } = await club.arrive();
       for (const [link, text] of [

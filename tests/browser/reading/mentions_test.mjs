@@ -8,7 +8,7 @@ import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("mentions", scene => {
-  it("what looks like one is one, and the list leads to it", { timeout: LIMIT_MS }, async () => {
+  it("a typed name becomes a real mention, and the mentions list links to it", { timeout: LIMIT_MS }, async () => {
     const club = await GroupScene.found(scene);
     const old = await club.say("ben", "Who brings the clocks?");
     const anna = await club.arrive();

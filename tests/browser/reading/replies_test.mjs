@@ -37,7 +37,7 @@ withNode("replies", scene => {
     await club.close();
   });
 
-  it("are counted, and listed in a panel with a box of its own", LIMIT, async () => {
+  it("are counted, and listed in a panel with its own composer", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const first = await club.say("ben", "Who brings the clocks on Friday?");
     const second = await club.say("clara", "I have two", { reply_to: first });
@@ -97,7 +97,7 @@ withNode("replies", scene => {
     await club.close();
   });
 
-  it("can be sent and read with the package", LIMIT, async t => {
+  it("can be sent and read with the SDK", LIMIT, async t => {
     const club = await GroupScene.found(scene);
     const {
       conv,

@@ -1,4 +1,5 @@
-// Long lists stay light, and the read mark follows the reader. With a fake node.
+// Tests that long lists render few DOM elements, and that the read position follows scrolling. Uses
+// a fake node.
 
 import assert from "node:assert/strict";
 import { after, afterEach, before, describe, it } from "node:test";
@@ -7,7 +8,7 @@ import { FakeNode } from "../support/fake_node.mjs";
 import { arriveAt } from "../support/fake_page.mjs";
 import { chromiumIsHere, launchBrowser } from "../support/person.mjs";
 
-/** Beyond 1,000 messages, the page holds no more of them. */
+/** More than the 1,000 messages that the web client keeps in memory. */
 const MESSAGES = Number(process.env.CAUCUS_SCROLLED_MESSAGES ?? 1300);
 
 let browser, node, group, anna, page;
@@ -32,8 +33,8 @@ const sees = seq =>
 const unread = () => page.locator(".jump .badge").textContent().then(Number);
 const countElements = () => page.locator("*").count();
 
-/** Scrolls in steps until the message `seq` is in the middle or has passed it. Returns
- * the most elements on the way, and the most pixels that a row has moved by itself. */
+/** Scrolls in steps until the message `seq` reaches the middle of the view. Returns the peak number
+ * of DOM elements, and the largest layout shift of a row in pixels. */
 const scrollTo = (seq, step) =>
   page.locator(".scroller").evaluate(
     async (scroller, [seq, step]) => {
@@ -68,7 +69,7 @@ describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 60
   after(() => browser?.close());
   afterEach(() => anna.leave());
 
-  it("only the reader's own scrolling leaves the end", async () => {
+  it("the list stays at the bottom until the user scrolls", async () => {
     await openGroup(80);
     const scroller = page.locator(".scroller");
     const distanceToEnd = () =>
@@ -123,7 +124,7 @@ describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 60
     assert.ok((await distanceToEnd()) > 200);
   });
 
-  it("a long history needs few elements, never jumps, and keeps the place", async t => {
+  it("a long history needs few elements, never jumps, and keeps the scroll position", async t => {
     await openGroup(MESSAGES, { others: 3000, textOf: seq => (seq % 7 ? "short" : "three\nshort\nlines") });
     await page.keyboard.press("Control+k"); // loads all conversations
     await page.keyboard.press("Escape");
@@ -138,7 +139,7 @@ describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 60
     await sees(MESSAGES + 1);
   });
 
-  it("draws fewer rows of many elements, and the arrow keys lead beyond them", async () => {
+  it("renders fewer rows if they are complex, and the arrow keys still reach the others", async () => {
     await openGroup(60, { textOf: () => "**a** `b` ".repeat(50) });
     assert((await countElements()) < 3000);
     await page.locator(".scroller").focus();
@@ -147,7 +148,7 @@ describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 60
     await sees(36);
   });
 
-  it("the mark follows the reader, but not a jump", async () => {
+  it("the read position follows scrolling, but not a jump", async () => {
     await openGroup(303, { read: 2 });
     await scrollTo(170, 400);
     await leaveAndReturn();
@@ -163,7 +164,7 @@ describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 60
     assert((await page.locator(".divider + li").getAttribute("data-seq")) < 210);
   });
 
-  it("a visit to the settings keeps the place, and reads nothing", async () => {
+  it("opening the settings keeps the scroll position, and marks nothing as read", async () => {
     await openGroup(60, { read: 2 });
     await anna.choose("Settings");
     await page.getByRole("button", { name: "Close settings" }).click();
@@ -172,7 +173,7 @@ describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 60
     assert((await unread()) > 20);
   });
 
-  it("reading needs the focus, and goes on at the first message that has passed", async () => {
+  it("marking as read requires focus, and resumes at the first message that scrolled past", async () => {
     const setFocus = hasFocus =>
       page.evaluate(hasFocus => {
         document.hasFocus = () => hasFocus; // Playwright gives every page the focus

@@ -8,7 +8,9 @@ import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("searching", scene => {
-  it("a result shows its context, leads to its message, and goes with it", { timeout: LIMIT_MS }, async () => {
+  it("a result shows its context, leads to its message, and disappears when the message is deleted", {
+    timeout: LIMIT_MS,
+  }, async () => {
     const club = await GroupScene.found(scene);
     const old = await club.say("clara", `${"Some 😀 words before it. ".repeat(20)}Meet at the Café <b>Royal</b>`);
     await club.fill("line", 120);
@@ -19,7 +21,7 @@ withNode("searching", scene => {
     const results = page.locator("a.result");
     await input.fill("CA");
     connect();
-    await page.locator("#composer").waitFor(); // it must not take the focus now
+    await page.locator("#composer").waitFor(); // the composer must not take the focus now
     await page.keyboard.type("FE");
     assert.equal(await input.inputValue(), "CAFE");
     await results.nth(1).waitFor();

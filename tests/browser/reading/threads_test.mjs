@@ -1,4 +1,4 @@
-// What is new in threads, their addresses, and what a send marks as read.
+// Tests unread replies in threads, thread URLs, and which messages a send marks as read.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
@@ -12,7 +12,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 const LIMIT = { timeout: LIMIT_MS };
 
 withNode("threads", scene => {
-  it("show what is new, have an address, and close with Back", LIMIT, async () => {
+  it("show what is new, have a URL, and close with Back", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const first = await club.say("anna", "Who brings the clocks on Friday?");
     const inThread = { reply_to: first, thread_only: true };
@@ -44,7 +44,7 @@ withNode("threads", scene => {
     await club.close();
   });
 
-  it("open at the first unread reply; a send reads nothing that is out of view", LIMIT, async () => {
+  it("open at the first unread reply; sending does not mark off-screen replies as read", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const first = await club.say("anna", "Count");
     await club.fill("number", 45, () => ({ reply_to: first, thread_only: true }));
@@ -66,7 +66,7 @@ withNode("threads", scene => {
     await club.close();
   });
 
-  it("on a phone, a link to the newest reply stays there and reads none above it", LIMIT, async () => {
+  it("on a phone, a link to the newest reply stays there and marks no earlier reply as read", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const first = await club.say("anna", "Count");
     const inThread = { reply_to: first, thread_only: true };
@@ -87,14 +87,15 @@ withNode("threads", scene => {
     await club.close();
   });
 
-  it("replies that have come in a tunnel stay unread until they are seen", LIMIT, async () => {
+  it("replies that arrived while offline stay unread until they are seen", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const first = await club.say("anna", "Count");
     const anna = await club.arrive({ seq: `thread/${first}` });
     const { page } = anna;
     let isCut = false;
     let open;
-    // The page's end of the route. If the node's end closed first, Playwright would send into it.
+    // Keep the browser's end of the WebSocket route, to close it later. If the server's end closed
+    // first, Playwright would still send to it.
     await page.routeWebSocket(/ws/, socket => (isCut ? socket.close() : (open = socket).connectToServer()));
     await page.reload();
     await anna.connected();

@@ -1,5 +1,5 @@
-// examples/assistant answers in the page and in the frame, with a real node. The
-// test plays the model.
+// Tests examples/assistant in the web client and in an iframe, with a real node and a fake language
+// model.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -20,7 +20,8 @@ import { Site } from "../support/site.mjs";
 const here = path => fileURLToPath(new URL(path, import.meta.url));
 const site = await Site.start();
 
-/** Returns the server that gets its questions, and `restart(env)`, which kills it first. */
+/** Starts the assistant. Returns the fake model server, and `restart(env)`, which kills the
+ * assistant and starts it again. */
 async function startAssistant(t, { base, node }, user = "assistant") {
   const model = createServer().listen(0, "127.0.0.1");
   await once(model, "listening");
@@ -57,7 +58,8 @@ async function startAssistant(t, { base, node }, user = "assistant") {
   };
 }
 
-/** Returns the model's side of the request that `cause` leads to. */
+/** Calls `cause`, waits for the resulting request to the fake model, and returns a handle for
+ * writing the response. */
 async function takeRequest(model, cause, lastMessage) {
   const [[request, response]] = await Promise.all([once(model, "request"), cause()]);
   assert.deepEqual((await json(request)).messages.at(-1), lastMessage);
@@ -67,7 +69,7 @@ async function takeRequest(model, cause, lastMessage) {
   };
 }
 
-/** Returns the model's side of the answer to Ann's question. */
+/** Sends a question as Ann, and returns a handle for writing the fake model's response. */
 function ask(club, model, conv, text) {
   return takeRequest(model, () => club.say("ann", conv, text), { role: "user", content: text });
 }
@@ -85,7 +87,7 @@ const shows = (within, text) => within.locator(".message", { hasText: text }).wa
 withClub("the assistant", ["--allow-origin", site?.origin], club => {
   after(() => site.stop());
 
-  it("writes through a crash, for a late reader too, until somebody stops it", async t => {
+  it("keeps streaming across a node crash, also to a late reader, until a user stops it", async t => {
     const { model } = await startAssistant(t, club);
     const { conv } = await club.ask("ann", "conv.create", { kind: "direct", members: ["assistant"] });
     const { page } = await club.visit("ann", `#/c/${conv}`);

@@ -1,4 +1,4 @@
-// How the client reads streamed messages, with a fake node.
+// Tests how the SDK reads streamed messages, with a fake node.
 
 import assert from "node:assert/strict";
 import { beforeEach, describe, it } from "node:test";
@@ -35,7 +35,7 @@ describe("a reader", () => {
     client.on("stream", ({ message }) => heard.push(message.body?.text));
   });
 
-  it("counts bytes, and takes each of them once", async () => {
+  it("counts offsets in bytes, and applies each byte once", async () => {
     await client.loadOlder("c");
     append(1, "🙂");
     append(1, "🙂");
@@ -58,7 +58,7 @@ describe("a reader", () => {
     assert.equal(conversation().log.at(1).body.text, "abcd");
   });
 
-  it("asks again if the answer leaves a gap", async () => {
+  it("fetches again if the response leaves a gap", async () => {
     await client.loadOlder("c");
     append(3, "d");
     await answer("ab");
@@ -66,14 +66,14 @@ describe("a reader", () => {
     assert.deepEqual(heard, ["ab", "abc", "abcd"]);
   });
 
-  it("keeps a close that overtakes the answer", async () => {
+  it("keeps a close event that arrives before the response", async () => {
     append(1, "b");
     close("abc");
     await answer("ab");
     assert.deepEqual([heard.at(-1), conversation().unfinished.size], ["abc", 0]);
   });
 
-  it("gets lost text although the head has not moved", async () => {
+  it("fetches missed text although the latest seq is unchanged", async () => {
     await client.loadOlder("c");
     node.tell({ ev: "heads", heads: { c: 2 } });
     await answer("ab");

@@ -1,4 +1,4 @@
-// How the client writes streamed messages, with a fake node.
+// Tests how the SDK writes streamed messages, with a fake node.
 
 import assert from "node:assert/strict";
 import { beforeEach, describe, it } from "node:test";
@@ -32,7 +32,7 @@ describe("a writer", () => {
     ({ client, timers } = await connected(node));
   });
 
-  it("holds back half a character, of strings and of bytes", async () => {
+  it("buffers an incomplete character, for both strings and bytes", async () => {
     await client.stream("c", slowly("a\ud83d", "", "\ude42", Uint8Array.of(0xc3), Uint8Array.of(0xbc), "\ud83d"));
     assert.deepEqual(appends(), [
       [0, "a"],
@@ -43,7 +43,7 @@ describe("a writer", () => {
     assert.equal(status, "done");
   });
 
-  it("splits a long piece between characters", async () => {
+  it("splits a long chunk between characters", async () => {
     const text = `a${"🙂".repeat(5000)}`;
     await client.stream("c", [text]);
     assert.equal(
@@ -55,7 +55,7 @@ describe("a writer", () => {
     assert(appends().every(([, part]) => Buffer.byteLength(part) <= 16384));
   });
 
-  it("repeats an append, and joins the text that has come in the meantime", async () => {
+  it("retries an append, and batches the text written in the meantime", async () => {
     refusal = { code: "unavailable", retry: true, retry_after_ms: 500 };
     const writing = client.stream("c", slowly("a", "b", "c"));
     await timers.advance(100);
@@ -69,7 +69,7 @@ describe("a writer", () => {
     ]);
   });
 
-  it("keeps a silent message open, and ends the iterator after a reader's stop", async () => {
+  it("keeps an idle message open, and ends the iterator after a reader's stop", async () => {
     let isCancelled = false;
     const writing = client.stream("c", {
       [Symbol.asyncIterator]: () => ({

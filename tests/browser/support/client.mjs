@@ -4,7 +4,7 @@ import { CaucusClient } from "../../../clients/javascript/caucus.js";
 import { FakeNode } from "./fake_node.mjs";
 import { FakeTimers, settled } from "./fake_timers.mjs";
 
-/** Longer than any wait of the client. */
+/** Longer than any timeout or backoff in the SDK. */
 export const LONG_MS = 60_000;
 
 export async function connected(node, options = {}) {
@@ -18,7 +18,7 @@ export async function connected(node, options = {}) {
     ...options,
   });
   const shown = [];
-  client.on("messages", ({ messages }) => shown.push(...messages.map(({ body }) => body?.text))); // none if deleted
+  client.on("messages", ({ messages }) => shown.push(...messages.map(({ body }) => body?.text))); // a deleted message has no body
   client.connect();
   await settled();
   return { client, timers, shown };

@@ -1,5 +1,5 @@
-// A real node with people who have names. Only those whom a test watches get a
-// page; the others act over HTTP.
+// A fixture with a real node and users who have display names. Only the users whom a test observes
+// get a browser page; the others use the REST API.
 
 import { after, afterEach, before, describe } from "node:test";
 
@@ -14,7 +14,7 @@ const NAMES = { olga: "Olga Berg", ann: "Ann Lee", ben: "Ben Ott", zola: "Émile
 
 class Club {
   sessions = {};
-  /** The commands that pages have sent in this test. */
+  /** The commands that web clients have sent in this test. */
   sent = [];
   #people = [];
   #lastCid = 0;
@@ -55,7 +55,7 @@ class Club {
     ).seq;
   }
 
-  /** Opens the page of a user. It closes at the end of the test. */
+  /** Opens the web client as `user`. The page closes at the end of the test. */
   async visit(user, path = "", options = {}) {
     const person = await Person.arrive(this.browser, this.node.url + path, user, {
       permissions: ["clipboard-read", "clipboard-write"],
@@ -83,7 +83,8 @@ export function button(within, name) {
   return within.getByRole("button", { name, exact: true });
 }
 
-/** Like `describe`, for `tests(club)`. `options`: flags of the node. */
+/** Like `describe`, but passes a Club fixture to `tests`. `options` are the node's command-line
+ * arguments. */
 export function withClub(title, options, tests) {
   const club = new Club();
   describe(title, { timeout: LIMIT_MS }, () => {

@@ -1,5 +1,4 @@
-// One conversation of the fake node: its log, its members, and its
-// rows in lists.
+// A conversation on the fake node: its log, its members, and its row in the conversation list.
 
 const START_MS = 1_700_000_000_000;
 
@@ -8,7 +7,7 @@ export class FakeConversation {
   log = [];
   /** user -> role */
   people = new Map();
-  /** Each seq of a pinned message, the newest first. */
+  /** The seqs of the pinned messages, newest first. */
   pins = [];
 
   constructor(conv, fields = {}) {
@@ -82,7 +81,7 @@ export class FakeConversation {
     return this.put(from, { ev: "conv.updated", title, open });
   }
 
-  /** Messages and notices as they are now, with a seq in (after, upto]. */
+  /** Returns the current state of the messages and system messages with a seq in (after, upto]. */
   lines(after = 0, upto = this.log.length) {
     const targets = new Set(this.log.map(({ target }) => target));
     return this.log
@@ -100,7 +99,7 @@ export class FakeConversation {
     return { conv, messages, from_seq: more ? messages[0].seq : first_seq, to_seq, first_seq, more };
   }
 
-  /** Covers up to `limit` entries. A real node covers more if it can. */
+  /** Returns a history page that covers up to `limit` log entries. A real node may cover more. */
   pageAfter(after, limit) {
     const { conv, first_seq } = this.row;
     const start = Math.max(after, first_seq - 1);

@@ -1,5 +1,5 @@
-// A fake node in memory. A test can make it lose answers, drop events,
-// refuse commands or disconnect at any point.
+// An in-memory fake node. A test can make it drop responses and events, reject commands or
+// disconnect at any point.
 
 import { isDeepStrictEqual } from "node:util";
 
@@ -25,11 +25,12 @@ export class FakeNode {
   reachable = true;
   contacts = new Set();
   watched = new Set();
-  /** Every address that clients opened. */
+  /** Every URL that clients connected to. */
   opened = [];
-  /** Hosts at which nobody answers. */
+  /** Hosts that are unreachable. */
   dead = [];
-  /** For each cursor, conv -> its row at that time. Null: a server without cursors. */
+  /** For each sync cursor, the conversation rows at that time, by conversation id. Null simulates a
+   * server without cursors. */
   cursors = new Map();
 
   /** The status that the user chose. It survives reconnects. */
@@ -65,7 +66,7 @@ export class FakeNode {
     return one;
   }
 
-  /** Adds the group "g" of anna, its owner, and ben. Anna has read all. */
+  /** Adds the group "g" with anna as owner and ben as member. Anna has no unread messages. */
   addLunchGroup() {
     const group = this.addConversation("g", 0, { kind: "group", title: "Lunch" });
     group.people = new Map([
@@ -209,8 +210,7 @@ export class FakeNode {
     return { conv, seq, id, ts };
   }
 
-  /** Commands that add an entry to the log. The event comes after the
-   * answer. */
+  /** Handles the commands that append a log entry. Sends the response first, then the event. */
   #enter(one, { op, conv, seq, body, reaction, on, members, role, ...what }) {
     const me = this.user;
     const entry = {
@@ -241,7 +241,7 @@ export class FakeNode {
     return { ...one.rowFor(this.user), ...one.last(), ...(one.draft && { draft: one.draft }) };
   }
 
-  /** The rows behind `after`, in the order of their ids. */
+  /** Returns the rows of the conversations whose id sorts after `after`, in id order. */
   #rows(after = "") {
     return [...this.conversations.keys()]
       .sort()
@@ -270,7 +270,7 @@ export class FakeNode {
     const conversations = rows.slice(0, SYNC_ROWS).map(row => {
       const one = this.conversations.get(row.conv);
       const seen = since[row.conv] ?? before.get(row.conv)?.head;
-      // A seq beyond the head comes from another log, so it is ignored.
+      // A seq above the latest seq cannot come from this log, so it is ignored.
       const { more, ...page } =
         seen <= row.head ? one.pageAfter(seen, SYNC_ENTRIES) : one.pageBefore(Infinity, SYNC_ENTRIES);
       return { ...row, ...page, complete: !more };

@@ -1,5 +1,5 @@
-// Opens the page in a browser. Its files come from the bundle that the build
-// leaves beside CAUCUSD, and its WebSocket leads to a fake node.
+// Opens the web client in a browser, with its WebSocket routed to a fake node. Static files are
+// served from the bundle that the build writes next to CAUCUSD.
 
 import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
@@ -12,7 +12,7 @@ const FILES = process.env.CAUCUSD
 const ORIGIN = "http://caucus.test";
 const TYPES = { js: "text/javascript", css: "text/css", html: "text/html", svg: "image/svg+xml" };
 
-/** Answers a request with a file of the bundle. `root` is the path of the page. */
+/** Serves a file from the bundle. `root` is the web client's path prefix. */
 async function answerFile(route, root) {
   const { pathname } = new URL(route.request().url());
   const path = pathname === root ? "index.html" : pathname.slice(root.length);
@@ -37,15 +37,15 @@ async function connect(node, page, root = "/") {
   await page.routeWebSocket(/\/ws$/, socket => answerSocket(node, socket));
 }
 
-/** Runs in the page: logs the user in at the first visit only. */
+/** Runs in the browser: logs the user in at the first visit only. */
 function logInOnce(user) {
   if (sessionStorage.getItem("arrived")) return;
   sessionStorage.setItem("arrived", "yes");
   localStorage.setItem("caucus.session", JSON.stringify({ user, token: "good", expires_ms: Date.now() + 1e9 }));
 }
 
-/** Opens the page of the user of `node`. `path` is the path under which a proxy
- * serves the page. `before(page)` can prepare the page further. */
+/** Opens the web client as the fake node's user. `path` is the path prefix of a simulated reverse
+ * proxy. `before(page)` runs before the page loads. */
 export async function arriveAt(node, browser, { hash = "", path = "/", loggedIn = true, before, ...options } = {}) {
   return Person.arrive(browser, `${ORIGIN}${path}${hash}`, node.user, {
     ...options,

@@ -19,7 +19,7 @@ export class FakeTimers {
     this.#pending.delete(handle);
   }
 
-  /** Moves the clock and runs nothing, like a device that sleeps. */
+  /** Advances the clock without firing timers, as when a device is suspended. */
   sleep(ms) {
     this.#now += ms;
   }
@@ -42,7 +42,7 @@ export class FakeTimers {
   }
 }
 
-/** Waits until all promises have settled that need no timer. */
+/** Lets all promises settle that do not depend on a timer. */
 export async function settled() {
   for (let turn = 0; turn < 5; ++turn) await new Promise(resolve => setImmediate(resolve));
 }

@@ -1,9 +1,9 @@
-// Files for tests, as {name, mimeType, buffer}, and the ways to give them to a page.
+// Test files as {name, mimeType, buffer}, and helpers that attach them in the web client.
 
 export const LOADED = 'img[data-state="loaded"]';
 export const SECRET = "48.8584N,2.2945E";
 
-/** Runs in the page. Returns a landscape as JPEG in base64. */
+/** Runs in the browser. Returns a landscape as JPEG in base64. */
 function paint([width, height, hue]) {
   const canvas = Object.assign(document.createElement("canvas"), { width, height });
   const context = canvas.getContext("2d");
@@ -21,8 +21,7 @@ function paint([width, height, hue]) {
   return canvas.toDataURL("image/jpeg").split(",")[1];
 }
 
-/** A JPEG whose Exif block contains SECRET. The orientation 6
- * turns it upright. */
+/** Creates a JPEG whose EXIF block contains SECRET. `orientation` 6 rotates the image to portrait. */
 export async function makePhoto(page, name = "hills.jpg", { hue = 200, orientation = 1, size = [900, 600] } = {}) {
   const jpeg = Buffer.from(await page.evaluate(paint, [...size, hue]), "base64");
   const exif = Buffer.concat([
@@ -37,7 +36,7 @@ export async function makePhoto(page, name = "hills.jpg", { hue = 200, orientati
   };
 }
 
-/** Runs in the page. Returns the bytes of a short film of 320 by 180 pixels. */
+/** Runs in the browser. Returns the bytes of a short video of 320 by 180 pixels. */
 async function record() {
   const canvas = Object.assign(document.createElement("canvas"), { width: 320, height: 180 });
   const context = Object.assign(canvas.getContext("2d"), { fillStyle: "teal" });
@@ -73,7 +72,7 @@ export async function chooseFiles(page, files, name = "Attach files") {
   await chooser.setFiles(files);
 }
 
-/** `how`: "paste" or "drop". */
+/** Pastes or drops a file on `target`. `how` is "paste" or "drop". */
 export function giveFile(target, how, { buffer, ...file }) {
   return target.evaluate(
     (element, { how, name, mimeType, base64 }) => {

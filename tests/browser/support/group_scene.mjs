@@ -1,5 +1,5 @@
-// A group on a real node. Anna has a page; the others only have connections,
-// which cost far less.
+// A fixture with a group on a real node. Anna uses the web client; the other members use plain
+// WebSocket connections, which need far less CPU.
 
 import { randomUUID } from "node:crypto";
 
@@ -10,7 +10,7 @@ import { PASSWORD, Person } from "./person.mjs";
 export class GroupScene {
   /** name -> Client */
   clients = {};
-  /** The commands that Anna's page has sent. */
+  /** The commands that Anna's web client has sent. */
   requests = [];
 
   static async found(scene, title = "Chess club") {
@@ -42,18 +42,18 @@ export class GroupScene {
     return this.clients[name].ask(op, { conv: this.conv, ...fields });
   }
 
-  /** Returns the seq. */
+  /** Sends a message as `name`, and returns its seq. */
   async say(name, text, fields) {
     return (await this.ask(name, "msg.send", { cid: randomUUID(), body: { text }, ...fields })).seq;
   }
 
-  /** Ben writes "WORD 0", "WORD 1" and so on. Returns their seqs. */
+  /** Sends "WORD 0", "WORD 1" and so on as Ben, and returns the seqs. */
   async fill(word, count, fieldsOf = () => ({})) {
     const seqs = [];
     for (let i = 0; i < count; ++i) {
       seqs.push(this.say("ben", `${word} ${i}`, fieldsOf(i)));
       if (i % 50 === 49)
-        // the node limits the commands that are under way
+        // The node limits the number of commands in flight.
         await Promise.all(seqs);
     }
     return Promise.all(seqs);
@@ -63,8 +63,8 @@ export class GroupScene {
     return `${this.scene.node.url}#/c/${encodeURIComponent(this.conv)}${seq ? `/${seq}` : ""}`;
   }
 
-  /** Opens Anna's page at the group, or at the message `seq`. Its socket waits for the
-   * promise `connectAfter`. */
+  /** Opens the group in Anna's web client, optionally at the message `seq`. The WebSocket connects
+   * only after the promise `connectAfter` resolves. */
   async arrive({ seq, loggedIn = true, connectAfter, ...options } = {}) {
     const before = async page => {
       if (connectAfter) await page.routeWebSocket(/ws/, socket => connectAfter.then(() => socket.connectToServer()));
@@ -94,7 +94,7 @@ export class GroupScene {
     }, seq);
   }
 
-  /** Scrolls the list "Messages" or "Replies" to an edge until it has `seq`. */
+  /** Scrolls the "Messages" or "Replies" list towards `edge` until the message `seq` is rendered. */
   async scrollUntil(label, edge, seq) {
     await this.anna.page.waitForFunction(
       ([label, edge, seq]) => {

@@ -1,4 +1,4 @@
-// Prepares a real node over HTTP, which costs less than the page's forms.
+// Sets up test data through the REST API, which is faster than using the web client's forms.
 
 import assert from "node:assert/strict";
 

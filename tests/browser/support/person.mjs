@@ -1,24 +1,24 @@
-// A user at a browser: what the user does and sees on the page.
+// A page object: the actions and observations of one user of the web client.
 
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { createRequire } from "node:module";
 
-// With `import`, Node would first search megabytes of code for their exports.
+// Uses `require`, because `import` would make Node.js scan megabytes of CommonJS code for exports.
 const { chromium } = createRequire(import.meta.url)("playwright-core");
 
 export const PASSWORD = "correct horse 9";
-/** Much more than any step takes, for machines that are busy. */
+/** The timeout for one step, generous enough for a busy machine. */
 const WITHIN_MS = 60_000;
 const SCREENSHOTS = new URL("../../../docs/screenshots/", import.meta.url);
-// The headless shell has no windows of its own, so it needs less CPU.
+// Prefer the headless shell, which has no browser UI and needs less CPU.
 const CHROMIUM = [process.env.CHROMIUM, "/usr/bin/chromium-headless-shell", "/usr/bin/chromium"].find(
   path => path && existsSync(path),
 );
 
-/** Only the page itself may use the network. The last two flags save CPU: they
- * turn two helper processes into threads. */
+/** Disables Chromium's background network traffic. The last two flags save CPU: they turn two
+ * helper processes into threads. */
 const FLAGS = [
   "--headless",
   "--no-sandbox",
@@ -39,8 +39,8 @@ export function chromiumIsHere() {
   return CHROMIUM !== undefined;
 }
 
-/** Chromium itself can crash while it starts, before any page of ours is open. That
- * is rare and says nothing about Caucus, so it gets a second try. */
+/** Launches Chromium, and retries once, because Chromium occasionally crashes on startup, before it
+ * loads any page. */
 export function launchBrowser() {
   const launch = () => chromium.launch({ executablePath: CHROMIUM, args: FLAGS });
   return launch().catch(error => {
@@ -49,8 +49,8 @@ export function launchBrowser() {
   });
 }
 
-/** Whether an error on the console is a fault. Lost connections are part of the
- * tests. */
+/** Returns whether a console error should fail the test. Network errors do not, because tests drop
+ * connections on purpose. */
 function serious(text) {
   return !/WebSocket connection|Failed to load resource|ERR_/.test(text);
 }
@@ -58,12 +58,12 @@ function serious(text) {
 export class Person {
   faults = [];
 
-  /** Opens the page in a new browser context. `before(page)` can prepare it. */
+  /** Opens `url` in a new browser context. `before(page)` runs before the page loads. */
   static async arrive(browser, url, name, { before, ...options } = {}) {
     const person = new Person();
     person.name = name;
-    // Without a GPU, animations cost much CPU, and each click waits for them.
-    // A service worker would hide requests from `page.route`.
+    // Disable animations, which are expensive without a GPU and delay each click. Block service
+    // workers, which would hide requests from `page.route`.
     person.context = await browser.newContext({
       viewport: DESK,
       reducedMotion: "reduce",
@@ -81,7 +81,7 @@ export class Person {
     return person;
   }
 
-  /** Returns the remembered token, after replacing it with `next` if that is given. */
+  /** Returns the stored token, after replacing it with `next` if that is given. */
   storedToken(next) {
     return this.page.evaluate(token => {
       const key = Object.keys(localStorage).find(name => name.includes("session"));
@@ -146,7 +146,7 @@ export class Person {
     await this.page.locator("#composer").press("Enter");
   }
 
-  /** Types a text without sending it. */
+  /** Types into the composer without sending. */
   async begin(text) {
     await this.page.locator("#composer").pressSequentially(text);
   }
@@ -163,7 +163,8 @@ export class Person {
     await this.page.locator(".chat-subtitle", { hasText: text }).waitFor();
   }
 
-  /** `state`: waiting, sent, delivered or read. */
+  /** Waits until the user's message shows the delivery state `state`: waiting, sent, delivered or
+   * read. */
   async seesTick(text, state) {
     // Compares only the message's own text. The time comes right after it, so
     // "missed 1" sent at 10:33 would also match "missed 11".
@@ -203,7 +204,7 @@ export class Person {
     await this.confirm("Delete");
   }
 
-  /** `label` has a reaction, its number and its users, such as "👍 2: ben and
+  /** Waits for a reaction. `label` has the emoji, the count and the users, such as "👍 2: ben and
    * clara". */
   async seesReaction(text, label) {
     await this.message(text).getByRole("button", { name: label, exact: true }).waitFor();
@@ -229,7 +230,7 @@ export class Person {
     await this.page.locator(".group-dialog").getByRole("button", { name: "Close" }).click();
   }
 
-  /** Answers the question before an action that cannot be undone. */
+  /** Clicks `button` in a confirmation dialog. */
   async confirm(button) {
     await this.page.locator(".ask").getByRole("button", { name: button }).click();
   }
@@ -239,13 +240,13 @@ export class Person {
     await this.page.getByRole("menuitemradio", { name: text }).click();
   }
 
-  /** Clicks an entry of the account's menu. */
+  /** Clicks an item in the account menu. */
   async choose(text) {
     await this.page.getByTitle("Account and status").click();
     await this.page.getByRole("menuitem", { name: text, exact: true }).click();
   }
 
-  /** Clicks an entry of the settings, and goes back to the page before them. */
+  /** Clicks an item in the settings, then returns to the previous view. */
   async chooseSetting(text) {
     await this.choose("Settings");
     await this.page.locator(".settings-page").getByText(text, { exact: true }).click();

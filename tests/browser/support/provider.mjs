@@ -12,7 +12,7 @@ import { freePort } from "../../process/lib/node.mjs";
 export class Provider {
   /** sub -> claims */
   people = new Map();
-  /** How often somebody has fetched the keys. */
+  /** The number of JWKS requests so far. */
   keyFetches = 0;
   #clients;
   #handle;
@@ -28,7 +28,7 @@ export class Provider {
     });
   }
 
-  /** Returns a provider that has an address, but is still down. `tls`: {cert, key}. */
+  /** Returns a provider that has a port but is not listening yet. `tls` is {cert, key}. */
   static async reserve(tls) {
     return new Provider(await freePort(), tls);
   }
@@ -60,7 +60,7 @@ export class Provider {
     this.#server.closeAllConnections();
   }
 
-  /** Answers the provider's forms in a browser. */
+  /** Completes the provider's login and consent forms in a browser. */
   async confirmIn(page, sub) {
     await page.locator("[name=login]").fill(sub);
     await page.locator("[name=password]").fill("any");
@@ -68,7 +68,7 @@ export class Provider {
     await page.getByRole("button", { name: "Continue", exact: true }).click();
   }
 
-  /** The same without a browser. Returns the address that it would return to. */
+  /** Completes the provider's forms without a browser, and returns the final redirect URL. */
   async confirm(url, sub) {
     const cookies = new Map();
     const forms = [{ prompt: "login", login: sub }, { prompt: "consent" }];

@@ -1,12 +1,12 @@
-// A reverse proxy that serves the node in a folder of a site, like
-// nginx with `location /chat/ { proxy_pass http://node/; }`.
+// A reverse proxy that serves the node under a path prefix, like nginx with `location /chat/ {
+// proxy_pass http://node/; }`.
 
 import { once } from "node:events";
 import { createServer, request } from "node:http";
 import { connect } from "node:net";
 
 export class ReverseProxy {
-  /** Paths that were requested outside this folder. */
+  /** Paths that were requested outside the prefix. */
   strays = [];
   #server;
   #sockets = new Set();

@@ -1,5 +1,5 @@
-// Random texts, names and JSON, and the law that every typed letter and digit is shown.
-// The numbers have a fixed seed. To try others, set CAUCUS_SEED.
+// Generates random strings, names and JSON, and checks the invariant that every typed letter and
+// digit is displayed. The seed is fixed; set CAUCUS_SEED to change it.
 
 import assert from "node:assert/strict";
 
@@ -13,7 +13,7 @@ export function below(count) {
 export const oneOf = choices => choices[below(choices.length)];
 const several = (most, make) => Array.from({ length: 1 + below(most) }, make);
 
-/** None is the name of a language, or the code of an emoji. */
+/** None of these words is a code block language or an emoji shortcode, which rendering would hide. */
 const WORDS = ["Mai", "qu", "é", "я", "重要", "です", "كتاب", "한", "𝒳", "٣", "7", "007", "42"];
 const SIGNS = [
   ..."!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~「」。😀\t\r\0\u2028\u202e\ufdd0",
@@ -40,7 +40,8 @@ const SIGNS = [
   "\n17) ",
   "\n  ",
 ];
-/** What the law lets vanish. No other piece has these words. */
+/** Words that rendering may hide: link targets, code block languages and emoji shortcodes. The
+ * generator uses these words for nothing else. */
 const EXEMPT = /https|target|python|tada/g;
 const PAIRS = [
   ...["*", "**", "_", "__", "~~", "`", "``", "```", "\n```\n", "\n~~~", "\\*", "|"].map(sign => [sign, sign]),
@@ -61,7 +62,7 @@ export function randomText(depth = 2) {
     return kind < 4 ? oneOf(kind < 2 ? WORDS : SIGNS) : oneOf(PAIRS).join(randomText(depth - 1));
   })
     .join("")
-    .replace(/\]\((\s*<?\s*www)/g, "] ($1"); // it would be another target
+    .replace(/\]\((\s*<?\s*www)/g, "] ($1"); // avoids an accidental link target
 }
 
 /** Fails unless `shown` has the letters and digits of `typed`, and no others. */
@@ -96,7 +97,8 @@ function randomJson(depth) {
   ])();
 }
 
-/** For `body` and `data`. Its keys mean something to JavaScript or to the page. */
+/** Returns a random object for `body` or `data`, with keys that are special to JavaScript or to the
+ * web client. */
 export function randomObject(depth = 2) {
   return Object.fromEntries(several(3, () => [oneOf(["text", oneOf(KEYS)]), randomJson(depth)]));
 }

@@ -1,4 +1,4 @@
-// Checks a screen with axe-core, and takes pictures of it for people to look at.
+// Checks a screen's accessibility with axe-core, and takes screenshots for manual review.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -9,7 +9,8 @@ import { DESK, PHONE } from "./person.mjs";
 
 const { CAUCUS_SCREENSHOTS_DIR } = process.env;
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
-/** The first two have both sizes and both schemes, which is enough for axe. */
+/** The first two variants cover both viewport sizes and both colour schemes, which is enough for
+ * axe-core. */
 const VARIANTS = [
   [DESK, "light"],
   [PHONE, "dark"],
@@ -17,7 +18,7 @@ const VARIANTS = [
   [DESK, "dark"],
 ];
 
-/** Runs in the page. Returns a line for each finding. */
+/** Runs in the browser. Returns a line for each finding. */
 async function runAxe() {
   const { violations } = await axe.run({ resultTypes: ["violations"], preload: false, iframes: false });
   return violations.flatMap(({ id, nodes }) =>
@@ -63,7 +64,7 @@ export async function checkScreen(page, name) {
   if (CAUCUS_SCREENSHOTS_DIR) await savePicture(page, name);
   const frames = [];
   for (const frame of page.frames()) if (await frame.evaluate(() => innerWidth > 0)) frames.push(frame);
-  for (const frame of frames) if (!(await frame.evaluate(() => "axe" in window))) await frame.evaluate(`${AXE};0`); // the page's policy forbids a script element
+  for (const frame of frames) if (!(await frame.evaluate(() => "axe" in window))) await frame.evaluate(`${AXE};0`); // the CSP forbids an inline script
   const findings = [];
   for (const variant of VARIANTS.slice(0, 2)) {
     await showVariant(page, variant);

@@ -1,5 +1,4 @@
-// A site with an origin of its own. All of its addresses answer with
-// the same page.
+// A web server with its own origin, which serves the same HTML at every path.
 
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -15,7 +14,7 @@ export class Site {
     );
     site.#server.listen(0, "127.0.0.1");
     await once(site.#server, "listening");
-    // Not the name that the node has: for browsers this is another site.
+    // The node uses 127.0.0.1, so browsers treat localhost as cross-site.
     site.origin = `http://localhost:${site.#server.address().port}`;
     return site;
   }

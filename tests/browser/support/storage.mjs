@@ -1,6 +1,6 @@
-// Looks into the databases of a page.
+// Inspects the web client's IndexedDB databases.
 
-/** Waits until the text is in one of the page's databases, or in none. */
+/** Waits until an IndexedDB database contains `text` or, if `isWanted` is false, until none does. */
 export async function waitUntilStored(page, text, isWanted = true) {
   const readAll = async () => {
     const resultOf = request =>

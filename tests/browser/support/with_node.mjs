@@ -12,8 +12,8 @@ import { DESK, launchBrowser, PASSWORD, Person } from "./person.mjs";
 /** The time limit of one test, for a machine that is busy or stalls. */
 export const LIMIT_MS = 600_000;
 
-/** Runs in the page at each load. Stores the session only on the first load,
- * because the user may log out. */
+/** Runs in the browser at each load. Stores the session only on the first load, because the user
+ * may log out. */
 export function storeSessionOnce(session) {
   if (location.href === "about:blank" || sessionStorage.hasArrived) return;
   localStorage.setItem("caucus.session", JSON.stringify(session));
@@ -44,7 +44,7 @@ class Scene {
     return `${name}${this.#round}`;
   }
 
-  /** New users, each logged in at their own page. */
+  /** Registers users, and opens a logged-in web client for each. */
   async people(...names) {
     const sessions = await this.#register(names);
     return Promise.all(sessions.map(session => this.#arrive(session)));
@@ -71,8 +71,8 @@ class Scene {
     for (const person of people) await person.leave();
   }
 
-  /** Returns a session for each name. The page's forms would take as much CPU as
-   * a short test, and they have tests of their own. */
+  /** Registers the users through the REST API and returns their sessions. The web client's forms
+   * would take as much CPU as a short test, and are tested separately. */
   #register(names) {
     return Promise.all(
       names.map(async name => {
@@ -97,7 +97,8 @@ class Scene {
   }
 }
 
-/** Like `describe`, for `tests(scene)` that need a browser, and a node with `args` and `wrap` (see Node). */
+/** Like `describe`, but passes `tests` a Scene with a browser and a node. See Node for `args` and
+ * `wrap`. */
 export function withNode(title, tests, args, wrap) {
   const scene = new Scene();
   describe(title, () => {

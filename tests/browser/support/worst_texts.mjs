@@ -1,4 +1,4 @@
-// Texts of any length that can make a careless page very slow.
+// Adversarial strings of any length, which trigger worst-case behaviour in naive text processing.
 
 /** The longest message, in bytes. */
 export const MESSAGE_LENGTH = 16_000;

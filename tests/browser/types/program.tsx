@@ -1,4 +1,4 @@
-// What the types must accept, and what they must refuse. It is compiled, never run.
+// Code that the SDK's types must accept or reject. This file is only compiled, never run.
 
 import { type Body, CaucusClient, CaucusError } from "caucus-chat";
 import {
@@ -27,13 +27,13 @@ client.send("a:1", { price: "1" });
 server.asUser("ann").send("a:1", { prize: 1 });
 // @ts-expect-error: the option is `ttl_s`
 server.token("ann", { ttl: 60 });
-// @ts-expect-error: there is no such right
+// @ts-expect-error: there is no such permission
 server.putUser("ann", { rights: { fly: true } });
 
 (await client.request("conv.list")).conversations[0].last?.body?.price?.toFixed();
 // @ts-expect-error: the command needs fields
 client.request("conv.info");
-// @ts-expect-error: the answer has no such field
+// @ts-expect-error: the response has no such field
 (await server.command("mark.read", { conv: "a:1", seq: 1 })).seq;
 
 for await (const { reaction } of server.events({ types: ["message.reaction"] })) reaction.trim();
@@ -46,7 +46,7 @@ new CaucusError("refused").code === "denied";
 
 document.querySelector("caucus-chat")!.getToken = async user => user.trim();
 document.querySelector("caucus-chat")!.addEventListener("unread", ({ detail }) => detail.count++);
-// @ts-expect-error: it needs `getToken`
+// @ts-expect-error: `getToken` is required
 export const chat = <CaucusChat server="" user={null} className="chat" />;
 
 function Price() {

@@ -1,5 +1,5 @@
-// The package's types under `tsc --strict`: they fit the guides and
-// the package's own code. All cases share one run of the compiler.
+// Checks with `tsc --strict` that the SDK's types match the examples in the guides and the SDK's
+// own code. All cases share one compiler run.
 
 import assert from "node:assert/strict";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -12,12 +12,12 @@ import { fileURLToPath } from "node:url";
 import * as front from "../../../clients/javascript/caucus.js";
 import { CaucusServer } from "../../../clients/javascript/server.js";
 
-// With `import`, Node would first search megabytes of code for their exports.
+// Uses `require`, because `import` would make Node.js scan megabytes of CommonJS code for exports.
 const ts = createRequire(import.meta.url)("typescript");
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const read = path => readFileSync(join(ROOT, path), "utf8");
 
-/** What a few lines in a guide may use without making it. */
+/** Variables that a snippet in a guide may use without declaring them. */
 const GIVEN = `
 declare const caucus: import("caucus-chat/server").CaucusServer;
 declare const client: import("caucus-chat").CaucusClient;
@@ -27,7 +27,7 @@ declare function askModel(asked: typeof question, written: string): AsyncIterabl
 declare const readFile: typeof import("node:fs/promises").readFile;
 `;
 
-/** Returns [file name, code] for each script in a page of the docs that uses the package. */
+/** Returns [file name, code] for each example in the document that uses the SDK. */
 function examplesOf(path) {
   return [...read(path).matchAll(/^```([jt]sx?|html)\n(.*?)^```/gms)]
     .map(([, language, code]) =>
@@ -75,8 +75,8 @@ function compile(project) {
   );
 }
 
-/** Returns {name, position, options} for each of these functions that takes options. Of
- * several overloads, the last one must have all. */
+/** Returns {name, position, options} for each of these functions that takes options. If a function
+ * is overloaded, its last overload must list all options. */
 function optionsOf(checker, functions) {
   return functions.flatMap(({ name, parameters = [] }) => {
     const position = parameters.findIndex(({ type }) => /^(\{|Fields<|\w+Options)/.test(type.getText()));
@@ -89,7 +89,7 @@ function optionsOf(checker, functions) {
   });
 }
 
-describe("the types of the package", () => {
+describe("the SDK's types", () => {
   const project = mkdtempSync(join(tmpdir(), "caucus-types-"));
   let program;
   before(() => {
@@ -119,9 +119,9 @@ describe("the types of the package", () => {
     );
   }
 
-  it("accept the lines of the guides", () => assertCompiles(/\/guide_\w+\.tsx$/));
+  it("accept the examples in the guides", () => assertCompiles(/\/guide_\w+\.tsx$/));
 
-  it("follow a product's body, and refuse mistakes", () =>
+  it("support a custom body type, and reject mistakes", () =>
     assertCompiles(/\/program\.tsx$|\/node_modules\/caucus-chat\/\w+\.d\.ts$/));
 
   const declarations = () => filesLike(/caucus-chat\/\w+\.d\.ts$/).flatMap(file => file.statements);
@@ -159,7 +159,7 @@ describe("the types of the package", () => {
     }
   });
 
-  it("have the options that the code accepts, and it refuses all others", async () => {
+  it("have the options that the code accepts, and it rejects all others", async () => {
     const client = filesLike(/caucus-chat\/caucus\.d/)[0].statements;
     assert.throws(() => new front.CaucusClient({ url: "ws://n", token: "t", roam: false }), /unknown option roam/);
     for (const [owner, functions] of [

@@ -117,7 +117,7 @@ test("a stolen token grants no access, even after a renewal or its owner's re-au
   await logged(/op=key.add key=thief .*credential=login:.* outcome=login_too_old/);
 });
 
-test("session-lifetime applies to password logins and old signing keys, but not to back ends", async () => {
+test("session-lifetime applies to password logins and old signing keys, but not to backends", async () => {
   const first = await post("login", { user: "root", password });
   assert.equal(daysUntil(first.expires_ms), 30);
   await operate("PUT", "admin/settings/session-lifetime", { value: "90d" });

@@ -26,7 +26,7 @@ function succeeds({ status, body }) {
   return body;
 }
 
-/// Checks that `hello` refuses this token.
+/// Checks that `hello` rejects this token.
 async function isRefused(node, { token }) {
   const c = await Client.connect(node);
   assert.equal(await c.refusal("hello", { token }), "bad_token");
@@ -40,7 +40,7 @@ describe("on one node", () => {
   });
   after(() => node?.remove());
 
-  test("a logout ends its token and that token's sessions only", async () => {
+  test("a logout revokes its token, and closes only that token's connections", async () => {
     const [one] = await node.accounts("lea");
     const two = await node.login("lea");
     const sessions = await Promise.all([one, one, two].map(who => Client.open(node, who)));
@@ -53,7 +53,7 @@ describe("on one node", () => {
     await (await Client.open(node, two)).close();
   });
 
-  test("a logout everywhere ends all tokens and sessions, even after a crash", async () => {
+  test("a logout everywhere revokes all tokens and connections, even after a crash", async () => {
     const [one] = await node.accounts("max");
     const two = await node.login("max");
     const sessions = await Promise.all([one, two].map(who => Client.open(node, who)));
@@ -88,7 +88,7 @@ describe("on one node", () => {
     succeeds(await node.post("/api/v1/login", { user: "ole", password: "another horse" }));
   });
 
-  test("a request without a valid token is refused", async () => {
+  test("a request without a valid token is rejected", async () => {
     for (const path of ["logout", "token", "password"])
       for (const token of [undefined, "x.y.z"]) {
         const { status } = await ask(

@@ -1,5 +1,5 @@
-// An account that a back end or an import has created can be claimed once: by
-// an identity provider, by an activation link, or by a back end's token.
+// Tests that an account created by a backend or an import can be claimed only once: through an
+// identity provider, an activation link, or a backend's token.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
@@ -41,7 +41,7 @@ const invite = async user => (await caucus("admin", "invite", user, "--data", no
 const register = async (user, activation) =>
   (await node.post("/api/v1/register", { user, password, activation })).status;
 
-/// Each of these returns whether it got into the account.
+/// The ways to claim an account. Each function returns whether it gained access.
 const ways = {
   async provider(user, more = {}) {
     const client = await Client.connect(node);
@@ -75,7 +75,7 @@ for (const [first, claim] of Object.entries(ways))
       assert.equal(await ways[other](user), other === first && first !== "activation", other);
   });
 
-test("every way to an account leads into the default groups", async () => {
+test("every way of claiming an account joins the default groups", async () => {
   const conv = "a:hall";
   const bot = await Client.open(node, { user: "shop", token: key });
   await bot.ask("conv.put", { conv });
@@ -97,7 +97,7 @@ test("every way to an account leads into the default groups", async () => {
   bot.terminate();
 });
 
-test("of claimants who come at once, exactly one wins", async () => {
+test("exactly one of several concurrent claims wins", async () => {
   for (const user of ["r1", "r2", "r3", "r4"]) {
     await shop("PUT", path(user));
     const activation = await invite(user);
@@ -114,7 +114,7 @@ test("open registration claims nothing", async () => {
   assert.equal((await shop("GET", path("ann"))).claimed, false);
 });
 
-test("a disabled account and a key's account cannot be claimed", async () => {
+test("a disabled account and an API key's account cannot be claimed", async () => {
   await shop("PUT", path("off"), { disabled: true });
   for (const user of ["off", "shop"])
     for (const [way, claim] of Object.entries(ways)) assert.equal(await claim(user), false, `${way} for ${user}`);
@@ -143,7 +143,7 @@ test("with an origin, user.put changes only that origin's accounts", async () =>
     assert.equal((await put("root", { origin })).body.code, "bad_request");
 });
 
-test("a token whose nbf is text is refused", async () => {
+test("a token whose nbf is a string is rejected", async () => {
   assert.equal(await ways.provider("tim", { nbf: "4000000000" }), false);
   assert(await ways.provider("tim", { nbf: 1 }));
 });

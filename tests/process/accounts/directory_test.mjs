@@ -62,7 +62,7 @@ test("a search completes ids and words of names, whatever their case and accents
   assert.equal((await ann.ask("user.search", { text: "u10", limit: 10 })).more, false);
 });
 
-test("user.list finds disabled people too", async () => {
+test("user.list finds disabled users too", async () => {
   const list = async query => (await call(nodes[0], key, "GET", `users?${query}`)).body;
   const { next } = await list("text=dam&limit=2");
   assert.deepEqual(
@@ -73,8 +73,9 @@ test("user.list finds disabled people too", async () => {
   await assert.rejects(shop.ask("user.list", { text: "a", after: "?" }), { code: "bad_request" });
 });
 
-test("`shared` and `off` hide strangers and groups from members only", async t => {
-  /** Sets `directory`, and returns a session of Ann once all nodes obey. */
+test("directory modes `shared` and `off` hide unrelated users and groups, but only from members", async t => {
+  /** Changes the setting `directory`, waits until all nodes apply it, and returns a connection for
+   * Ann. */
   const annWith = async mode => {
     assert.equal((await adminAt(nodes[0], "settings", "directory", mode)).code, 0);
     for (const node of nodes)
@@ -98,7 +99,7 @@ test("`shared` and `off` hide strangers and groups from members only", async t =
   await until("the audit line", () => /op=user.search/.test(nodes[2].said));
 });
 
-test("a stranger cannot search among the members of a conversation", async () => {
+test("a non-member cannot search among the members of a conversation", async () => {
   for (const conv of [hall, "d:ann:boss", "g:none"])
     await assert.rejects(search(shop, "", { conv, as: "Bob@x.org" }), { code: "conv_not_found" });
 });
@@ -123,7 +124,7 @@ test("members see the groups that they can join, and admins all", async () => {
   await assert.rejects(titles(ann, { all: true }), { code: "forbidden" });
 });
 
-test("a new profile reaches own sessions, friends and watchers of a large group", async () => {
+test("a profile change reaches the user's connections, friends and subscribers of a large group", async () => {
   const [watcher, other] = await parallel(["u100", "u101"], 2, user => connect(user, nodes[1]));
   await watcher.ask("presence.watch", { conv: hall });
   const profile = { user: "ann", name: "Anna Lind", about: "Tea at five" };
@@ -137,14 +138,14 @@ test("a new profile reaches own sessions, friends and watchers of a large group"
   assert.deepEqual([await search(ann, "lind"), await search(ann, "aberg")], [["ann"], []]);
 });
 
-test("user.put announces the name of somebody who is offline", async () => {
+test("user.put announces the name of an offline user", async () => {
   await ann.ask("presence.watch", { users: ["u109"] });
   await shop.ask("user.put", { user: "u109", name: "Nine" });
   await hears(ann, "Nine");
   assert(!ann.events.some(({ ev, user }) => ev === "presence" && user === "u109"));
 });
 
-test("whoever claims an account under another name is announced", async () => {
+test("a name change while claiming an account is announced", async () => {
   await ann.ask("presence.watch", { users: ["u108"] });
   const { text } = await caucus("admin", "invite", "u108", "--data", nodes[0].data);
   const activation = text.trim();
@@ -158,7 +159,7 @@ test("whoever claims an account under another name is announced", async () => {
   assert.equal((await hears(ann, "Eight")).user, "u108");
 });
 
-test("one rule for names holds in every way to set one", async () => {
+test("every way to set a display name validates it the same way", async () => {
   const command = fields => call(nodes[0], key, "POST", "commands", fields);
   for (const name of ["x".repeat(65), "Ann\u202egnp", "A\u0085B", "A\u2028B", "\u200b"]) {
     for (const fields of [
@@ -178,13 +179,13 @@ test("one rule for names holds in every way to set one", async () => {
     assert.equal((await ann.ask("profile.set", { name })).name, stored);
 });
 
-test("the whole answer still comes while a node is down", async () => {
+test("results are complete while a node is down", async () => {
   await nodes[1].kill();
   assert.deepEqual(await search(ann, "u", { limit: 100 }), crowd.slice(0, 100));
   assert.equal((await ann.ask("profile.get", { users: crowd.slice(10) })).profiles.length, 100);
 });
 
-test("names and titles are found in scripts without blanks, and behind articles", async () => {
+test("names and titles are found in scripts without spaces, and after prefixed articles", async () => {
   for (const [user, name, ...texts] of [
     ["taro", "山田太郎", "太郎", "山田 太"],
     ["karim", "عبد الكريم", "کریم"],

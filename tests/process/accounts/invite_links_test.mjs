@@ -1,4 +1,4 @@
-// Invite links, on two nodes that register only invited people.
+// Tests invite links on two nodes with invite-only registration.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
@@ -25,7 +25,7 @@ before(async () => {
   other = await cluster.launch({ args });
   await cluster.ready();
   await cluster.balanced();
-  await cluster.leadersPlaced(); // revoking a key needs every shard
+  await cluster.leadersPlaced(); // revoking an API key needs every shard
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   root = await person("root", { role: "admin", name: "Ruth Root" });
   [ann, bob] = await Promise.all([person("ann"), person("bob")]);
@@ -50,7 +50,7 @@ async function assertDead(code, state) {
   assert.equal(await bob.refusal("invite.accept", { code }), "forbidden");
 }
 
-test("a link says who invites, and leads a new person into a closed group", async () => {
+test("a link shows the inviter, and adds a new user to a private group", async () => {
   const conv = await group(root);
   const code = await link(root, { conv, max_uses: 1, cid: "c" });
   assert.equal(await link(root, { conv, max_uses: 1, cid: "c" }), code);
@@ -74,7 +74,7 @@ test("a link says who invites, and leads a new person into a closed group", asyn
   assert.equal(await cyd.refusal("invite.accept", { code }), "forbidden");
 });
 
-test("neither a wrong code nor the beginning of a right one finds a link", async () => {
+test("neither a wrong code nor a prefix of a valid code finds a link", async () => {
   for (const code of ["0".repeat(16), (await link(root)).slice(0, 15)]) {
     assert.equal((await preview(code)).status, 404);
     assert.equal((await register("late", code)).status, 403);
@@ -82,7 +82,7 @@ test("neither a wrong code nor the beginning of a right one finds a link", async
   }
 });
 
-test("max_uses holds when people race on two nodes", async () => {
+test("max_uses holds when users race on two nodes", async () => {
   const count = async tries => (await Promise.all(tries)).filter(Boolean).length;
   const race = (names, code) =>
     count(names.map(async (name, i) => (await register(name, code, cluster.nodes[i % 2])).status === 201));
@@ -94,7 +94,7 @@ test("max_uses holds when people race on two nodes", async () => {
   assert.equal(await count(people.map(async one => (await outcome(one.ask("invite.accept", { code }))).conv)), 2);
 });
 
-test("a member's link is only for people who have an account", async () => {
+test("a member's link is only for users who have an account", async () => {
   assert.deepEqual([root.session.may_invite, ann.session.may_invite], [true, false]);
   assert.equal(await ann.refusal("invite.create"), "forbidden");
   const conv = await group(ann);
@@ -112,7 +112,7 @@ test("with --invites members, a member's link creates accounts", async t => {
   assert.equal((await register("bob", await link(key, { as: "ann" }), club)).status, 201);
 });
 
-test("a link ends with its time, its group, or its creator's right", async () => {
+test("a link stops working when it expires, its group is deleted, or its creator loses permission", async () => {
   const brief = await link(root, { expires_s: 1 });
   for (const [i, end] of [
     ({ id }) => root.ask("invite.revoke", { id }),
@@ -164,7 +164,7 @@ test("admins list the links of others without their codes, and members only thei
   await assertDead(own.code, "revoked");
 });
 
-test("commands about a group need not wait for the answer to invite.accept", async () => {
+test("commands about a group need not wait for the response to invite.accept", async () => {
   const conv = await group(ann, ["bob"]);
   const code = await link(ann, { conv });
   const [left, , sent] = await Promise.all([
@@ -175,7 +175,7 @@ test("commands about a group need not wait for the answer to invite.accept", asy
   assert.equal(sent.seq, left.seq + 2);
 });
 
-test("revoking a key ends its links, and the logins that came from them", async () => {
+test("revoking an API key revokes its links, and the logins that came from them", async () => {
   const thief = await Client.open(node, { user: "crm", token: await addKey(node, "crm") });
   await thief.ask("user.put", { user: "puppet", restricted: false });
   const puppet = await Client.open(node, await thief.ask("user.token", { user: "puppet" }));
@@ -186,7 +186,7 @@ test("revoking a key ends its links, and the logins that came from them", async 
   assert.equal((await node.post("/api/v1/login", { user: "mallory", password })).status, 401);
 });
 
-test("the log has no code", () => {
+test("invite codes are not logged", () => {
   assert.match(other.said, /by=root role=admin op=invite.revoke conv=\S+ user=host0/);
   for (const code of codes) assert(!(node.said + other.said).includes(code));
 });

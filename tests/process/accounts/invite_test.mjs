@@ -1,5 +1,5 @@
-// A node that registers only invited users. An activation link creates one account,
-// with the name in it.
+// Tests invite-only registration. An activation link creates exactly one account, with the username
+// that the link contains.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { caucus } from "../lib/caucus.mjs";
@@ -33,14 +33,14 @@ test("an activation link creates one account, with its name", async () => {
   await node.login("carol");
 });
 
-test("with --url, an activation link leads to the page", async () => {
+test("with --url, an activation link leads to the web client", async () => {
   const link = await invite("dan", "--data", node.data, "--url", "https://chat.example/c");
   const [page, activation] = link.split("#activation=");
   assert.equal(page, "https://chat.example/c/");
   assert.equal((await register("dan", activation)).status, 201);
 });
 
-test("an activation link for an invalid name is refused", async () => {
+test("an activation link for an invalid name is rejected", async () => {
   const { code, text } = await caucus("admin", "invite", "Dan B", "--data", node.data);
   assert.notEqual(code, 0);
   assert.match(text, /name/);

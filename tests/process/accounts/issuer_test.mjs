@@ -1,5 +1,5 @@
-// Tokens of external issuers open sessions, but only if they are signed with
-// the keys that the operator configured.
+// Tests that JWTs from an external issuer are accepted only if they are signed with a key that the
+// operator configured.
 import assert from "node:assert/strict";
 import { createHmac, generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
@@ -98,7 +98,7 @@ test("a user of an external issuer can connect; the first time creates the accou
 
 test("an account can be used only with tokens of the source that created it", async () => {
   const iss = "https://id.example";
-  await node.register("carol"); // by Carol or by somebody else
+  await node.register("carol"); // not necessarily the issuer's Carol
   await isRefused(rs256({ iss, sub: "carol" }));
   const carol = await node.login("carol");
   await (await open("carol", carol.token)).close();
@@ -130,8 +130,8 @@ test("if two sources create the same user at once, one of them gets the account"
 
 test("a wrong password takes equally long for every kind of user", async () => {
   const iss = "https://id.example";
-  // Other work of the machine can only add to a time. So the shortest times are
-  // compared, and a busy machine gets more attempts.
+  // Background load can only increase a measured time. So compare the minimum times, and take more
+  // samples on a busy machine.
   const least = { known: Infinity, theirs: Infinity, nobody: Infinity };
   const areEqual = () => {
     const all = Object.values(least);
@@ -156,7 +156,7 @@ test("a wrong password takes equally long for every kind of user", async () => {
   assert(areEqual(), JSON.stringify(least));
 });
 
-test("tokens with a wrong signature or wrong claims are refused", async () => {
+test("tokens with a wrong signature or wrong claims are rejected", async () => {
   const iss = "https://id.example";
   const other = generateKeyPairSync("rsa", { modulusLength: 2048 });
   const pem = rsa.publicKey.export({ type: "spki", format: "pem" });

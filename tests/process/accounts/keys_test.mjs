@@ -1,6 +1,6 @@
-// Service keys: programs use them as tokens on every node. They stop working
-// everywhere as soon as an operator removes them. So do the tokens of users who
-// log out, even if a node was frozen at that moment.
+// Tests API keys, which API clients use as bearer tokens on any node. A removed key stops working
+// on all nodes immediately. So does the token of a user who logs out, even on a node that was
+// frozen at the time.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
@@ -11,8 +11,8 @@ import { Node } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
-/// Sends an operator's request about keys. Tries again while a shard or the
-/// control group has no leader.
+/// Sends an operator request to the API key endpoints. Retries while a shard or the control group
+/// has no leader.
 async function ask(node, method, path = "", body = undefined, token = adminToken(node)) {
   let reply;
   await until(
@@ -30,7 +30,7 @@ async function ask(node, method, path = "", body = undefined, token = adminToken
   return { status: reply.status, body: await reply.json() };
 }
 
-/// Adds a key. Returns the account of its program.
+/// Creates an API key, and returns the credentials of its bot user.
 async function add(node, name, more = {}) {
   const { status, body } = await ask(node, "POST", "", { name, ...more });
   assert.equal(status, 200, JSON.stringify(body));
@@ -52,14 +52,14 @@ const logout = (node, { token }) =>
     body: JSON.stringify({ everywhere: true }),
   });
 
-describe("a key on one node", () => {
+describe("an API key on one node", () => {
   let node;
   before(async () => {
     node = await Node.start();
   });
   after(() => node?.remove());
 
-  test("opens a session, also after a restart of the node", async () => {
+  test("opens a connection, also after a restart of the node", async () => {
     const account = await add(node, "restart");
     await (await Client.open(node, account)).close();
     await node.stop();
@@ -84,15 +84,15 @@ describe("a key on one node", () => {
     assert.equal(role, "service");
     assert.equal(used % 86400000, 0);
     assert(Date.now() - used < 2 * 86400000);
-    await c.ask("conv.list"); // writing down the use has not ended the session
+    await c.ask("conv.list"); // recording the last use did not close the connection
     await c.close();
   });
 
-  test("ends with its time", async () => {
+  test("expires", async () => {
     const account = await add(node, "short", { expires_s: 5 });
     const c = await Client.open(node, account);
     assert.equal((await c.end()).code, 4101);
-    // The session's timer may be a few ms ahead of the clock.
+    // The connection's expiry timer may fire a few ms early.
     await until("the key to expire", () =>
       isRefused(node, account, "token_expired").then(
         () => true,
@@ -109,7 +109,7 @@ describe("a key on one node", () => {
     assert.equal((await ask(node, "GET", "", undefined, "ck_wrong")).status, 401);
   });
 
-  test("is the only way to be its user", async () => {
+  test("is the only credential of its bot user", async () => {
     await add(node, "robot");
     const password = "correct horse battery";
     const taken = await node.post("/api/v1/register", { user: "robot", password });
@@ -169,7 +169,7 @@ describe("in a cluster of three nodes", () => {
     const names = ["one", "two", "three"];
     const times = [];
     for (const [i, name] of names.entries()) {
-      // each time through another node
+      // Use a different node in each round.
       const account = await add(nodes[i], name);
       const other = await add(nodes[i], `${name}-stays`);
       const sessions = [];
@@ -187,11 +187,11 @@ describe("in a cluster of three nodes", () => {
       await staying.ask("conv.list");
       await staying.close();
     }
-    // Other work of the machine can only add to a time.
+    // Use the minimum, because background load can only increase a measured time.
     assert(Math.min(...times) < 1000, `${times} ms`);
   });
 
-  test("a logout at any node ends the sessions on every node", async () => {
+  test("a logout at any node closes the connections on every node", async () => {
     const names = ["qua", "rob", "sue"];
     const accounts = await cluster.nodes[0].accounts(...names);
     for (const [i, who] of accounts.entries()) {
@@ -202,13 +202,13 @@ describe("in a cluster of three nodes", () => {
     }
   });
 
-  test("a frozen node closes revoked sessions when it continues", async () => {
+  test("a frozen node closes revoked connections when it resumes", async () => {
     const [who] = await cluster.nodes[0].accounts("tom");
     const away = cluster.nodes[2];
     const c = await Client.open(away, who);
     process.kill(away.pid, "SIGSTOP");
     try {
-      // Waits until the links to the frozen node have timed out.
+      // Waits until the cluster links to the frozen node have timed out.
       await until(
         "the others to lead all",
         async () =>
@@ -227,7 +227,7 @@ describe("in a cluster of three nodes", () => {
     assert.equal((await c.end()).code, 4101);
   });
 
-  test("a key is refused by a node that was away while it was removed", async () => {
+  test("a key is rejected by a node that was down while it was removed", async () => {
     const { nodes } = cluster;
     const account = await add(nodes[0], "away");
     const away = nodes[2];

@@ -1,5 +1,5 @@
-// People list their logins and end them, at any node of a cluster. apply_logins_test.cpp
-// tests the rules.
+// Tests that users can list and revoke their sessions on any node of a cluster.
+// apply_logins_test.cpp tests the detailed rules.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, backEnd, call } from "../lib/back_end.mjs";
@@ -19,7 +19,7 @@ before(async () => {
 });
 after(() => cluster?.remove());
 
-/// Gets a token as the program `agent` at `address`.
+/// Requests a token from the IP address `address`, with the User-Agent `agent`.
 async function getToken(node, path, [address, agent], { token, ...fields }) {
   const reply = await fetch(`${node.http}/api/v1/${path}`, {
     method: "POST",
@@ -35,7 +35,7 @@ const end = (node, { token }, id) => backEnd(node, token)("DELETE", `logins/${id
 const isRefused = async (node, { token }) =>
   assert.equal(await (await Client.connect(node)).refusal("hello", { token }), "bad_token");
 
-test("a login lasts across refreshes, and ends on all nodes with its tokens and pushes", async () => {
+test("a session survives token renewal, and is revoked on all nodes with its tokens and push subscriptions", async () => {
   await nodes[0].register("ann");
   const ann = { user: "ann", password };
   const own = await getToken(nodes[0], "login", ["192.0.2.1", "Desk/1"], ann);
@@ -77,7 +77,8 @@ test("a login lasts across refreshes, and ends on all nodes with its tokens and 
   assert.equal(await staying.refusal("push.test", { device: "phone" }), "bad_request");
   assert.deepEqual(await list(nodes[2], own), [logins[1]]);
 
-  // Each node has heard the rule above, which does not list these.
+  // Every node has received the revocation above, which does not cover this later session. Revoking
+  // again must still close its connections.
   const later = await nodes[0].login("ann");
   const opened = await Promise.all(nodes.map(node => Client.open(node, later)));
   for (const session of opened) await session.ask("conv.list");
@@ -87,7 +88,7 @@ test("a login lasts across refreshes, and ends on all nodes with its tokens and 
   await staying.close();
 });
 
-test("a token without a login gets its row when it asks, and a logout ends its refreshes", async () => {
+test("a token without a session gets a session record on demand, and a logout revokes its renewals", async () => {
   await nodes[0].register("cyd");
   const old = mint(nodes[0], "cyd");
   assert.deepEqual(
@@ -100,14 +101,14 @@ test("a token without a login gets its row when it asks, and a logout ends its r
   for (const who of [old, refreshed]) await isRefused(nodes[1], who);
 });
 
-test("a back end's tokens are no logins", async () => {
+test("tokens issued by a backend are not sessions", async () => {
   const shop = backEnd(nodes[0], await addKey(nodes[0], "shop"));
   await shop("PUT", "users/dan", {});
   const { token } = (await shop("POST", "commands", { op: "user.token", user: "dan" })).ok;
   assert.equal((await call(nodes[0], token, "GET", "logins")).status, 403);
 });
 
-test("an ended login, and an expired one, leave the node's files with a purge", async t => {
+test("a purge removes revoked and expired sessions from the node's files", async t => {
   const clocks = new WrongClocks();
   const node = await Node.start({ wrap: clocks.wrap("node", -31 * 86_400_000) });
   t.after(async () => {
@@ -136,7 +137,7 @@ test("an ended login, and an expired one, leave the node's files with a purge", 
   );
 });
 
-test("a token from an unfinished upgrade ends with the earlier logins", async t => {
+test("a token issued during an unfinished upgrade is revoked with the earlier sessions", async t => {
   const node = await Node.start({ program: `${binary}-older` });
   t.after(() => node.remove());
   const [own] = await node.accounts("fay");

@@ -1,4 +1,4 @@
-// Operators who are people, reset links, and `user.logout`.
+// Tests user accounts with the operator role, password reset links, and `user.logout`.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
@@ -14,7 +14,7 @@ let count = 0;
 const connect = async account => Object.assign(await Client.open(node, account), { token: account.token });
 const newKey = async (user, role) => connect({ user, token: await addKey(node, user, role) });
 
-/// A connected person with a password, and with these fields of `user.put`.
+/// Registers and connects a user with a password, and applies the given `user.put` fields.
 async function newPerson(rights = {}) {
   const [account] = await node.accounts(`person-${++count}`);
   await root.ask("user.put", { user: account.user, ...rights });
@@ -36,7 +36,7 @@ after(() => node?.remove());
 
 // -- operators ----------------------------------------------------------------
 
-test("an operator's login opens the operators' endpoints, and an admin's does not", async () => {
+test("an operator's token can use the operator endpoints, and an admin's cannot", async () => {
   const admin = await newPerson({ role: "admin" });
   assert.deepEqual(
     [root, admin].map(({ session }) => [session.role, session.operator]),
@@ -67,7 +67,7 @@ test("a demotion or a logout holds from the next request on", async () => {
   }
 });
 
-test("no admin or key becomes an operator, or takes over or locks out one", async () => {
+test("no admin or API key can become, take over or lock out an operator", async () => {
   const admin = await newPerson({ role: "admin" });
   const senders = [[admin], [await newKey("helpdesk", "admin")], [shop], [shop, "root"]];
   for (const [sender, as] of senders)
@@ -91,7 +91,7 @@ test("no admin or key becomes an operator, or takes over or locks out one", asyn
     assert.equal(await root.refusal("user.put", { user: "root", ...change }), "forbidden");
 });
 
-test("an operator owes neither the password nor the role to a key", async () => {
+test("neither an operator's password nor the role can come from an API key", async () => {
   const key = await newKey("importer");
   await key.ask("user.put", { user: "imported", password_hash, role: "admin" });
   for (const user of ["imported", "nobody", "shop"])
@@ -104,7 +104,7 @@ test("an operator owes neither the password nor the role to a key", async () => 
 
 // -- reset links --------------------------------------------------------------
 
-test("a reset link works once, logs out everywhere, and tells who made it", async () => {
+test("a reset link works once, logs out everywhere, and shows who created it", async () => {
   const [admin, person] = [await newPerson({ role: "admin" }), await newPerson()];
   const { user } = person;
   const link = await admin.ask("user.reset", { user });
@@ -128,7 +128,7 @@ test("a reset link works once, logs out everywhere, and tells who made it", asyn
   await logged(`by=${admin.user} role=link op=password.reset user=${user}`);
 });
 
-test("a link ends when its maker could no longer make it, or the account moves on", async () => {
+test("a link stops working when its creator loses permission, or the account changes", async () => {
   const admin = { role: "admin" };
   for (const [makerRights, ownerRights, whom, op, fields] of [
     [admin, {}, "owner", "user.put", admin],
@@ -174,7 +174,7 @@ test("after an admin's reset, a promotion needs an operator's reset", async () =
   assert.equal(await statusAt(stolen, "admin/keys"), 401);
 });
 
-test("a link belongs to its maker's current tokens, however it was made", async () => {
+test("a link is tied to its creator's current tokens, however it was created", async () => {
   const [maker, { user }] = [await newPerson({ operator: true }), await newPerson()];
   await root.ask("user.logout", { user: maker.user });
   for (const makeLink of [
@@ -188,7 +188,7 @@ test("a link belongs to its maker's current tokens, however it was made", async 
   }
 });
 
-test("a link ends with the login that has made it, and with no other", async () => {
+test("a link is revoked with the session that created it, and with no other", async () => {
   const [maker, { user }] = [await newPerson({ role: "admin" }), await newPerson()];
   const other = await node.login(maker.user);
   const link = await maker.ask("user.reset", { user });
@@ -199,7 +199,7 @@ test("a link ends with the login that has made it, and with no other", async () 
   assert.equal((await check(link)).status, 403);
 });
 
-test("only an operator's link opens an account without a login", async () => {
+test("only an operator's link opens an account without a login method", async () => {
   const [admin, user] = [await newPerson({ role: "admin" }), "unclaimed"];
   for (const fields of [{}, { password_hash: "" }]) {
     await shop.ask("user.put", { user, ...fields });
@@ -210,7 +210,7 @@ test("only an operator's link opens an account without a login", async () => {
   }
 });
 
-test("a link for an unclaimed account ends when somebody claims it", async () => {
+test("a link for an unclaimed account stops working once the account is claimed", async () => {
   const { user } = await shop.ask("user.put", { user: "overtaken" });
   const link = await root.ask("user.reset", { user });
   await shop.ask("user.token", { user });
@@ -224,7 +224,7 @@ test("an account with another kind of login gets no link", async () => {
   assert.equal(await root.refusal("user.logout", { user: "shop" }), "forbidden");
 });
 
-test("the links of a stolen key end with it, and revoking takes their passwords", async () => {
+test("the links of a stolen API key stop working with it, and revoking clears the passwords that they set", async () => {
   const thief = await newKey("stolen", "admin");
   const operate = backEnd(node, root.token);
   await node.accounts("pending", "taken");

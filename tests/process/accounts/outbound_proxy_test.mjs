@@ -13,7 +13,7 @@ import { until } from "../lib/wait.mjs";
 import { askWebhooks } from "../lib/webhook.mjs";
 import { serveProvider, signOn } from "./provider.mjs";
 
-test("the operator's addresses and push services use the proxy, and a user's do not", async t => {
+test("operator-configured URLs and push services use the proxy, and user-supplied URLs do not", async t => {
   const folder = tempDir();
   t.after(() => rmSync(folder, { recursive: true }));
   makeCertificate(folder, "id");

@@ -1,5 +1,4 @@
-// Somebody who guesses passwords must not delay others, learn anything, or
-// delay the stop of the node.
+// Tests that password guessing cannot delay other users, leak information, or delay the node's shutdown.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:net";
@@ -12,9 +11,9 @@ import { until } from "../lib/wait.mjs";
 let node;
 let ann;
 let bob;
-let alone; // the ms of a login when nobody else logs in
+let alone; // login latency in ms on an idle node
 
-// With one thread for hashes, all logins wait in one queue.
+// With one password hashing thread, all logins wait in one queue.
 before(async () => {
   node = await Node.start({ args: ["--account-threads", "1"], realHashes: true });
   [ann, bob] = await node.accounts("ann", "bob");
@@ -28,8 +27,7 @@ after(() => node?.remove());
 /// for a busy machine.
 const wasQuick = (what, ms) => assert(ms < 3000 + 40 * alone, `${what} took ${ms} ms, a login alone ${alone} ms`);
 
-/// Starts a login from `address`, which must be one of this machine's. Returns
-/// the socket.
+/// Starts a login request from the local IP address `address`, and returns the socket.
 function knock(user, guess, address = "127.0.0.1") {
   const body = JSON.stringify({ user, password: guess });
   const socket = connect({ host: "127.0.0.1", port: node.port, localAddress: address });
@@ -40,12 +38,12 @@ function knock(user, guess, address = "127.0.0.1") {
   return socket;
 }
 
-/// Starts logins of different users, so that none is slowed down by its own
-/// wrong guesses. Returns the sockets once the node has read all requests.
+/// Starts `size` logins, each for a different user to avoid per-user throttling. Returns the
+/// sockets once the node has read all requests.
 async function crowd(size, address) {
   const [before] = await node.counters("http_requests");
   const sockets = Array.from({ length: size }, (_, i) => knock(`stranger${i}`, "a wrong guess", address));
-  let asked = 0; // these requests count too
+  let asked = 0; // the requests for metrics are counted too
   await until(
     "the node to have read them",
     async () => (await node.counters("http_requests"))[0] >= before + size + ++asked,
@@ -74,7 +72,7 @@ test("logins whose sockets have closed delay nobody", async () => {
   wasQuick("a right login", ms);
 });
 
-test("waiting logins of strangers delay no other address and no valid token", async () => {
+test("queued logins delay neither other IP addresses nor requests with a valid token", async () => {
   const sockets = await crowd(200, "127.0.0.2");
   try {
     const login = await timed(() => node.login("ann"));
@@ -93,7 +91,7 @@ test("waiting logins of strangers delay no other address and no valid token", as
   }
 });
 
-test("wrong passwords slow down their address, not the user", async () => {
+test("wrong passwords throttle the IP address, not the user", async () => {
   await node.register("dora");
   const guess = async () => {
     const reply = await fetch(`${node.http}/api/v1/login`, {
@@ -103,8 +101,7 @@ test("wrong passwords slow down their address, not the user", async () => {
     return [reply.status, (await reply.json()).code, reply.headers.get("retry-after")];
   };
   for (let i = 0; i < 5; ++i) assert.deepEqual(await guess(), [401, "bad_credentials", null]);
-  // The pause is a second at first. A machine that stalls may miss it, and the
-  // next one is longer.
+  // The first lockout lasts one second, which a stalled machine may miss. Each later lockout is longer.
   const [status, code, wait] = await until("a refusal", async () => {
     const answer = await guess();
     return answer[0] !== 401 && answer;
@@ -129,7 +126,7 @@ test("a password works on every keyboard, whatever its Unicode form", async () =
     assert.equal((await node.post("/api/v1/login", { user: "emma", password: typed })).status, 200);
 });
 
-test("the log and a metric say why a token was refused, but the client is not told", async () => {
+test("the log and a metric say why a token was rejected, but the client is not told", async () => {
   const key = keyOf(node);
   const foreign = sign({ ...claims("ann", 60), iss: "https://id.example" }, key);
   const old = sign(claims("ann", -10), key);
@@ -151,7 +148,7 @@ test("the log and a metric say why a token was refused, but the client is not to
   }
 });
 
-test("a stop drops the waiting logins", async () => {
+test("shutdown drops queued logins", async () => {
   const sockets = await crowd(200);
   const ms = await node.stop();
   wasQuick("the stop", ms);

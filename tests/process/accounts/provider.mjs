@@ -1,4 +1,4 @@
-// An OpenID Connect provider that sends whatever claims a test wants.
+// A fake OpenID Connect provider that returns whichever claims a test specifies.
 import { generateKeyPairSync, sign } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -6,7 +6,7 @@ import { part } from "../lib/token.mjs";
 
 const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 
-/// Answers as the provider `issuer`. The code of a login is its ID token.
+/// Returns the request handler of the provider `issuer`. The authorisation code is the ID token itself.
 export const serveProvider = issuer => async (request, response) => {
   let form = "";
   for await (const piece of request) form += piece;
@@ -22,7 +22,7 @@ export const serveProvider = issuer => async (request, response) => {
   );
 };
 
-/// Runs until the process ends. Returns the start of a value for `--oidc`.
+/// Starts a provider that runs until the process exits. Returns the first part of an `--oidc` value.
 export async function startProvider() {
   const server = createServer();
   await once(server.listen(0, "127.0.0.1").unref(), "listening");
@@ -31,7 +31,7 @@ export async function startProvider() {
   return `issuer=${issuer},client_id=chat`;
 }
 
-/// Returns the body of the node's answer: { user, token }, or a problem.
+/// Logs in through SSO with these claims. Returns the response body: { user, token }, or an error.
 export async function signOn(node, claims, fields = {}) {
   const attempt = { redirect_uri: `${node.http}/`, verifier: "v".repeat(43) };
   const { body } = await node.post("/api/v1/oidc/start", { ...attempt, state: "s" });

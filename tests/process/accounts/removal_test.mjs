@@ -1,5 +1,5 @@
-// Removing a person: what others see, what is left in the files of the nodes, and
-// what a restore brings back. The tests tell one story on three nodes.
+// Tests account deletion: what other users see, what remains on the nodes' disks, and what a
+// restore brings back. The tests share three nodes and depend on each other.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
@@ -21,7 +21,7 @@ const backup = join(place, "backup");
 const [erased, expired, kept, inFiles] = [[], [], [], []];
 let cluster, node, key, shop, ann, bob, cat, accounts, group;
 
-/// Adds a new word to the list. Its first letters say where it was used.
+/// Adds a unique marker word to `list`. The prefix `label` identifies where the word is used.
 function word(list, label) {
   list.push((label + randomBytes(12).toString("hex")).slice(0, 24));
   return list.at(-1);
@@ -77,7 +77,7 @@ async function fillOtherConversations() {
   });
 }
 
-/// The word is the file's name, and its content.
+/// Uploads a file that has the marker word as both its name and its content.
 function uploadWord({ token }, text, conv) {
   inFiles.push(text);
   return upload(node, token, Buffer.from(text), { filename: text, filetype: "image/png", ...(conv && { conv }) });
@@ -120,7 +120,7 @@ after(async () => {
   rmSync(place, { recursive: true, force: true });
 });
 
-test("whoever removes their account gets the answer, and the id stays taken", async () => {
+test("a user who deletes their account gets the response, and the id stays reserved", async () => {
   await cat.ask("token.renew", { token: (await node.login("cat")).token });
   await bob.ask("presence.watch", { conv: group });
   const { removal } = await cat.ask("account.remove", { messages: "keep" });
@@ -145,7 +145,7 @@ test("whoever removes their account gets the answer, and the id stays taken", as
   await assert.rejects(shop.send(group, "boo", { from: "cat" }), { code: "forbidden" });
 });
 
-test("an erasure survives the loss of a node, and members hear of it", async () => {
+test("an erasure survives the loss of a node, and members are notified", async () => {
   await shop.ask("user.remove", { user: "ann", messages: "erase" });
   await ann.end();
   await bob.event("a deletion", ({ ev, target }) => ev === "message.deleted" && target === 1);
@@ -188,8 +188,8 @@ test("an export through one node has what is left in the cluster", async () => {
   assert.deepEqual(await wordsIn(join(folder, "files"), inFiles), [kept.at(-1)]);
 });
 
-test("a restore repeats the erasures of a list", async t => {
-  await shop.ask("user.put", { user: "dan" }); // the backup does not know him
+test("a restore replays a list of erasures", async t => {
+  await shop.ask("user.put", { user: "dan" }); // this user is not in the backup
   await shop.ask("user.remove", { user: "dan", messages: "keep" });
   const { body } = await call(node, adminToken(node), "GET", "admin/erasures");
   assert.deepEqual(

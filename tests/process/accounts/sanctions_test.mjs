@@ -1,5 +1,5 @@
-// Walks all ways to get a token, and to use one, against all sanctions of an
-// account. Also: names in imported messages, and imported hashes.
+// Tests every way to obtain and use a token against every way to lock an account out. Also tests
+// author names in imported messages, and imported password hashes.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
@@ -46,7 +46,8 @@ async function registerAndLogIn(user, fields) {
   return (await post("login", { user, password })).token;
 }
 
-/// Each makes the account if it can, and returns a token or nothing.
+/// The ways to obtain a token. Each function creates the account if it can, and returns a token or
+/// nothing.
 const ways = {
   password: user => registerAndLogIn(user),
   invite: user => registerAndLogIn(user, { invite }),
@@ -76,7 +77,7 @@ const remove = messages => async user => {
   await removalEnds(shop, user);
 };
 
-/// [name, whether the person stays out, how to impose it]
+/// Each item is [name, whether the user stays locked out, a function that imposes the sanction].
 const sanctions = [
   ["logout", false, (_, token) => call(node, token, "POST", "logout", {})],
   ["everywhere", false, (_, token) => call(node, token, "POST", "logout", { everywhere: true })],
@@ -87,7 +88,8 @@ const sanctions = [
   ["erased", true, remove("erase")],
 ];
 
-/// All operations of the HTTP API that can refuse a token, so also future ones.
+/// Reads all operations that can reject a token from the OpenAPI document, so that future
+/// operations are covered too.
 function readOperations() {
   const text = readFileSync(new URL("../../../docs/reference/openapi.yaml", import.meta.url), "utf8");
   return text
@@ -150,7 +152,7 @@ for (const [row, [sanction, staysOut, impose]] of sanctions.entries())
         const user = `${sanction}.${way}`;
         const token = await getToken(user);
         const session = await Client.open(node, { user, token });
-        // To stay short, each sanction and each way walks the whole API only once.
+        // To save time, the whole API is exercised only once per sanction and per kind of token.
         const upload = column % sanctions.length === row && (await beginUpload(token));
         await impose(user, token);
         assert.equal((await session.end()).code, 4101, user);
@@ -159,14 +161,14 @@ for (const [row, [sanction, staysOut, impose]] of sanctions.entries())
         if (upload) await checkAllRefuse(user, token, upload);
         assert(!(await works(jwt(user, Date.now() / 1000 + 11 * 86400))), user);
         if (!staysOut) return assert(await works(await getToken(user)), user);
-        // A namesake at the provider is somebody else, and gets another account.
+        // An SSO identity with the same name is a different user, and gets a separate account.
         for (const [other, tryToken] of Object.entries(ways))
           if (other !== "sign_on" || way === "sign_on")
             assert(!(await works(await tryToken(user))), `${user} is back by ${other}`);
       }),
     ));
 
-test("a name in imported messages goes only to somebody who is vouched for", async () => {
+test("an author name in imported messages can be claimed only with authorisation", async () => {
   const conv = "a:old";
   await shop.ask("conv.put", { conv });
   const authors = ["ceo", "cfo", "cto", "billing", "builds~bot", "hook~abc"];
@@ -190,7 +192,7 @@ test("a name in imported messages goes only to somebody who is vouched for", asy
     assert(await works(await token));
 });
 
-test("the first login replaces a weak hash, and ends no token", async t => {
+test("the first login replaces a weak hash, and revokes no token", async t => {
   const real = await Node.start({ realHashes: true });
   t.after(() => real.remove());
   const key = await addKey(real, "shop");
@@ -199,7 +201,7 @@ test("the first login replaces a weak hash, and ends no token", async t => {
   await put();
   const { token } = (await logIn()).body;
   await until("the new hash", () => spawnSync("grep", ["-rq", "m=65536,t=2", real.data]).status === 0);
-  assert.equal((await put()).status, 200); // a back end repeats itself
+  assert.equal((await put()).status, 200); // a backend repeats its request
   assert.equal((await call(real, token, "GET", "sync")).status, 200);
   assert.equal((await logIn()).status, 200);
 });

@@ -1,4 +1,4 @@
-// No way to a token goes around a second factor.
+// Tests that no way of obtaining a token bypasses 2FA.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
@@ -39,7 +39,7 @@ describe("one node", () => {
   });
   after(() => node?.remove());
 
-  test("turning it on ends older sessions, and then each login needs a new code", async () => {
+  test("enabling 2FA revokes older sessions, and then each login needs a new code", async () => {
     const [old] = await node.accounts("ann");
     const session = await Client.open(node, old);
     const [secret, secretBytes] = ["GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ", "12345678901234567890"];
@@ -47,7 +47,7 @@ describe("one node", () => {
     const { body: problem } = await call(node, "", "POST", "second-factor/enable", mistyped);
     assert.deepEqual([problem.code, problem.reason], ["bad_otp", "bad_new_otp"]);
     assert.match(problem.detail, /new_otp/, "the web client of 1.0.0 matches this word");
-    await enroll(node, { user: "ann", password, secret }); // as if its answer were lost
+    await enroll(node, { user: "ann", password, secret }); // a retry, as after a lost response
     const ann = await enroll(node, { user: "ann", password, secret });
     await session.end();
     assert.equal(await outcome(node, "token", {}, old.token), "bad_token");
@@ -87,7 +87,7 @@ describe("one node", () => {
     assert.equal(await logIn(node, user), "ok");
   });
 
-  test("a reset link changes nothing without a code, and a new password keeps the second factor", async () => {
+  test("a reset link changes nothing without a code, and a new password keeps 2FA", async () => {
     const cat = await enrolled(node, "cat");
     const { code } = await operate("POST", "admin/users/cat/reset");
     const reset = otp => call(node, "", "POST", `resets/${code}`, { password: "another one", otp });
@@ -117,7 +117,7 @@ describe("one node", () => {
     await asked.shows(/online/);
   });
 
-  test("where it is required, no token works without it", async () => {
+  test("where 2FA is required, no token works without it", async () => {
     const [eve, fay] = await node.accounts("eve", "fay");
     const root = await node.login("root");
     const sessions = await Promise.all([root, eve, fay].map(account => Client.open(node, account)));
@@ -145,7 +145,7 @@ describe("one node", () => {
     await require("optional");
   });
 
-  test("admins see who has it", async () => {
+  test("admins see who has enabled 2FA", async () => {
     await enrolled(node, "ivy");
     await node.accounts("ivo");
     assert.equal((await shop("GET", "users/ivy")).second_factor, true);
@@ -157,7 +157,7 @@ describe("one node", () => {
     assert.match((await adminAt(node, "list-second-factors")).text, /off\tmember\tivo\non\tmember\tivy/);
   });
 
-  test("an operator takes it off others, with an audit line", async () => {
+  test("an operator can reset another user's 2FA, which is audited", async () => {
     const gus = await enrolled(node, "gus");
     const { token } = await enroll(node, { user: "root", password });
     assert.equal((await call(node, token, "DELETE", "admin/users/root/second-factor")).status, 403);
@@ -168,7 +168,7 @@ describe("one node", () => {
     assert.match((await adminAt(node, "remove-second-factor", "gus")).text, /gus does not have 2FA/);
   });
 
-  test("it survives an ended key, and recovery codes a restore without the key, on a full disk", async t => {
+  test("2FA survives a retired signing key; recovery codes survive a restore without the key, on a full disk", async t => {
     const hal = await enrolled(node, "hal");
     await operate("POST", "admin/token-key/rotate", { now: true });
     assert.equal(await logIn(node, "hal", codeOf(hal.secret, 1)), "ok");

@@ -1,4 +1,4 @@
-// The link that a new server prints makes exactly one operator.
+// Tests that the setup link of a new server creates exactly one operator.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
@@ -44,7 +44,7 @@ test("the link survives mistakes and restarts, and stays used after a crash or a
   assert.deepEqual(setupCodes(restored), []);
 });
 
-test("the first key ends the links in the log for good, and a command makes one", async t => {
+test("the first API key permanently invalidates the logged links, and a command creates a new link", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const logged = await setupCode(node);
@@ -64,7 +64,7 @@ test("the first key ends the links in the log for good, and a command makes one"
   assert.deepEqual(setupCodes(node), [logged]);
 });
 
-test("of many who race at two nodes, one gets an account", async t => {
+test("only one of many concurrent setups on two nodes gets an account", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   await cluster.launch({ begins: true });

@@ -1,4 +1,4 @@
-// Who gets in by single sign-on, and into which account.
+// Tests which identities SSO admits, and which account each identity is mapped to.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
@@ -19,7 +19,7 @@ async function start(t, options, ...imported) {
   t.after(() => node.remove());
   const shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   for (const user of imported) await shop.ask("user.put", { user, origin: "slack:1" });
-  /// `wanted`: the user's id, or a pattern for the reason of the refusal.
+  /// Attempts an SSO login. `wanted` is the expected user id, or a pattern for the rejection reason.
   async function expect(wanted, claims, fields) {
     const answer = await signOn(node, claims, fields);
     if (typeof wanted === "string") assert.equal(answer.user, wanted, answer.detail);
@@ -52,7 +52,7 @@ for (const [imported, options, claims, wanted] of [
     );
   });
 
-test("the domain and the group count at every login", async t => {
+test("the domain and the group are checked at every login", async t => {
   const { node, expect } = await start(t, "domain=acme.example,domain_claim=hd,group=staff");
   const petr = { ...google, name: "Пётр Иванов", email: "petr@acme.example", groups: ["staff"] };
   await expect("petr", petr);
@@ -62,7 +62,7 @@ test("the domain and the group count at every login", async t => {
   await until("a reason in the log", () => /msg=oidc_refused.*claim/.test(node.said));
 });
 
-test("with invite=true, each new account takes a use of a link", async t => {
+test("with invite=true, each new account consumes one use of an invite link", async t => {
   const { node, shop, expect } = await start(t, "invite=true");
   const ann = sub => ({ sub, name: "Ann" });
   await expect(/invite link/, ann("1"));
@@ -93,7 +93,7 @@ test("an activation link opens an account that no claim matches, also after a re
   await expect("ida", google);
 });
 
-test("people who delete their account get no new one", async t => {
+test("users who delete their account get no new one", async t => {
   const { node, shop, expect } = await start(t, "trust_user=true,user=email");
   const ida = await Client.open(node, await expect(email, google));
   await ida.ask("account.remove", { messages: "keep" });
@@ -101,7 +101,7 @@ test("people who delete their account get no new one", async t => {
   await expect(/was deleted.*with a new username/, { ...google, email: "other@acme.example" });
 });
 
-test("revoking a key locks out whoever has signed on with its link", async t => {
+test("revoking an API key locks out users who signed on with its link", async t => {
   const { node, shop, expect } = await start(t, "invite=true");
   const eve = { sub: "1", name: "Eve" };
   const { token } = await expect("eve", eve, { invite: (await shop.ask("invite.create")).code });

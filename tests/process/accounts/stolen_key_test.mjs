@@ -1,5 +1,5 @@
-// After the theft of a key, one command lists every way back in that the thief
-// has made, and one revokes them all.
+// Tests recovery from a stolen API key: one command lists every backdoor that the attacker created
+// with the key, and another command revokes them all.
 import assert from "node:assert/strict";
 import { statfsSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -27,12 +27,12 @@ describe("in a cluster of three nodes", () => {
   let cluster;
   before(async () => {
     cluster = await Cluster.start(3);
-    // `revoke` writes to every shard, and a leader that moves can interrupt it.
+    // `revoke` writes to every shard, and a leadership transfer can interrupt it.
     await cluster.leadersPlaced();
   });
   after(() => cluster?.remove());
 
-  test("every way back in is listed and revoked, also after key remove", async () => {
+  test("every backdoor is listed and revoked, also after key remove", async () => {
     const [node, other, third] = cluster.nodes;
     const shop = backEnd(node, await addKey(node, "shop"));
     const [eve, mal, own] = await node.accounts("eve", "mal", "own", "pat");
@@ -72,7 +72,7 @@ describe("in a cluster of three nodes", () => {
       "user pat: password",
     ];
     assert.deepEqual(await listed(other, "trace", "stolen"), made);
-    assert.equal(await statusOf(node, pat.token), 200); // a trace changes nothing
+    assert.equal(await statusOf(node, pat.token), 200); // `key trace` is read-only
     assert.deepEqual(await listed(third, "revoke", "stolen"), made);
     assert.deepEqual(await listed(node, "trace", "stolen"), []);
 
@@ -91,7 +91,7 @@ describe("in a cluster of three nodes", () => {
       ["good"],
     );
 
-    // What others have made stays.
+    // Credentials that were not created with the stolen key still work.
     await bob.ask("conv.list");
     assert.equal(await statusOf(node, own.token), 200);
     assert.equal((await shop("GET", "users/boss")).role, "admin");

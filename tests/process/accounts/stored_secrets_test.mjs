@@ -1,4 +1,4 @@
-// A copy of the store has no credential in it.
+// Tests that a copy of the database contains no usable credential.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
@@ -75,7 +75,7 @@ test("no file has a credential, after each kind was made and used", async () => 
   assert.deepEqual(await wordsIn(node.data, [...ids, ...secrets]), ids);
 });
 
-test("the ids in the store open nothing", async () => {
+test("the ids in the database do not work as credentials", async () => {
   for (const length of [0, 32]) assert.equal(await post(`/hooks/${hook.id.padEnd(length, "a")}`), 404);
   for (const code of [invite.id, invite.id.padEnd(20, "a")]) {
     assert.equal(await register("eve", { invite: code }), 403);
@@ -83,7 +83,7 @@ test("the ids in the store open nothing", async () => {
   }
 });
 
-test("with a new token.key, hooks and invites work but are no longer shown, and checks fail", async () => {
+test("with a new token.key, incoming webhooks and invites work but are hidden, and moderation webhooks fail", async () => {
   const shown = async client => [
     (await client.ask("hook.list", { conv })).hooks[0].path,
     (await client.ask("invite.list", { conv })).invites[0].code,

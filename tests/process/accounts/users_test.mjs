@@ -1,5 +1,5 @@
-// Users of a product, with the ids that products have, and the deletion of
-// conversations: on one node that crashes, and on a cluster.
+// Tests backend-managed users with external ids, and the deletion of conversations, on a single
+// node that crashes and on a cluster.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -13,9 +13,9 @@ const mail = "Ann.Lee+shop@example.com";
 const auth0 = "auth0|5f7c8ec7c33c6c004bbafe82";
 const uuid = "123e4567-e89b-12d3-a456-426614174000";
 
-/// The back end of a product: its key, and a node that it uses.
+/// An application backend: an API key, and the node that receives its requests.
 class BackEnd {
-  /// Adds a key, and waits until `node` accepts it.
+  /// Creates an API key, and waits until `node` accepts it.
   static async start(node, name) {
     const shop = new BackEnd();
     shop.node = node;
@@ -62,7 +62,7 @@ class BackEnd {
     return this.ask("PUT", `users/${encodeURIComponent(user)}`, fields, node);
   }
 
-  /// Returns the account of a user's front end.
+  /// Issues a token for the user's frontend.
   token(user) {
     return this.ask("POST", `users/${encodeURIComponent(user)}/token`, {});
   }
@@ -100,7 +100,7 @@ describe("on one node", () => {
   });
   after(() => node?.remove());
 
-  /// Creates a user and opens a session of the front end.
+  /// Creates a user and opens a connection as that user.
   async function enter(user) {
     await shop.put(user);
     return Client.open(node, await shop.token(user));
@@ -133,7 +133,7 @@ describe("on one node", () => {
     assert.equal((await shop.ask("GET", "users/Kim")).name, "large");
   });
 
-  test("a person never becomes a program, nor a program a person", async () => {
+  test("a human user never becomes a bot, or the reverse", async () => {
     await node.register("pat");
     for (const [user, first, other] of [
       ["pat", "admin", "service"],
@@ -146,7 +146,7 @@ describe("on one node", () => {
     }
   });
 
-  test("a disabled user is out, also after a crash, and can be enabled", async () => {
+  test("a disabled user is locked out, also after a crash, and can be enabled", async () => {
     const [account] = await node.accounts("dan");
     const c = await Client.open(node, account);
     await shop.put("dan", { disabled: true });
@@ -187,13 +187,13 @@ describe("on one node", () => {
     await back.close();
   });
 
-  test("a new conversation with the id of a deleted one has nothing of it", async () => {
+  test("a new conversation inherits nothing from a deleted one with the same id", async () => {
     const conv = "a:order-2";
     const a = await enter(mail);
     await shop.put(auth0);
     await shop.group(conv, [mail]);
     const { seq: seen } = await a.send(conv, "old", { cid: "first" });
-    await a.close(); // and misses everything
+    await a.close(); // this client misses everything that follows
     await shop.remove(conv);
     assert.equal((await shop.group(conv, [mail, auth0])).created, true);
     const b = await enter(auth0);
@@ -204,12 +204,12 @@ describe("on one node", () => {
       return found.conversations.some(row => row.conv === conv) && found;
     });
     const row = page.conversations.find(one => one.conv === conv);
-    assert.deepEqual(page.gone, [conv]); // what the client has of it is old
+    assert.deepEqual(page.gone, [conv]); // the client's cached copy is stale
     assert.deepEqual(texts(row), ["new"]);
     assert.equal(row.complete, true);
     assert.equal(row.unread, 1);
     assert.deepEqual(texts(await back.ask("msg.history", { conv })), ["new"]);
-    // The same `cid` is a new message there.
+    // In the new conversation, the same idempotency key creates a new message.
     const { seq } = await back.send(conv, "newer", { cid: "first" });
     assert.equal(seq, row.head + 1);
     await until("the list with it", async () => {
@@ -245,7 +245,7 @@ describe("on three nodes", () => {
     }
   });
 
-  test("disabling a user ends the sessions on all nodes", async () => {
+  test("disabling a user closes their connections on all nodes", async () => {
     await shop.put(uuid);
     const account = await shop.token(uuid);
     const sessions = await Promise.all(cluster.nodes.map(node => Client.open(node, account)));
@@ -253,7 +253,7 @@ describe("on three nodes", () => {
     for (const c of sessions) assert.equal((await c.end()).code, 4101);
   });
 
-  test("rights and their changes hold on all nodes", async () => {
+  test("permissions and their changes apply on all nodes", async () => {
     const conv = "a:order-2";
     const users = ["buyer", "seller", "stranger"];
     for (const user of users) await shop.put(user);
@@ -283,7 +283,7 @@ describe("on three nodes", () => {
     await a.close();
     await shop.remove(conv);
     for (const node of cluster.nodes.slice(1)) {
-      // one of them may lead it
+      // One of these nodes may be the conversation's leader.
       await node.kill();
       const c = await Client.open(cluster.nodes[0], account);
       await until(

@@ -1,5 +1,4 @@
-// A product's back end uses nothing but HTTP: the resources for users, groups
-// and events, and many commands in one request.
+// Tests the REST API as a backend uses it: users, groups, events, and batches of commands.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -9,7 +8,7 @@ import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
 const order = "a:order-1234";
-const eva = "eva+shop@example.org"; // has letters that a URL must escape
+const eva = "eva+shop@example.org"; // has characters that a URL must escape
 
 let node, shop, bob;
 
@@ -23,7 +22,7 @@ async function call(token, method, path, body, headers = {}) {
   return { status: reply.status, body: await reply.json(), headers: reply.headers };
 }
 
-/// Creates a key, and waits until the node accepts it.
+/// Creates an API key, and waits until the node accepts it.
 async function keyOf(name, role) {
   const { key } = await until(
     `the key ${name}`,
@@ -39,14 +38,14 @@ async function keyOf(name, role) {
   return key;
 }
 
-/// A successful request of the shop's back end. Returns the answer.
+/// Sends a request as the shop's backend, expects success, and returns the response body.
 async function ask(method, path, body, headers) {
   const reply = await call(shop, method, `/api/v1/${path}`, body, headers);
   assert.equal(reply.status, 200, `${method} ${path}: ${JSON.stringify(reply.body)}`);
   return reply.body;
 }
 
-/// A refused one. Returns its status and code.
+/// Sends a request that should be rejected, and returns the HTTP status and error code.
 async function refusal(method, path, body, headers) {
   const { status, body: problem } = await call(shop, method, `/api/v1/${path}`, body, headers);
   assert(status >= 400, `${method} ${path} was accepted`);
@@ -104,7 +103,7 @@ describe("users", () => {
     assert.equal(new Set(all).size, all.length);
   });
 
-  test("log in with a token of the back end, until they are disabled", async () => {
+  test("log in with a token of the backend, until they are disabled", async () => {
     const account = await ask("POST", `${userPath(eva)}/token`, { ttl_s: 600 });
     assert.equal(account.user, eva);
     const client = await Client.open(node, account);
@@ -128,7 +127,7 @@ describe("users", () => {
     );
   });
 
-  test("get their name back from a stranger who registered it", async () => {
+  test("get their name back from a squatter", async () => {
     const [stranger] = await node.accounts("vip");
     const client = await Client.open(node, stranger);
     assert.equal(await refusal("POST", "users/vip/token"), "403 forbidden");
@@ -140,12 +139,12 @@ describe("users", () => {
     await ask("PUT", "users/vip", { password_hash: "" }); // a retry
     await own.ask("conv.list");
     await own.close();
-    // The back end decides how long she stays.
+    // The token cannot be renewed, because the backend controls its lifetime.
     assert.equal((await call(account.token, "POST", "/api/v1/token", {})).status, 403);
   });
 });
 
-test("a request that names nobody to act for does not run as the service", async () => {
+test("a request with an empty on-behalf-of user does not run as the service", async () => {
   assert.equal(await refusal("GET", "sync?as="), "400 bad_request");
   assert.equal(await refusal("GET", "sync", undefined, { "caucus-user": "" }), "400 bad_request");
   assert.equal(
@@ -154,7 +153,7 @@ test("a request that names nobody to act for does not run as the service", async
   );
 });
 
-test("a request that waits for events hears that its key was removed", async () => {
+test("a long poll for events fails when its API key is removed", async () => {
   const key = await keyOf("short", "service");
   const waiting = call(key, "GET", "/api/v1/events?wait_s=30");
   assert.equal((await call(adminToken(node), "DELETE", "/api/v1/admin/keys/short")).status, 200);
@@ -164,7 +163,7 @@ test("a request that waits for events hears that its key was removed", async () 
 describe("conversations", () => {
   const fields = { title: "Order", members: [eva, "bob"], data: { order: 1234 } };
 
-  test("are created with an id of the product, once", async () => {
+  test("are created idempotently with an id from the application", async () => {
     assert.deepEqual(await ask("PUT", convPath(order), fields), { conv: order, created: true });
     assert.deepEqual(await ask("PUT", convPath(order), fields), { conv: order, created: false });
     const { head, members, title, data } = await ask("GET", convPath(order));
@@ -184,7 +183,7 @@ describe("conversations", () => {
     assert.equal(await refusal("PUT", `${convPath(order)}/members/nobody`), "404 user_not_found");
   });
 
-  test("get messages from the back end, and from users for whom it acts", async () => {
+  test("get messages from the backend, and from users for whom it acts", async () => {
     const path = `${convPath(order)}/messages`;
     const message = { cid: "c1", body: { text: "hello" } };
     const sent = await ask("POST", path, message, { "caucus-user": eva });
@@ -247,7 +246,8 @@ describe("many commands in one request", () => {
   });
 
   test("fail one by one", async () => {
-    // Not the `fetch` that checks requests, because some of these are wrong.
+    // Use the global `fetch`, which skips contract validation, because some of these requests are
+    // invalid.
     const reply = await globalThis.fetch(`${node.http}/api/v1/commands`, {
       method: "POST",
       headers: { authorization: `Bearer ${shop}` },
@@ -287,7 +287,7 @@ describe("many commands in one request", () => {
     assert.equal(body.err.code, "conv_not_found");
   });
 
-  test("are refused as a whole if the request is wrong", async () => {
+  test("are rejected as a whole if the request is wrong", async () => {
     const one = { op: "conv.list" };
     for (const body of [[], "x", 7, Array(65).fill(one)])
       assert.equal(await refusal("POST", "commands", body), "400 bad_request");
@@ -307,7 +307,7 @@ describe("the event feed", () => {
     assert.equal(page.events[0].from, "bob");
     assert.notEqual(page.next, next);
     const again = await ask("GET", `events?types=message&after=${part(next)}`);
-    // The cursors may differ: while the first request waited, it moved on.
+    // The cursors may differ, because the feed advanced while the first request was waiting.
     const { cursor, ...event } = page.events[0];
     assert.deepEqual(again.events[0], { ...event, cursor: again.events[0].cursor });
     const { events: later } = await ask("GET", `events?types=message&after=${part(cursor)}`);
@@ -316,7 +316,8 @@ describe("the event feed", () => {
 
   test("misses nothing without a cursor while it waits", async () => {
     const waiting = ask("GET", "events?wait_s=20&types=user.changed");
-    // The feed begins when the request arrives, so change something until it ends.
+    // Without a cursor, the feed starts when the request arrives. So keep making changes until the
+    // request returns.
     let done = false;
     const change = (async () => {
       for (let i = 0; !done; ++i) {
@@ -332,12 +333,12 @@ describe("the event feed", () => {
     assert.equal(events[0].user, "carl");
   });
 
-  test("refuses a cursor that is none", async () => {
+  test("rejects a malformed cursor", async () => {
     assert.equal(await refusal("GET", "events?after=nonsense"), "400 bad_request");
   });
 });
 
-test("users may use none of this", async () => {
+test("ordinary users cannot use the backend API", async () => {
   const [{ token }] = await node.accounts("dora");
   for (const [method, path] of [
     ["PUT", "users/eve"],
@@ -355,7 +356,7 @@ test("users may use none of this", async () => {
   assert.equal((await call(token, "GET", `/api/v1/${convPath(order)}`)).status, 404);
 });
 
-test("a path has only its own methods", async () => {
+test("a path rejects unsupported methods", async () => {
   const { status, headers } = await call(shop, "POST", `/api/v1/${convPath(order)}`, {});
   assert.equal(status, 405);
   assert.equal(headers.get("allow"), "GET, PUT, DELETE");

@@ -1,4 +1,4 @@
-// A webhook checks messages before they are stored.
+// Tests moderation webhooks, which inspect messages before they are stored.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { after, before, test } from "node:test";
@@ -51,7 +51,7 @@ const outcomeOf = sent =>
   );
 const putCheck = check => backEnd(node, key)("PUT", "webhooks/rules", { url: receiver.url, check });
 
-test("a check sees text reactions, titles, topics and group data", async () => {
+test("a moderation webhook receives text reactions, titles, topics and group data", async () => {
   const conv = await makeGroup("texts");
   await shop.ask("conv.update", { conv, members: ["ann"], role: "admin" });
   const { seq } = await shop.send(conv, "hi");
@@ -72,7 +72,7 @@ test("a check sees text reactions, titles, topics and group data", async () => {
   await ann.ask("msg.react", { conv, seq, reaction: text, on: false });
 });
 
-test("a check allows, refuses or replaces sends and edits", async () => {
+test("a moderation webhook allows, rejects or replaces sends and edits", async () => {
   const conv = await makeGroup("verdicts");
   const asked = [];
   const verdicts = [allow, refuse, replace("***"), refuse, replace("edited")];
@@ -97,7 +97,7 @@ test("a check allows, refuses or replaces sends and edits", async () => {
   assert.deepEqual(["harmless-text", body.text].map(isOnDisk), [true, false]);
 });
 
-test("a check sees the name under which a hook posts", async () => {
+test("a moderation webhook receives the name under which an incoming webhook posts", async () => {
   const { path } = await shop.ask("hook.create", { conv: await makeGroup("hooks"), name: "CI" });
   receiver.decide = ({ hook }) => (hook === "Call 555" ? refuse : allow);
   const statusOf = async username =>
@@ -105,7 +105,7 @@ test("a check sees the name under which a hook posts", async () => {
   assert.deepEqual([await statusOf("Call 555"), await statusOf("Builds")], [403, 200]);
 });
 
-test("a check sees the names of files, but not those of other conversations", async () => {
+test("a moderation webhook receives the names of files, but not those of other conversations", async () => {
   const convs = [await makeGroup("files"), await makeGroup("elsewhere")];
   const files = await Promise.all(
     convs.map(async conv => ({
@@ -118,7 +118,7 @@ test("a check sees the names of files, but not those of other conversations", as
   assert.deepEqual(asked[0].files, [{ ...files[0], name: "Call 555", type: "text/plain", size: 3 }, files[1]]);
 });
 
-test("the retry of a stored message gets the first answer", async () => {
+test("the retry of a stored message gets the original response", async () => {
   const conv = await makeGroup("retries");
   const answers = [];
   for (const verdict of [replace("first"), replace("second"), refuse, allow]) {
@@ -130,7 +130,7 @@ test("the retry of a stored message gets the first answer", async () => {
   assert.deepEqual(await textsOf(conv), ["first"]);
 });
 
-test("a slow check keeps the sender's order, and delays nobody else", async () => {
+test("a slow moderation webhook keeps the sender's order, and delays nobody else", async () => {
   const [conv, plain] = [await makeGroup("order"), await makeGroup("plain", "")];
   let release;
   const held = new Promise(resolve => {
@@ -149,7 +149,7 @@ test("a slow check keeps the sender's order, and delays nobody else", async () =
   assert.deepEqual(await textsOf(conv), ["bob", ...texts.filter(text => text % 2 === 0)]);
 });
 
-test("only a service gets past the check", async () => {
+test("only a service bypasses the moderation webhook", async () => {
   const conv = await makeGroup("ways", "");
   await shop.ask("conv.update", { conv, members: ["ann"], role: "admin" });
   const { path } = await ann.ask("hook.create", { conv, name: "alerts" });
@@ -194,7 +194,7 @@ test("the sender's client shows the stored body", async t => {
   await chat.says(/hidden for cyd/);
 });
 
-test("a check survives a restart, and is listed without its secret", async () => {
+test("a moderation webhook survives a restart, and is listed without its secret", async () => {
   await node.kill();
   await node.up();
   ann = await Client.open(node, accounts[0]);
@@ -219,7 +219,7 @@ test("a check survives a restart, and is listed without its secret", async () =>
     assert.equal((await call(node, key, "PUT", "webhooks/other", { url: receiver.url, ...fields })).status, 400);
 });
 
-test("`on_failure` decides only if the check has not", async () => {
+test("`on_failure` applies only if the moderation webhook gave no verdict", async () => {
   const outcomeAfter = verdict => {
     receiver.decide = () => verdict;
     return outcomeOf(ann.send("a:order", "x"));

@@ -1,7 +1,6 @@
-// Nodes are killed while clients write about 200 events a second, a back end
-// reads the event feed, and the receiver of a webhook fails half of the time.
-// The events of each conversation must arrive in their order: once in the feed,
-// and at least once at the webhook.
+// Nodes are killed while clients write about 200 events a second, a backend reads the event feed,
+// and the receiver of a webhook fails half of the time. The events of each conversation must arrive
+// in their order: once in the feed, and at least once at the webhook.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -81,8 +80,8 @@ test("no event is lost through kill -9 of each node", async t => {
   );
   const made = await askWebhooks(cluster.nodes[0], key, "PUT", "/crm", { url: receiver.url });
   receiver.secret = made.body.webhooks[0].secret;
-  // It fails every other second. If every other request failed, the waits after
-  // them would hold the events up.
+  // The receiver fails during every other second. Failing every other request instead would stall
+  // delivery with retry backoff.
   receiver.answer = () => (Date.now() % 2000 < 1000 ? 500 : 204);
   const reader = new FeedReader(() => cluster.alive, key, begin.next);
   const traffic = await Traffic.begin(cluster, { pause: 50 });
@@ -105,7 +104,7 @@ test("no event is lost through kill -9 of each node", async t => {
         `${conv} in the feed`,
         entries.map(({ seq }) => seq),
       );
-      // An event may come again, but never before an older one.
+      // An event may be delivered twice, but first deliveries are in order.
       checkOrder(`${conv} at the webhook`, [...new Set(pushed.get(conv).map(({ seq }) => seq))]);
     }
     for (const { conv, cid, acks } of traffic.history.sends)
@@ -126,7 +125,7 @@ test("no event is lost through kill -9 of each node", async t => {
   }
 });
 
-test("all nodes ask a check, also after the controller has died", async t => {
+test("all nodes call the moderation webhook, also after the controller has died", async t => {
   const checker = await WebhookReceiver.start();
   t.after(() => checker.stop());
   checker.decide = () => ({ action: "refuse", reason: "Closed today." });

@@ -1,4 +1,4 @@
-// The event feed of one node: what a back end reads, and from where.
+// Tests the contents and the cursors of the event feed, on a single node.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -19,14 +19,14 @@ after(async () => {
   await node?.remove();
 });
 
-/// One page, which must arrive.
+/// Reads one page of the feed, and expects success.
 async function page(query) {
   const { status, body } = await readEvents(node, key, query);
   assert.equal(status, 200, JSON.stringify(body));
   return body;
 }
 
-test("an event is what clients get, and begins after the cursor", async () => {
+test("the feed has the same events as clients receive, starting after the cursor", async () => {
   const start = await page();
   assert.deepEqual(start.events, []);
   const { conv } = await ann.ask("conv.create", { kind: "group", members: ["bob"], title: "tea" });
@@ -49,7 +49,7 @@ test("an event is what clients get, and begins after the cursor", async () => {
   );
 });
 
-/// Runs a command with the key. Returns its answer.
+/// Runs a command with the API key, and returns the response.
 async function command(fields) {
   const reply = await fetch(`${node.http}/api/v1/commands`, {
     method: "POST",
@@ -119,12 +119,12 @@ test("every kind of change is an event", async () => {
   );
 });
 
-test("marks, typing and presence are only for those who ask", async () => {
+test("receipts, typing and presence are opt-in", async () => {
   const bob = await Client.open(node, accounts[1]);
   try {
     const { conv } = await ann.ask("conv.create", { kind: "group", members: ["bob"], title: "live" });
     const sent = await ann.send(conv, "hello");
-    /// Waits for an event of this type, while `cause` happens again and again.
+    /// Calls `cause` repeatedly until an event of this type arrives.
     const hear = async (type, cause) => {
       const { next } = await page();
       let heard = false;
@@ -183,7 +183,7 @@ test("a request can wait for the next event", async () => {
   await ann.send(conv, "at last");
   const { events, next: last } = await waiting;
   assert.equal(events[0].body.text, "at last");
-  // No client hears of a new user, but the reader does.
+  // A registration is not sent to any client, but still wakes the feed reader.
   const user = page({ after: last, types: "user.changed", wait_s: 20 });
   await node.register("eve");
   assert.equal((await user).events[0].user, "eve");
@@ -210,14 +210,14 @@ test("a cursor outlives kill -9", async () => {
   ann = await Client.open(node, accounts[0]);
 });
 
-test("a time is a cursor too", async () => {
+test("a timestamp works as a cursor", async () => {
   const all = await page({ after: "@0", limit: 100 });
   assert(all.events.some(({ ev, user }) => ev === "user.changed" && user === "ann"));
   const { events } = await page({ after: `@${Date.now() + 60000}` });
   assert.deepEqual(events, []);
 });
 
-test("strangers, members and bad cursors are refused", async () => {
+test("unauthenticated clients, members and bad cursors are rejected", async () => {
   assert.equal((await readEvents(node, "ck_wrong")).status, 401);
   const member = await readEvents(node, accounts[0].token);
   assert.equal(member.status, 403);

@@ -1,4 +1,4 @@
-// Incoming hooks on two nodes, also with Debian's Alertmanager and Apprise.
+// Tests incoming webhooks on two nodes, also with Debian's Alertmanager and Apprise.
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -23,14 +23,14 @@ async function person(user) {
 
 before(async () => {
   cluster = await Cluster.start(2, { args: ["--user-bytes-per-day", "200K"] });
-  await cluster.leadersPlaced(); // revoking a key needs every shard
+  await cluster.leadersPlaced(); // revoking an API key needs every shard
   [node, other] = cluster.alive;
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   ann = await person("ann");
 });
 after(() => cluster?.remove());
 
-/// A group of Ann, with a hook that its new admin `user` has created.
+/// Creates a group owned by Ann, in which a new admin, `user`, creates an incoming webhook.
 async function newHook() {
   const user = `admin-${++count}`;
   const admin = await person(user);
@@ -44,7 +44,7 @@ const post = (path, payload = { text: "hi" }, at = other) =>
 const statusOf = async (...request) => (await post(...request)).status;
 const firstMessage = conv => ann.event("a message", event => event.ev === "message" && event.conv === conv);
 
-test("each node answers ok, and only a hook can mark a message", async () => {
+test("each node responds with ok, and only an incoming webhook can label a message as its own", async () => {
   const { conv, id, path, admin } = await newHook();
   for (const at of [node, other]) assert.equal(await (await post(path, { text: "*up*" }, at)).text(), "ok");
   const { from, hook, body } = await firstMessage(conv);
@@ -56,14 +56,14 @@ test("each node answers ok, and only a hook can mark a message", async () => {
   assert.equal((await checkedFetch(node.http + path)).status, 405);
 });
 
-test("a form with a line break is posted, also to an address with a final slash", async () => {
+test("a form with a line break is posted, also to a URL with a trailing slash", async () => {
   const { conv, path } = await newHook();
   const body = new URLSearchParams({ payload: '{"text":"a\nb"}' });
   assert.equal(await (await fetch(`${node.http}${path}/`, { method: "POST", body })).text(), "ok");
   assert.equal((await firstMessage(conv)).body.text, "a\nb");
 });
 
-test("the owner sees why a post was refused, also through another node", async () => {
+test("the owner sees why a post was rejected, also through another node", async () => {
   const { conv, path, admin } = await newHook();
   await ann.ask("conv.update", { conv, read_only: "all" });
   for (const [status, text] of [
@@ -101,7 +101,7 @@ test("only the creator learns the path, and a revoked one never works again", as
   assert.equal(await statusOf(path), 404);
 });
 
-test("a hook stops when its creator loses the right to it", async () => {
+test("an incoming webhook stops when its creator loses permission", async () => {
   for (const takeAway of [
     ({ conv, user }) => ann.ask("conv.update", { conv, members: [user], role: "member" }),
     ({ conv, admin }) => admin.ask("conv.leave", { conv }),
@@ -114,7 +114,7 @@ test("a hook stops when its creator loses the right to it", async () => {
   }
 });
 
-test("a hook may write where its creator may", async () => {
+test("an incoming webhook may write where its creator may", async () => {
   for (const [status, change] of [
     [200, ({ conv }) => ann.ask("conv.update", { conv, read_only: "members" })],
     [403, ({ conv }) => ann.ask("conv.update", { conv, read_only: "all" })],
@@ -130,7 +130,7 @@ test("a hook may write where its creator may", async () => {
   }
 });
 
-test("revoking a key stops its hooks", async () => {
+test("revoking an API key stops its incoming webhooks", async () => {
   const { conv } = await newHook();
   const crm = await Client.open(node, { user: "crm", token: await addKey(node, "crm") });
   const { path } = await crm.ask("hook.create", { conv, name: "CRM" });
@@ -140,7 +140,7 @@ test("revoking a key stops its hooks", async () => {
   assert.equal(await statusOf(path), 403);
 });
 
-test("each hook has a rate of its own", async () => {
+test("each incoming webhook has its own rate limit", async () => {
   const { conv, path: quiet } = await newHook();
   const { path } = await shop.ask("hook.create", { conv, name: "Loud" });
   const replies = await Promise.all(Array.from({ length: 90 }, () => post(path)));
@@ -149,7 +149,7 @@ test("each hook has a rate of its own", async () => {
   assert.equal(await statusOf(quiet), 200);
 });
 
-test("long posts are split, and use up the daily bytes of the creator", async () => {
+test("long posts are split, and count against the creator's daily byte quota", async () => {
   const { conv, path, admin } = await newHook();
   const text = "x".repeat(40_000);
   await until("the quota", async () => (await post(path, { text }, node)).headers.get("retry-after") > 1);
@@ -178,7 +178,7 @@ test("Apprise posts as it does to Mattermost", async () => {
   assert.deepEqual([hook, body.text], ["Apprise", "Backup\nis done"]);
 });
 
-/// Returns a function that waits for a pattern in its log.
+/// Starts Alertmanager. Returns a function that waits for a pattern in Alertmanager's log.
 async function startAlertmanager(t, api_url) {
   const cwd = tempDir();
   writeFileSync(
@@ -217,7 +217,7 @@ async function startAlertmanager(t, api_url) {
     );
 }
 
-test("Alertmanager posts as it does to Slack, and is content with the answer", async t => {
+test("Alertmanager posts as it does to Slack, and accepts the response", async t => {
   const { conv, path } = await newHook();
   const logged = await startAlertmanager(t, node.http + path);
   const [, address] = await logged(/"Listening on" address=(\S+)\s/);

@@ -1,4 +1,5 @@
-// Attacks a marketplace with the token of a buyer, whom its back end has created.
+// Attacks a marketplace with the token of a buyer: a restricted user created by the marketplace's
+// backend.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
@@ -76,7 +77,7 @@ test("a buyer can only talk, over a socket and over HTTP", async () => {
   assert.equal((await shop.ask("conv.info", { conv })).head, seq);
 });
 
-test("no answer and no event tells a stranger from nobody", async () => {
+test("no response or event reveals whether an unrelated user exists", async () => {
   const probe = async user => {
     const scenes = [`a:${user}`, `d:buyer:${user}`].map(foreign => ({
       conv: foreign,
@@ -100,7 +101,8 @@ test("no answer and no event tells a stranger from nobody", async () => {
       ["conv.mute", { conv, user, until: 0 }],
       ["invite.list", { conv: `a:${user}` }],
     ];
-    // One connection would send them in turn, and each `conv_not_found` is delayed.
+    // Use parallel connections: one connection would run the probes sequentially, and each
+    // `conv_not_found` is delayed.
     const answers = await parallel(probes, 16, async ([op, fields]) => {
       const client = await Client.open(node, { user: "buyer", token: tokens.buyer });
       const answer = await client.ask(op, fields).catch(error => error.message);
@@ -108,7 +110,7 @@ test("no answer and no event tells a stranger from nobody", async () => {
       return [op, answer];
     });
     for (const path of ["register", "login"]) answers.push(await node.post(`/api/v1/${path}`, { user, password }));
-    // `incomplete` only says how far the search index is.
+    // Ignore `incomplete`, which only reflects the progress of search indexing.
     return JSON.parse(JSON.stringify(answers).replaceAll(user, "USER"), (name, value) =>
       name === "incomplete" ? undefined : value,
     );
@@ -120,7 +122,7 @@ test("no answer and no event tells a stranger from nobody", async () => {
   assert.deepEqual((await buyer.event("the mentions", event => event.seq === seq)).mentions, undefined);
 });
 
-test("a buyer gets the names and pictures of fellow members only", async () => {
+test("a buyer gets the names and avatars of co-members only", async () => {
   const fresh = await Client.open(node, { user: "buyer", token: tokens.buyer });
   assert.deepEqual(usersIn(await fresh.ask("profile.get", { users: ["buyer", "seller", "stranger"] })), [
     "buyer",
@@ -136,7 +138,7 @@ test("a buyer gets the names and pictures of fellow members only", async () => {
   await buyer.ask("block.remove", { user: "seller" });
 });
 
-test("a block shows a buyer only a fellow member", async () => {
+test("blocking reveals only co-members to a buyer", async () => {
   const blocker = await enter("blocker", { restricted: false });
   const isAbout = user => event => event.ev === "presence" && event.user === user;
   await blocker.ask("block.add", { user: "buyer" });
@@ -151,7 +153,7 @@ test("a block shows a buyer only a fellow member", async () => {
   assert.deepEqual(buyer.events.filter(isAbout("blocker")), []);
 });
 
-test("a name is known from the event about a new conversation until its bearer leaves", async () => {
+test("a user's name is visible from the new-conversation event until that user leaves", async () => {
   await shop.ask("user.put", { user: "courier" });
   const ask = async () => usersIn(await buyer.ask("profile.get", { users: ["courier"] }));
   const [known] = await Promise.all([
@@ -163,7 +165,7 @@ test("a name is known from the event about a new conversation until its bearer l
   await until("the name is gone", async () => (await ask()).length === 0);
 });
 
-test("a back end can open a direct conversation, and give rights in it", async () => {
+test("a backend can open a direct conversation, and grant permissions in it", async () => {
   const direct = "d:buyer:seller";
   await shop.ask("conv.put", { conv: direct, rights: { react: true } });
   for (const as of ["buyer", "seller"]) assert.equal((await shop.ask("conv.info", { conv: direct, as })).head, 0);
@@ -179,7 +181,7 @@ test("a back end can open a direct conversation, and give rights in it", async (
     );
 });
 
-test("a buyer cannot write first to somebody who has only opened a direct conversation", async () => {
+test("a buyer cannot write first to a user who has only opened a direct conversation", async () => {
   const outsider = await enter("outsider", { restricted: false });
   const direct = await outsider.ask("conv.create", { kind: "direct", members: ["buyer"] });
   await assert.rejects(buyer.send(direct.conv, "hi"), { code: "conv_not_found" });
@@ -196,7 +198,7 @@ test("the invite link of a restricted user makes restricted accounts", async t =
   assert.deepEqual((await service.ask("conv.info", { conv, as: "twin" })).rights, ["send", "invite"]);
 });
 
-test("imported people get the server's defaults, and a provider's get what the operator chose", async () => {
+test("imported users get the server's defaults, and SSO users get what the operator chose", async () => {
   await enter("imported", { origin: "slack" });
   const rights = await rightsOf(tokens.imported);
   assert.deepEqual(
@@ -215,7 +217,7 @@ test("the directory hides customers, except from services and an explicit `find`
   assert.deepEqual(await search(agent), ["buyer"]);
 });
 
-test("an open connection hears of its restriction, and its watches end", async () => {
+test("an open connection is notified of its restriction, and its subscriptions end", async () => {
   const [spy, witness] = [await enter("spy", { restricted: false }), await enter("witness", { restricted: false })];
   for (const client of [spy, witness]) await client.ask("presence.watch", { users: ["buyer"] });
   await shop.ask("user.put", { user: "spy", restricted: true });

@@ -1,5 +1,5 @@
-// A product's back end uses a service key over WebSocket: it makes users, their
-// tokens and groups, and acts for users. Nobody else may.
+// Tests a backend that uses an API key over WebSocket to create users, tokens and groups, and to
+// act on behalf of users. Ordinary users must not be able to.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -9,11 +9,11 @@ import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
 const order = "a:order-1234";
-const eva = "eva@example.org"; // has no password: the back end makes her
+const eva = "eva@example.org"; // created by the backend, without a password
 
 let node, service, ann, bob;
 
-/// Makes a key. Returns its text.
+/// Creates an API key and returns its secret.
 async function makeKey(name, role) {
   let reply;
   return until(
@@ -31,7 +31,7 @@ async function makeKey(name, role) {
   );
 }
 
-/// Opens a session with a new key, as soon as the node knows the key.
+/// Creates an API key, and connects with it as soon as the node accepts it.
 async function openWithKey(name, role) {
   const account = { user: name, token: await makeKey(name, role) };
   return until(`a session of ${name}`, () => Client.open(node, account).catch(() => null), { pause: 200 });
@@ -46,7 +46,7 @@ after(() => node?.remove());
 
 const has = (ev, conv) => event => event.ev === ev && event.conv === conv;
 
-test("a member may do nothing of this", async () => {
+test("a member cannot use the backend commands", async () => {
   const { conv } = await ann.ask("conv.create", { kind: "group", members: [], title: "mine" });
   const commands = {
     "user.put": { user: "eve", name: "Eve" },
@@ -65,7 +65,7 @@ test("a member may do nothing of this", async () => {
 });
 
 describe("a service", () => {
-  test("makes a user and a token, with which she logs in", async () => {
+  test("creates a user and a token, with which the user logs in", async () => {
     const made = await service.ask("user.put", { user: eva, name: "Eva", data: { customer: 7 } });
     assert.equal(made.user, eva);
     const row = await service.ask("user.info", { user: eva });
@@ -82,7 +82,7 @@ describe("a service", () => {
       assert.equal(await service.refusal("user.token", { user }), "forbidden");
   });
 
-  test("makes a group with an id of its choice, and can repeat it", async () => {
+  test("creates a group with an id of its choice, idempotently", async () => {
     const group = { conv: order, title: "Order", members: ["ann", eva], open: true, data: { order: 1234 } };
     assert.deepEqual(await service.ask("conv.put", group), { conv: order, created: true });
     const told = await ann.event("the group", has("conv.added", order));
@@ -94,7 +94,7 @@ describe("a service", () => {
     assert.deepEqual(seen.data, { order: 1234 });
   });
 
-  test("changes what it names, and the members hear of it", async () => {
+  test("changes only the given fields, and the members are notified", async () => {
     await service.ask("conv.put", { conv: order, data: { order: 5 } });
     const told = await ann.event("new data", has("conv.updated", order));
     assert.equal(told.title, "Order");
@@ -102,7 +102,7 @@ describe("a service", () => {
     assert.equal(told.from, "shop");
   });
 
-  test("is the only one who lets people into its group", async () => {
+  test("has sole control over who joins its group", async () => {
     for (const op of ["conv.join", "conv.info", "msg.history"])
       assert.equal(await bob.refusal(op, { conv: order }), "conv_not_found", op);
     await service.ask("conv.put", { conv: order, members: ["bob"] });
@@ -112,7 +112,7 @@ describe("a service", () => {
     assert.equal(await bob.refusal("conv.info", { conv: order }), "conv_not_found");
   });
 
-  test("writes as itself, as a member, and in the name of anybody", async () => {
+  test("writes as itself, as a member, and on behalf of any user", async () => {
     const send = (cid, more) => service.ask("msg.send", { conv: order, cid, body: { text: cid }, ...more });
     const first = await send("one", { as: eva });
     assert.deepEqual(await send("one", { as: eva }), first); // a retry
@@ -152,7 +152,7 @@ describe("a service", () => {
     assert.equal(presence[0]?.status ?? "offline", "offline");
   });
 
-  test("cannot use `as` for commands about its own session", async () => {
+  test("cannot use `as` for commands about its own connection", async () => {
     assert.equal(await service.refusal("token.renew", { as: "ann", token: "x" }), "bad_request");
     assert.equal(await service.refusal("presence.watch", { as: "ann", users: ["bob"] }), "bad_request");
   });
@@ -176,13 +176,13 @@ describe("a service", () => {
     await assert.rejects(Client.open(node, { user: eva, token }), { code: "bad_token" });
     assert.equal(await service.refusal("user.token", { user: eva }), "forbidden");
     await service.ask("user.put", { user: eva, disabled: false });
-    await assert.rejects(Client.open(node, { user: eva, token }), { code: "bad_token" }); // she needs a new one
+    await assert.rejects(Client.open(node, { user: eva, token }), { code: "bad_token" }); // needs a new token
     const again = await Client.open(node, await service.ask("user.token", { user: eva }));
-    await again.ask("conv.list"); // the session stays
+    await again.ask("conv.list"); // the connection stays open
     await again.close();
   });
 
-  test("takes an admin's role away, also from an open session", async () => {
+  test("takes an admin's role away, also from an open connection", async () => {
     await service.ask("user.put", { user: eva, role: "admin" });
     const admin = await Client.open(node, await service.ask("user.token", { user: eva }));
     await admin.ask("user.info", { user: "ann" });
@@ -212,7 +212,7 @@ test("an admin's key manages users and groups, but acts for nobody", async () =>
   await admin.close();
 });
 
-test("removing a key ends its sessions, but no others", async () => {
+test("removing an API key closes its connections, but no others", async () => {
   const robot = await openWithKey("robot", "service");
   const reply = await fetch(`${node.http}/api/v1/admin/keys/robot`, {
     method: "DELETE",

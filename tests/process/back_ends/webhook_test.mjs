@@ -1,5 +1,5 @@
-// Back ends and operators manage webhooks. `feed_cluster_test` shows that these
-// lose nothing.
+// Tests how backends and operators manage webhooks. feed_cluster_test.mjs tests that webhooks lose
+// no events.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after, before, test } from "node:test";
@@ -37,7 +37,7 @@ test("changes at the same time all succeed", async () => {
       body: JSON.stringify(body),
       headers: { authorization: `Bearer ${key}`, "content-type": "application/json" },
     });
-  await ask("GET"); // somebody leads
+  await ask("GET"); // waits for a leader
   const replies = await Promise.all(
     names.flatMap(name => [send("PUT", `/${name}`, { url: receiver.url, types: ["user.changed"] }), send("GET", "")]),
   );
@@ -144,7 +144,7 @@ test("a retry has no text that was deleted or replaced, and the operator sees " 
   assert((await adminAt(node, "webhook", "list")).text.includes(place));
   await ann.ask("msg.delete", { conv, seq: deleted.seq });
   await ann.ask("msg.edit", { conv, seq: edited.seq, body: { text: "public" } });
-  const inFlight = receiver.requests.length; // it may have been read before
+  const inFlight = receiver.requests.length; // an in-flight request may have the old text
   receiver.answer = () => (receiver.requests.length > inFlight ? 204 : 500);
   await until("all events", () => receiver.events.length >= 5);
   assert.deepEqual(
@@ -168,7 +168,7 @@ test("members cannot manage webhooks", async () => {
   assert.equal(await status("nonsense"), 401);
 });
 
-test("a URL without a receiver is refused", async () => {
+test("a URL without a receiver is rejected", async () => {
   for (const url of [
     "ftp://a.example",
     "http://",

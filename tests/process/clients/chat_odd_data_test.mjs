@@ -1,5 +1,5 @@
-// `caucus chat` gets random bodies, names and `data`, in every state of a
-// message. Each may affect only its own row.
+// Feeds `caucus chat` random bodies, names and `data`, in every message state. A malformed message
+// may affect only its own row.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Chat, ScreenChat } from "../lib/chat.mjs";
@@ -91,7 +91,7 @@ async function writeOddThings(node, token, ask, conv) {
   return seqs;
 }
 
-test("odd data never ends the client, steers the terminal, or leaves its row", async t => {
+test("malformed data never crashes the client, controls the terminal, or leaves its row", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const [{ token }] = await node.accounts("eve", "ann");
@@ -129,5 +129,5 @@ test("odd data never ends the client, steers the terminal, or leaves its row", a
   await screen.shows(/the end/);
   screen.write("\x04");
   assert.equal(await screen.ends(), 0);
-  assert.doesNotMatch(screen.text.replace(/[\0\b\t\r]|\x1bM/g, ""), harmful); // apart from moves of ncurses
+  assert.doesNotMatch(screen.text.replace(/[\0\b\t\r]|\x1bM/g, ""), harmful); // ignores ncurses cursor moves
 });

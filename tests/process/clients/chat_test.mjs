@@ -123,7 +123,7 @@ test("a group can be created, renamed and left; its messages edited and deleted"
   }
 });
 
-test("people have their display names, and a reply quotes an old message", async () => {
+test("users have their display names, and a reply quotes an old message", async () => {
   const [account] = await node.accounts("kim", "lee");
   const kim = await Client.open(node, account);
   await kim.ask("profile.set", { name: "Kim Öz" });
@@ -242,7 +242,7 @@ describe("a script", () => {
       await other.kill();
       await chat.says(/^\* offline/m);
       chat.line("lost");
-      chat.line("/help"); // its answer shows that the client has read both lines
+      chat.line("/help"); // its output proves that the client has read both lines
       await chat.says(/Any other line is sent/);
       chat.signal("SIGINT");
       assert.equal(await chat.ends(), 1);
@@ -253,7 +253,7 @@ describe("a script", () => {
   });
 });
 
-test("it connects over TLS only if it trusts the certificate", async () => {
+test("the client connects over TLS only if it trusts the certificate", async () => {
   const certs = tempDir();
   issueCertificate(certs, "localhost");
   const proxy = tls.createServer(
@@ -325,7 +325,7 @@ describe("on a terminal", () => {
     assert.equal(await chat.ends(), 0, chat.errors + chat.output);
   });
 
-  test("three pasted lines are one draft, whether or not the terminal marks them", async () => {
+  test("three pasted lines are one draft, with or without bracketed paste", async () => {
     const chat = screen({ more: ["--open", "hal"] });
     await chat.shows(/hal: meanwhile/);
     for (const [word, paste] of [

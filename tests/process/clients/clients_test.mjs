@@ -1,5 +1,5 @@
-// The Python package of clients/python as people install it, also while its
-// server is killed. tests/browser has the same for the JavaScript package.
+// Tests the Python SDK (clients/python) as users install it, including while the server is killed.
+// tests/browser covers the JavaScript SDK.
 import assert from "node:assert/strict";
 import { execFile, execFileSync, spawn, spawnSync } from "node:child_process";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -26,7 +26,7 @@ function run(program, ...args) {
   return output;
 }
 
-describe("the Python package", () => {
+describe("the Python SDK", () => {
   before(() => {
     python = execFileSync(join(home, "../../scripts/deps/python.sh"), { encoding: "utf8" }).trim();
   });
@@ -46,12 +46,13 @@ describe("the Python package", () => {
     );
   });
 
-  test("finishes an answer after a restart, and waits for an approval", async t => {
+  test("finishes a streamed reply after a restart, and waits for an approval", async t => {
     const node = await Node.start();
     t.after(() => node.remove());
     const [ann] = await node.accounts("ann");
     const key = await addKey(node, "shop");
-    // Not `run`: while this process blocks, nobody reads the node's log, and its pipe fills up.
+    // Avoid the synchronous `run`: a blocked test process would stop reading the node's log, and
+    // the pipe would fill up.
     for (const program of ["tests/resume.py", "tests/buttons.py"])
       assert.match(
         (
@@ -86,7 +87,7 @@ describe("the Python package", () => {
     }
   });
 
-  test("runs the back end of docs/guides/embed.md", async () => {
+  test("runs the backend of docs/guides/embed.md", async () => {
     const node = await Node.start();
     const shop = `http://localhost:${await freePort()}`;
     const { text } = await adminAt(node, "key", "add", "shop");

@@ -1,5 +1,6 @@
-// The JavaScript client and the page resume from a cursor. `./dev bench --full` counts
-// the same with 3,000 conversations, and `./dev soak` runs the devices in a cluster.
+// Tests that the JavaScript SDK and the web client resume from a sync cursor. `./dev bench --full`
+// takes the same measurements with 3,000 conversations, and `./dev soak` runs the simulated devices
+// against a cluster.
 import assert from "node:assert/strict";
 import { copyFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -22,7 +23,7 @@ test("the first screen needs one page, and a reconnect at most 4 KB", async t =>
   assert(afterMessage.bytes <= reconnect.bytes + 1500, `${afterMessage.bytes} bytes`);
 });
 
-test("devices that sleep get the right picture, also after a restore", async t => {
+test("devices that were offline converge on the server's state, also after a restore", async t => {
   const random = new Random(Number(process.env.CAUCUS_TEST_SEED ?? 1)); // the soak tries other seeds
   t.diagnostic(`CAUCUS_TEST_SEED=${random.seed}`);
   const node = await Node.start();

@@ -1,6 +1,6 @@
-// `caucus load --scenario day` must send the commands that the real client and
-// page send. Two equal companies do the same: the generator plays one, and the
-// page plays the other. If this fails, adapt apps/caucus/load/day/web_page.cpp.
+// Tests that `caucus load --scenario day` sends the same commands as the real SDK and web client.
+// Two identical simulated companies perform the same actions, one through the load generator and
+// one through the web client's code. If this test fails, update apps/caucus/load/day/web_page.cpp.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -17,13 +17,13 @@ import { HeadlessPage } from "../lib/traffic/headless_page.mjs";
 import { until } from "../lib/wait.mjs";
 
 const PEOPLE = 101; // the smallest company with a large group
-const CONVERSATIONS = 11; // of each person
+const CONVERSATIONS = 11; // per user
 const CHECKPOINT_MS = 30_000;
 const [REAL, GENERATED] = ["real", "generated"].map(prefix => `${prefix}-c${PEOPLE}`);
-// @ stands for the company.
+// @ is a placeholder for the company's name.
 const [DIRECT, SMALL, LARGE] = ["d:@-000:@-001", "a:@-4-0", "a:@-300-0"];
 
-/// Each step is an action of person 0 or 1, and the commands to wait for.
+/// Each step is an action by user 0 or 1, and the commands to wait for.
 const STORY = {
   "the first visit": [
     ["0 connect", "0 mark.delivered"],
@@ -96,7 +96,8 @@ async function createCompany(key, prefix) {
   }
 }
 
-/// Its long timers stand still, however slow the test is. `wait` ends the one of the checkpoint.
+/// Creates a headless web client whose long timers never fire, however slow the test is. The action
+/// `wait` fires the timer that checkpoints the sync cursor.
 function makePage(user) {
   let checkpoint;
   const set = (task, ms) => {
@@ -123,13 +124,14 @@ after(async () => {
   await node?.remove();
 });
 
-/// Sorts the keys, and hides the values that must differ.
+/// A JSON replacer that sorts keys and masks the values that differ between runs.
 function canonical(key, value) {
   if (["rid", "token", "device", "agent", "cid", "cursor"].includes(key)) return "*";
   return value?.constructor === Object ? Object.fromEntries(Object.entries(value).sort()) : value;
 }
 
-/// Each user of a batch gets a line, because their order does not matter.
+/// Formats a connection's commands as lines. A batch becomes one line per user, because the order
+/// within a batch does not matter.
 const linesOf = ({ commands, isClosed }) =>
   commands
     .flatMap(({ op, users = [undefined], ...fields }) =>
@@ -137,7 +139,7 @@ const linesOf = ({ commands, isClosed }) =>
     )
     .concat(isClosed ? ["closed"] : []);
 
-/// Everything that the people of a company have sent so far.
+/// Returns all commands that a company's users have sent so far.
 const commandsOf = company =>
   tap.sessions
     .filter(({ user }) => user?.startsWith(company))
@@ -165,7 +167,7 @@ async function perform(action, ...awaited) {
   }
 }
 
-test("for each action, the generator sends the commands of the real page", async t => {
+test("for each action, the generator sends the commands of the real web client", async t => {
   for (const [title, steps] of Object.entries(STORY)) {
     t.diagnostic(title);
     for (const step of steps) await perform(...step);

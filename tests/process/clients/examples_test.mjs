@@ -44,7 +44,8 @@ after(async () => {
   await node?.remove();
 });
 
-/// A program in a directory of its own. `source` is its file, or the document that prints `name`.
+/// Runs an example in its own directory. `source` is the example's file, or the document that
+/// contains the listing `name`.
 class Example {
   folder = tempDir();
   output = "";
@@ -87,8 +88,8 @@ class Example {
     return until(file, () => existsSync(join(this.folder, file)));
   }
 
-  /// In each round, `addWork(round)` runs while the program is down. The program is killed
-  /// at a random moment soon after `progress()` has changed. At the end, it runs.
+  /// In each round, `addWork(round)` runs while the program is down. The program is killed at a
+  /// random moment soon after `progress()` has changed. The program is left running at the end.
   async crashRepeatedly(addWork, progress) {
     for (let round = 0; round < ROUNDS; ++round) {
       await this.kill();
@@ -183,7 +184,7 @@ test("the webhook receiver", async t => {
 });
 
 for (const name of ["shop.mjs", "shop.py"])
-  test(`the back end ${name}`, async t => {
+  test(`the backend ${name}`, async t => {
     const shop = await Example.install(t, GUIDE, name);
     const fetchTokens = () =>
       forAll(() =>
@@ -205,7 +206,7 @@ for (const name of ["shop.mjs", "shop.py"])
     assert.equal(messages.filter(({ body }) => body?.text === "Your parcel has left.").length, 1);
   });
 
-test("the moderation check", async t => {
+test("the moderation webhook", async t => {
   const check = await Example.install(t, GUIDE, "check.mjs");
   const { secret } = await caucus.putWebhook("orders", {
     url: `http://localhost:${check.port}/`,
@@ -266,7 +267,7 @@ test("the marketplace", async t => {
   const shop = await Example.install(t, "examples/marketplace/shop.py");
   mkdirSync(join(shop.folder, "dist"));
   symlinkSync(inRepository("examples/marketplace/assistant.py"), join(shop.folder, "assistant.py"));
-  await new CursorFile(join(shop.folder, "cursor.txt")).save(`@${Date.now()}`); // skips the other tests
+  await new CursorFile(join(shop.folder, "cursor.txt")).save(`@${Date.now()}`); // skips earlier tests' events
   shop.start({ PORT: shop.port, CURSOR_FILE: "cursor.txt" });
   await until("the marketplace", () => shop.output);
   await checkReplies(

@@ -1,5 +1,5 @@
-// The SDKs keep the server's guarantees: the scope of a `cid`, and no command reaches
-// another message after a single node was rolled back.
+// Tests that the SDKs preserve two server guarantees: the scope of an idempotency key (`cid`), and
+// that no command affects the wrong message after a single node is rolled back.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
@@ -42,14 +42,14 @@ async function connect(t, ...convs) {
   return client;
 }
 
-/// So many that the log passes every cursor.
+/// Sends enough messages as Ann for the log to grow past every earlier cursor.
 async function annWrites(conv) {
   const texts = Array.from({ length: 20 }, (_, i) => `ann ${i}`);
   for (const text of texts) await ann.send(conv, { text });
   return texts;
 }
 
-test("a cid has the same scope in the JavaScript client as in the server", async t => {
+test("a cid has the same scope in the JavaScript SDK as in the server", async t => {
   const [a, b] = [await newGroup(), await newGroup()];
   const client = await connect(t, a, b);
   const ask = (conv, text) => client.send(conv, { text }, undefined, { cid: "x", ...BUTTONS });
@@ -70,7 +70,7 @@ test("a cid has the same scope in the JavaScript client as in the server", async
   await until("an empty outbox", () => client.outbox.conversations().size === 0);
 });
 
-test("after a rollback, the JavaScript client reloads, and its queued commands fail", async t => {
+test("after a rollback, the JavaScript SDK reloads, and its queued commands fail", async t => {
   const conv = await newGroup();
   const rollBack = await snapshot(node);
   const client = await connect(t, conv);
@@ -112,7 +112,7 @@ test("a lost reaction does not hide the message that reuses its seq", async t =>
   assert.deepEqual(textsOf(client.conversations.get(conv).log.lines), ["kept", ...texts]);
 });
 
-test("after a rollback, the Python client misses nothing, and deletes nothing else", async t => {
+test("after a rollback, the Python SDK misses nothing, and deletes nothing else", async t => {
   const python = execFileSync(inRepository("scripts/deps/python.sh"), { encoding: "utf8" }).trim();
   const conv = await newGroup();
   const rollBack = await snapshot(node);

@@ -59,7 +59,7 @@ for (const [scenario, ...more] of [
     assert(report.delivered > 0);
   });
 
-test("a burst waits in the generator and does not exceed a session's limits", async () => {
+test("a burst waits in the generator and does not exceed a connection's limits", async () => {
   const report = await load("send", "--connections", "2", "--window", "600", "--seconds", "0.1");
   assert.deepEqual(report.errors, {});
 });
@@ -69,17 +69,17 @@ test("day: everybody gets every message, also across reconnects", async () => {
   assert(report.delivered > 0);
 });
 
-test("history: sessions read pages", async () => {
+test("history: connections read pages", async () => {
   const report = await load("history", "--connections", "4", "--depth", "300");
   assert(report.errand.count > 0);
 });
 
-test("storm: each session comes back", async () => {
+test("storm: every client reconnects", async () => {
   const report = await load("storm", "--connections", "20");
   assert(report.errand.count >= 20);
 });
 
-test("idle: all sessions stay", async () => {
+test("idle: all connections stay open", async () => {
   const report = await load("idle", "--connections", "20");
   assert.equal(report.sessions_lost, 0);
 });

@@ -1,4 +1,4 @@
-// A real node accepts what the JavaScript class for back ends sends.
+// Tests CaucusServer, the JavaScript SDK's backend client, against a real node.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { CaucusServer } from "../../../clients/javascript/server.js";

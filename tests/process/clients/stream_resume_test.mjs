@@ -1,5 +1,5 @@
-// The JavaScript package continues or replaces an answer that an earlier process
-// has begun, with a real node. clients/python/tests/resume.py has the same cases.
+// Tests that the JavaScript SDK continues or replaces a streamed message that an earlier process
+// started, with a real node. clients/python/tests/resume.py has the same cases.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { CaucusServer } from "../../../clients/javascript/server.js";
@@ -21,7 +21,7 @@ before(async () => {
 });
 after(() => node.remove());
 
-/// Leaves an open message in a new conversation, as a killed process does.
+/// Leaves an unfinished streamed message in a new conversation, as a killed process does.
 async function begin(text, from = "bot") {
   conv = `a:help-${++conversations}`;
   await shop.putConversation(conv, { members: ["ann", from] });
@@ -49,7 +49,7 @@ test("continue appends to the same message, wherever the restart came", async ()
 });
 
 for (const resume of ["continue", "replace"]) {
-  test(`${resume} leaves an answer that is done, stopped or deleted`, async () => {
+  test(`${resume} does not touch a message that is done, stopped or deleted`, async () => {
     for (const [closer, status] of [
       [bot, "done"],
       [ann, "cancelled"],
@@ -93,7 +93,7 @@ test("resume follows a chain of replacements, and leaves a deleted last one", as
   assert.deepEqual(await shown(), []);
 });
 
-test("without the right `delete`, the half stays above its replacement", async () => {
+test("without the `delete` permission, the partial message stays above its replacement", async () => {
   await begin("Hal", "novice");
   const end = await shop.asUser("novice").stream(conv, finish, { cid, resume: "replace" });
   assert.deepEqual(await shop.asUser("novice").stream(conv, notCalled, { cid, resume: "replace" }), end);
@@ -102,7 +102,7 @@ test("without the right `delete`, the half stays above its replacement", async (
 
 test("a writer that another has overtaken gets conflict, and leaves the message open", async () => {
   for (const piece of ["x", "ü"]) {
-    // other text, and the beginning of the same text
+    // Two cases: different text, and a prefix of the same text.
     const seq = await begin("Gr");
     await assert.rejects(
       bot.stream(
@@ -172,7 +172,7 @@ test("two instances that replace at once leave one whole answer", async () => {
   assert.match((await shown()).join(), /^(One|Two) \(done\)$/);
 });
 
-test("under a check, only the service can resume", async () => {
+test("with a moderation webhook, only the service can resume", async () => {
   for (const resume of ["continue", "replace"]) {
     await begin("Grüß");
     await shop.putConversation(conv, { check: "refuses-all" });

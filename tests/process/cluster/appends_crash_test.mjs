@@ -9,8 +9,8 @@ import { until } from "../lib/wait.mjs";
 const words = Array.from({ length: 240 }, (_, i) => `wörd${i} `);
 const whole = Buffer.from(words.join(""));
 
-/// Sends four appends at a time, and never repeats those that were confirmed.
-/// So a confirmed one that is lost leaves a gap for good.
+/// Sends four appends at a time, and never resends an acknowledged append. If the cluster loses
+/// one, the gap is therefore permanent.
 async function write(writer, message, appends) {
   for (let i = 0; i < appends.length; i += 4)
     await until("four appends", async () => {
@@ -28,8 +28,8 @@ async function write(writer, message, appends) {
     });
 }
 
-/// Checks that each event has the right text and begins after the one before.
-/// Returns where the last one ends.
+/// Checks that each append event has the right text and starts after the previous event. Returns
+/// the end offset of the last event.
 function checkEvents(reader, message) {
   let end = 0;
   for (const { offset, text } of appendedTo(reader, message)) {

@@ -1,4 +1,5 @@
-// Real nodes with --bootstrap-expect. tests/cluster/bootstrap/ simulates the orders and the faults.
+// Tests --bootstrap-expect with real nodes. tests/cluster/bootstrap/ covers message orderings and
+// faults in simulation.
 import assert from "node:assert/strict";
 import { cpSync, existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -21,7 +22,7 @@ const says = (node, pattern) =>
   );
 const status = node => caucus("admin", "status", "--data", node.data);
 
-/// Returns the folder of a single node that has run, and has these users.
+/// Runs a single node, registers these users, and returns its data directory.
 async function singleFolder(...users) {
   const node = await Node.start();
   try {
@@ -33,8 +34,8 @@ async function singleFolder(...users) {
   return node.data;
 }
 
-describe("founding", { concurrency: true }, () => {
-  test("nodes wait for the third, and the cluster survives the loss of a founder's disk", async t => {
+describe("bootstrap", { concurrency: true }, () => {
+  test("nodes wait for the third, and the cluster survives the loss of an initial member's disk", async t => {
     const cluster = newCluster(t);
     const launch = number => cluster.launch({ expect: 3, args: ["--node", `${number}`] });
     const [first, second] = [await launch(0), await launch(1)];
@@ -56,7 +57,7 @@ describe("founding", { concurrency: true }, () => {
     assert.equal(new Set(cluster.nodes.flatMap(({ said }) => said.match(/cluster=\w+/g))).size, 1);
   });
 
-  test("a used node grows, an unused folder is set aside, and a second used one or an old copy is refused", async t => {
+  test("a node with data grows into a cluster, an unused data directory is set aside, and a second used one or an old copy is rejected", async t => {
     const cluster = newCluster(t);
     const folders = await Promise.all([singleFolder("ann"), singleFolder(), singleFolder("bob")]);
     const launch = data => cluster.launch({ expect: 3, data, files: null });
@@ -93,7 +94,7 @@ describe("founding", { concurrency: true }, () => {
     await assert.rejects(grown.register("ann"), /forbidden/);
   });
 
-  test("the copy of a folder refuses to start, or ends when it meets the original", async t => {
+  test("a node with a copied data directory refuses to start, or exits when it meets the original", async t => {
     const cluster = newCluster(t);
     const [data, copied] = [await singleFolder("ann"), tempDir()];
     cpSync(data, copied, { recursive: true });
@@ -116,7 +117,7 @@ describe("founding", { concurrency: true }, () => {
     await original.login("ann");
   });
 
-  test("two clusters of one name are critical, if one has the other as a seed", async t => {
+  test("two clusters with the same name raise a critical problem if one has the other as a seed", async t => {
     const cluster = newCluster(t);
     const links = `127.0.0.1:${await freePort()}`;
     const alone = { begins: true, files: null, args: ["--discovery-multicast", "off"] };

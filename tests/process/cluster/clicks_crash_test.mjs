@@ -1,4 +1,4 @@
-// Many people click at once on three nodes, while the leader gets kill -9.
+// Many users click message buttons concurrently on three nodes, while the leader is killed with SIGKILL.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
@@ -18,7 +18,8 @@ const actions = [
 ];
 const isClick = ({ ev }) => ev === "message.acted";
 
-/// Only the leader of a conversation counts its appends.
+/// Finds the conversation's leader through the metric for streamed appends, which only the leader
+/// increments.
 async function findLeader(cluster, writer, conv) {
   await cluster.leadersPlaced();
   const { seq } = await writer.send(conv, "", { stream: true });
@@ -59,8 +60,8 @@ test("exactly one click wins, and each vote counts once, although the leader die
   const decide = (i, approval) => click(i, approval, actions[i % 2].id, `click-${approval.seq}`);
   const answers = approvals.map(() => []);
   let answered = 0;
-  // Three people on three nodes begin at the same approval. So four races run at a time,
-  // and the leader dies in the middle of them.
+  // Each set of three users, one per node, starts at the same approval message. So four races are
+  // in progress when the leader is killed.
   await Promise.all(
     people.map(async (_, i) => {
       for (let step = 0; step < APPROVALS; ++step) {

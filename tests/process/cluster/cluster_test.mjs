@@ -77,14 +77,15 @@ describe("three nodes that find each other by multicast", () => {
     await until("user1 to have the conversation", async () =>
       (await one.ask("conv.list", {})).conversations.some(row => row.conv === conv),
     );
-    // user1 may still count as online from the last test, so its login is no news.
+    // user1 may still be online from the previous test, in which case connecting produces no
+    // presence event.
     await one.ask("presence.set", { status: "away" });
     await status("away");
     const other = await Client.open(third, accounts[1]);
     const before = at();
     await one.close();
-    // The other session keeps user1 online, so the next change must be the
-    // status that user1 sets. A new leader may repeat a status.
+    // The other connection keeps user1 online, so the next change must be the status that user1
+    // sets. A new leader may repeat a status.
     await other.ask("presence.set", { status: "busy" });
     await status("busy");
     assert.match(
@@ -132,7 +133,7 @@ test("three nodes find each other by DNS", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   const links = `127.0.0.1:${await freePort()}`;
-  // A name instead of an address. With --discovery-dns, multicast is off.
+  // Use a host name instead of an IP address. With --discovery-dns, multicast is off.
   const args = ["--discovery-dns", `localhost:${links.split(":")[1]}`];
   for (const begins of [true, false, false]) await cluster.launch({ begins, args, ...(begins ? { links } : {}) });
   await cluster.ready();
@@ -153,7 +154,7 @@ test("a node that waits for a cluster can be stopped", async t => {
   assert(took < promptMs, `it took ${took} ms`);
 });
 
-test("a node whose cluster port is taken ends before it joins the cluster", async t => {
+test("a node whose cluster port is taken exits before it joins the cluster", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   const other = createServer();

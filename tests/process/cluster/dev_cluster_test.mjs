@@ -1,5 +1,5 @@
-// ./dev cluster: a node may be killed as soon as the addresses are printed, and
-// nodes start and join while the others run.
+// Tests ./dev cluster: a node can be killed as soon as the URLs are printed, and nodes can start
+// and join while the others run.
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -52,7 +52,7 @@ class DevCluster {
     );
   }
 
-  /// Returns the node with this number, and its process, as they were printed.
+  /// Parses the port and process id of the node with this number from the script's output.
   async node(number) {
     const [, port, pid] = await this.says(
       new RegExp(`node ${number} is at http://127.0.0.1:(\\d+), process (\\d+)\\s`),
@@ -81,7 +81,8 @@ test("the first node is killed at once, starts again, and a fourth one joins", a
   const first = await cluster.node(1);
   process.kill(first.pid, "SIGKILL");
   const others = await Promise.all([2, 3].map(number => cluster.node(number)));
-  // The two others can elect 65 leaders only if they were voters of every group.
+  // The two remaining nodes can elect all 65 leaders only if both were already voters in every Raft
+  // group.
   const leads = table =>
     [...table.matchAll(/^[23] +\d+ +http\S+ +(\d+) +65\/65 +\d+/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
   await until(
@@ -112,7 +113,7 @@ test("the first node is killed at once, starts again, and a fourth one joins", a
   assert.match((await cluster.run("add")).text, /no cluster runs/);
 });
 
-test("a terminal has one table, which is drawn over and over", async () => {
+test("on a terminal, one status table is redrawn in place", async () => {
   const [, cluster] = clusters;
   cluster.launch(["--nodes", "1"], [pathOf("../lib/terminal.py"), "24", "80", "python3"]);
   // The cursor moves up by the four lines of the table.

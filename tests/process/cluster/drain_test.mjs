@@ -1,6 +1,6 @@
-// A node hands over everything that it leads while clients write. No client may
-// have to wait for an election. A drained node also sends its clients to other
-// nodes, a few at a time, and no client gets an error.
+// Tests that a node transfers all its leaderships under load, without any client waiting for an
+// election. A drained node also redirects its clients to other nodes in small batches, and no
+// client gets an error.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { figures } from "../lib/traffic/chatters.mjs";
@@ -11,7 +11,7 @@ import { parallel, until } from "../lib/wait.mjs";
 
 const waitMs = 1000; // an election takes longer
 const attempts = 3;
-// ms; long enough that clients change nodes only after a goaway
+// The client timeout in ms, long enough that clients switch nodes only after a `goaway`.
 const patience = 20000;
 const listenersCount = 20; // in addition to the clients that write
 const goingAway = 4000; // close code
@@ -26,7 +26,7 @@ before(async () => {
 });
 after(() => cluster?.remove());
 
-/// Returns how many clients were sent away in each batch.
+/// Returns how many clients received `goaway` in each batch.
 function batches(times) {
   const sizes = [];
   let last = -Infinity;
@@ -56,7 +56,7 @@ async function listen(node, account) {
   return { left };
 }
 
-test("a drain refuses no command and loses no client", async () => {
+test("a drain rejects no command and loses no client", async () => {
   const leaving = cluster.nodes[1];
   const staying = cluster.others(leaving);
   const urls = staying.map(node => node.http);
@@ -100,7 +100,7 @@ test("a drain refuses no command and loses no client", async () => {
       }, the last one gone after ${took} ms; the slowest command took ${Math.round(traffic.history.slowest(begin))} ms`,
     );
 
-    // The drained node sends new clients away, so only the others are checked.
+    // The drained node redirects new clients, so only the others are checked.
     console.log(`drain: ${await traffic.end({ alive: staying })}`);
     for (const each of traffic.roamers) assert.deepEqual(each.refusals, []);
     await cluster.operate(leaving.number, "undrain", staying[0]);
@@ -109,19 +109,19 @@ test("a drain refuses no command and loses no client", async () => {
   }
 });
 
-/// The ms that a message usually takes on this machine at this time.
+/// Returns the typical send latency in ms under the machine's current load.
 const usual = ({ sends }) => figures(sends.filter(one => one.acked).map(one => one.acked - one.invoked)).p50;
 
-/// Runs `work(victim)`, which makes the node with the most groups hand them
-/// over, under load. Returns whether no message took long.
+/// Runs `work(victim)` under load, where `victim` is the node that leads the most Raft groups and
+/// `work` makes it transfer leadership. Returns whether all messages stayed within the latency
+/// limit.
 async function through(name, work) {
   await Promise.all(cluster.nodes.filter(node => !node.alive).map(node => node.up()));
   const { nodes } = await cluster.settled();
   const most = nodes.reduce((a, b) => (b.leaders > a.leaders ? b : a));
   const victim = cluster.nodes.find(node => node.number === most.node);
   const staying = cluster.others(victim);
-  // Clients use the other nodes only, because the victim sends its own clients
-  // away.
+  // Clients use the other nodes only, because the victim redirects its own clients.
   const traffic = await Traffic.begin(cluster, { users: 4, patience, nodes: () => staying });
   try {
     const limit = waitMs + 10 * usual(traffic.history);
@@ -139,7 +139,7 @@ async function through(name, work) {
   }
 }
 
-/// A machine that stalls delays messages too, but hardly in every attempt.
+/// Makes several attempts, because a stalled machine also delays messages, but rarely in every attempt.
 async function delaysNothing(name, work) {
   for (let i = 1; !(await through(name, work)); ++i)
     assert(i < attempts, `messages waited in each of ${attempts} attempts`);

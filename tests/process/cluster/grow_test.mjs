@@ -1,5 +1,5 @@
-// Nodes join and leave under load. No acknowledged message may be lost, and
-// every group must have its replicas in their places at the end.
+// Adds and removes nodes under load. No acknowledged message may be lost, and all Raft groups must
+// be fully rebalanced at the end.
 import { test } from "node:test";
 import { moveMs } from "../lib/cluster.mjs";
 import { add, settled, underLoad } from "../lib/traffic/under_load.mjs";
@@ -11,7 +11,7 @@ test("a cluster grows from one node to three and five, and shrinks to three", ()
     await settled(cluster, "1 -> 3", 3);
     await add(cluster, 2);
     await settled(cluster, "3 -> 5", 5);
-    // The oldest nodes leave, because they have the most data to give away.
+    // The oldest nodes leave, because they have the most data to transfer.
     const leaving = cluster.nodes.slice(0, 2);
     const staying = cluster.nodes.slice(2);
     for (const node of leaving) await cluster.operate(node.number, "drain", staying[0]);
@@ -26,8 +26,7 @@ test("a cluster grows from one node to three and five, and shrinks to three", ()
         { ms: moveMs, pause: 300 },
       );
       await cluster.operate(node.number, "remove", staying[0]);
-      // The node ends by itself if it learns of its removal before its links
-      // close.
+      // The node exits by itself if it is notified of its removal before its cluster links close.
       if (node.alive) await node.stop();
     }
     for (const node of leaving) cluster.forget(node);

@@ -1,5 +1,5 @@
-// Runs the commands of docs/guides/cluster.md, and those for the cluster's secret
-// of docs/guides/secrets.md. Each machine is a network namespace and a folder.
+// Runs the commands in docs/guides/cluster.md, and the cluster secret rotation in
+// docs/guides/secrets.md. Each machine is simulated by a network namespace and a directory.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -11,7 +11,7 @@ import { Node, binary, tempDir } from "../lib/node.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { until } from "../lib/wait.mjs";
 
-/// A file of the repository, with the package's paths below the current folder.
+/// Reads a repository file, and makes the Debian package's absolute paths in it relative.
 const read = path =>
   readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8").replace(/\/(etc|var\/lib)\/caucus/g, ".$&");
 
@@ -36,7 +36,7 @@ class Machine extends Node {
       data: join(root, "var/lib/caucus/data"),
       host: network.host(place),
       port: 8080,
-      // Like the unit, it gives the node only its file, and drops the harness's options.
+      // Like the systemd unit, pass only the configuration file, and drop the test harness's options.
       wrap: [...network.wrap(place), "env", "-C", root, "sh", "-c", 'exec "$0" --config etc/caucus/caucus.conf'],
     });
     this.root = root;
@@ -82,7 +82,7 @@ describe("an operator who follows the guides", { skip: Network.problem() || fals
   before(() => {
     desk = tempDir();
     network = new Network(4);
-    // Machine 0 has no default route. That of the others leads to an empty network.
+    // Machine 0 has no default route. On the other machines, the default route leads to an empty network.
     for (const place of [1, 2, 3]) network.distract(place);
     shell(desk, makeSecret.join("\n"));
     // The writers of `Traffic` register themselves, all from one address.
@@ -132,7 +132,7 @@ describe("an operator who follows the guides", { skip: Network.problem() || fals
     for (const { said } of cluster.nodes) assert.doesNotMatch(said, /handshake_failed/);
   });
 
-  test("replaces the secret while people talk", async t => {
+  test("rotates the cluster secret under load", async t => {
     const traffic = await Traffic.begin(cluster);
     t.after(() => traffic.close());
     shell(desk, makeNewSecret.join("\n"));
@@ -144,7 +144,7 @@ describe("an operator who follows the guides", { skip: Network.problem() || fals
     console.log(`new secret: ${await traffic.end(cluster)}`);
   });
 
-  test("reads in both logs that a fourth machine has the old secret, and mends it", async () => {
+  test("reads in both logs that a fourth machine has the old secret, and fixes it", async () => {
     const late = addMachine(3);
     await late.logs(/msg=handshake_failed .* cluster secret/, () => late.run(setUp.slice(1)));
     await until("a member to name it", () =>

@@ -1,6 +1,5 @@
-// Nodes are lost, or killed while they receive replicas, under load. No
-// acknowledged message may be lost, and every group must have all its replicas
-// at the end.
+// Nodes are lost, or killed while they receive replicas, under load. No acknowledged message may be
+// lost, and every Raft group must have all its replicas at the end.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { test } from "node:test";
@@ -12,8 +11,7 @@ import { Traffic } from "../lib/traffic/traffic.mjs";
 import { removeDead, settled, underLoad } from "../lib/traffic/under_load.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-/// Restarts a removed node with its old folder. It must learn that it is no
-/// longer part of the cluster, and end.
+/// Restarts a removed node with its old data directory. The node must detect its removal and exit.
 async function comesBack(node) {
   const begin = Date.now();
   node.launch();
@@ -35,7 +33,7 @@ async function fillShards(node) {
   await client.close();
 }
 
-test("the survivors share the leaders, and a wiped node takes its own place at once", () =>
+test("the surviving nodes share the leaders, and a wiped node replaces its old identity at once", () =>
   underLoad("wipe", 3, async cluster => {
     const [, victim] = cluster.nodes;
     await victim.kill();
@@ -48,7 +46,7 @@ test("the survivors share the leaders, and a wiped node takes its own place at o
     await settled(cluster, "wipe", 3);
   }));
 
-test("a zone fails, its copies are made elsewhere, and it returns with its old disks", async t => {
+test("a zone fails, its replicas are rebuilt elsewhere, and it returns with its old disks", async t => {
   const cluster = new Cluster();
   let traffic;
   t.after(async () => {
@@ -60,7 +58,7 @@ test("a zone fails, its copies are made elsewhere, and it returns with its old d
   await cluster.ready();
   await settled(cluster, "three zones", 5);
   traffic = await Traffic.begin(cluster, { users: 3 });
-  const zone = cluster.nodes.slice(0, 2); // the controller, and two of its five voters
+  const zone = cluster.nodes.slice(0, 2); // includes the controller, and two of the control group's five voters
   const numbers = zone.map(node => node.number);
   await Promise.all(zone.map(node => node.kill()));
   await settled(cluster, "without the zone", 3);
@@ -80,7 +78,7 @@ test("a zone fails, its copies are made elsewhere, and it returns with its old d
   await traffic.end(cluster);
 });
 
-test("a removed node learns of it even if it waits for others to connect", async () => {
+test("a removed node detects its removal even if it waits for others to connect", async () => {
   const cluster = await Cluster.start(3);
   try {
     const [victim] = cluster.nodes;

@@ -1,4 +1,4 @@
-// A chat moves from caucus-redis to caucusd while people use it.
+// Tests a migration from caucus-redis to caucusd while users are chatting.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import WebSocket from "ws";
@@ -32,7 +32,7 @@ after(async () => {
   await redis?.remove();
 });
 
-/// Logs in at this address and connects, as the page does.
+/// Logs in at this URL and connects, as the web client does.
 async function enter(address, user) {
   const { token } = await login(address, { user, password });
   const client = new CaucusClient({ url: `${address.replace("http", "ws")}/ws`, token, WebSocket });
@@ -55,7 +55,7 @@ const texts = async (client, conv) =>
     .filter(({ ev }) => ev === undefined)
     .map(({ from, body }) => `${from}: ${body.text}`);
 
-test("an import brings people, rooms and messages, and the next one what is new", async () => {
+test("an import copies users, rooms and messages, and a second import copies what is new", async () => {
   const ann = await enter(old.http, "ann");
   const bob = await enter(old.http, "bob");
   await ann.create({ kind: "direct", members: ["bob"] });
@@ -65,14 +65,14 @@ test("an import brings people, rooms and messages, and the next one what is new"
   const first = await move();
   assert.equal(first.code, 0, first.text);
   assert.match(first.text, /new: 3 users and 131 messages, in 2 conversations/);
-  await bob.send(direct, { text: "meanwhile" }); // people go on
+  await bob.send(direct, { text: "meanwhile" }); // users keep chatting
   const second = await move();
   assert.equal(second.code, 0, second.text);
   assert.match(second.text, /new: 0 users and 1 message/);
   assert.match(second.text, /already present: 131 messages/);
 });
 
-test("people go on at the same address, with their passwords", async () => {
+test("users continue at the same URL, with their passwords", async () => {
   const address = old.http;
   await clients[0].send(direct, { text: "the last one" });
   for (const client of clients) client.close();
@@ -102,11 +102,11 @@ test("people go on at the same address, with their passwords", async () => {
     () =>
       bob.heard.some(([, , text]) => text === "here we are") && ann.heard.some(([, , text]) => text === "still hot"),
   );
-  await ann.update(group, { title: "More tea" }); // she still owns it
+  await ann.update(group, { title: "More tea" }); // Ann still owns the group
   await assert.rejects(login(address, { user: "cat", password: "wrong" }));
 });
 
-test("a chat of another program arrives too", async () => {
+test("data written by another chat application is imported too", async () => {
   const hello = '{"user":"Bob Jones","msg":"Hello Alice!"}';
   await redis.cli("ZADD", "shop:1", "1678901234", hello);
   await redis.cli("ZADD", "shop:1", "1678901235", "no JSON");

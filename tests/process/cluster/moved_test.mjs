@@ -25,7 +25,7 @@ test("nodes find each other although all addresses have changed", async () => {
     assert.equal(messages.at(-1).body.text, "still here");
     await again.close();
   } finally {
-    await after.remove(); // also removes the folders
+    await after.remove(); // also removes the data directories
     await before.remove();
   }
 });

@@ -1,5 +1,5 @@
-// How a node deals with the tools of operators: signals, large cookies of other
-// programs on its host, and `caucus admin` with nothing but the data folder.
+// Tests how a node handles its operating environment: signals, large cookies set by other
+// applications on the same host, and `caucus admin` with only --data.
 import assert from "node:assert/strict";
 import { networkInterfaces } from "node:os";
 import { rmSync } from "node:fs";
@@ -39,7 +39,7 @@ describe("a node", () => {
     ])
       process.kill(node.pid, signal);
     await until("the signals to be logged", () =>
-      // in any order
+      // The log lines may appear in any order.
       ["nothing_to_reload signal=1", "signal_ignored signal=10", "signal_ignored signal=12"].every(what =>
         node.said.includes(`msg=${what}\n`),
       ),
@@ -76,8 +76,8 @@ describe("a node", () => {
 
 describe("caucus admin with only --data", () => {
   const status = data => caucus("admin", "status", "--data", data);
-  /// Waits for the status, because a node is ready a moment before the control
-  /// group knows it.
+  /// Polls `caucus admin status`, because a node is ready slightly before the control group reports
+  /// it as ready.
   const works = async data => {
     let reply;
     await until(

@@ -16,10 +16,10 @@ const guide = readFileSync(new URL("../../../docs/guides/load_balancer.md", impo
 const cluster = new Cluster();
 const folder = tempDir();
 let haproxy, front, accounts;
-let said = ""; // by HAProxy
+let said = ""; // HAProxy's output
 
-/// The guide's configuration with the addresses of this test. It has no
-/// `global`, because only root can change the user.
+/// Returns the guide's configuration with this test's addresses. The `global` section is omitted,
+/// because only root can switch users.
 function configuration() {
   const pem = join(folder, "chat.pem");
   writeFileSync(pem, ["pem", "key"].map(end => readFileSync(join(folder, `proxy.${end}`))).join(""));
@@ -30,7 +30,7 @@ function configuration() {
     .replace(/10\.0\.0\.(\d):8080/g, (_, n) => `127.0.0.1:${cluster.nodes[n - 1].port}`);
 }
 
-/// The proxy, for a client at this address.
+/// Returns a Node-like object that connects to the proxy from the IP address `localAddress`.
 function frontFrom(localAddress) {
   const seen = new TlsNode({ port: front.port });
   seen.tls = { ...front.tls, localAddress };
@@ -70,11 +70,12 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test("the nodes count each client by its own address, whatever it claims", async () => {
+test("the nodes limit each client by its real IP address, whatever its headers claim", async () => {
   const clients = [];
   const connect = address =>
     Client.connect(frontFrom(address), { headers: { "x-forwarded-for": `192.0.2.${clients.length + 1}` } });
-  // Each node allows one connection, so the fourth is refused at the latest.
+  // Each of the three nodes allows one connection per IP address, so the fourth connection at the
+  // latest is rejected.
   await assert.rejects(async () => {
     while (clients.length < 4) clients.push(await connect("127.0.0.3"));
   }, /429/);
@@ -82,20 +83,20 @@ test("the nodes count each client by its own address, whatever it claims", async
   await Promise.all(clients.map(client => client.close()));
 });
 
-test("the page and its origin are accepted, and the metrics are not public", async () => {
+test("the web client and its origin are accepted, and the metrics are not public", async () => {
   assert.match((await front.get("/")).body, /<title>Caucus/);
   await (await Client.connect(front, { headers: { origin: front.http } })).close();
   assert.equal((await front.get("/metrics")).status, 401);
 });
 
-test("a client whose node is killed goes on at the same address", async () => {
+test("a client whose node is killed continues at the same URL", async () => {
   const [ann, bob] = accounts;
   const before = await Client.open(front, ann);
   const { conv } = await before.ask("conv.create", { kind: "direct", members: ["bob"] });
   await before.send(conv, "before");
   await cluster.nodes.find(node => node.number === before.session.node).kill();
   await before.end();
-  // One for each turn of the proxy, before its health check has noticed.
+  // Open one connection per round-robin slot, before the proxy's health check detects the dead node.
   const clients = await Promise.all([ann, bob, bob].map(account => Client.open(front, account)));
   await clients[0].send(conv, "after");
   const { messages } = await clients[1].ask("msg.history", { conv, linearizable: true });

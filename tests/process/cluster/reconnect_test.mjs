@@ -1,7 +1,7 @@
-// Clients reconnect 400 times, at random moments and to a random node of
-// three, while others write, edit, react and delete. They resume with `since`
-// in hello and with sync, in turn. No client may miss an entry, or get one
-// twice or out of order. When all have left, nobody may be shown as online.
+// Clients reconnect 400 times, at random moments and to a random node of three, while others write,
+// edit, react and delete. The clients resume alternately with `since` in `hello` and with `sync`.
+// No client may miss an entry, or get one twice or out of order. When all have left, nobody may be
+// shown as online.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -16,7 +16,7 @@ import { parallel, rest, until } from "../lib/wait.mjs";
 const RECONNECTS = 400;
 const FOLLOWERS = 25;
 const GROUPS = 6;
-const STAY = 300; // ms; the longest connection, without the time for three syncs
+const STAY = 300; // maximum connection lifetime in ms, excluding the time for three syncs
 const OWN = 4; // the most HTTP connections that this test keeps open to one node
 
 const random = new Random();
@@ -63,7 +63,7 @@ after(async () => {
 /// edit, a reaction or a deletion of a recent one.
 async function write({ conv, writer }, random, pause, over) {
   const mine = []; // the seqs of messages that are not deleted
-  const reacted = new Set(); // a deletion would rewrite the entries of their reactions
+  const reacted = new Set(); // messages with reactions, whose entries a deletion would rewrite
   for (let n = 0; !over(); ++n) {
     const what = mine.length > 3 ? random.below(8) : 7;
     const target = random.pick(mine.slice(-10));
@@ -98,8 +98,8 @@ async function headsOf(convs) {
   );
 }
 
-/// Checks that each acknowledged entry is stored once, and that each follower
-/// knows exactly the stored entries.
+/// Checks that each acknowledged entry is stored once, and that each reconnecting client has
+/// exactly the stored entries.
 async function prove() {
   let entries = 0;
   const sent = [...done, ...followers.flatMap(({ acks }) => acks.map(ack => ({ ...ack, ev: "message" })))];
@@ -128,7 +128,7 @@ async function prove() {
   return { entries, sent: sent.length };
 }
 
-test("400 reconnects under load lose and double nothing", async () => {
+test("400 reconnects under load lose and duplicate nothing", async () => {
   let over = false;
   const load = [...groups, ...directs].map((one, i) => write(one, random.fork(), i < GROUPS ? 60 : 300, () => over));
   load.forEach(worker => worker.catch(() => {})); // awaited below
@@ -149,7 +149,8 @@ test("400 reconnects under load lose and double nothing", async () => {
             resume: i % 2 ? "hello" : "sync",
             word: mine.chance(0.3),
           });
-          // Only fast syncs live to their end, so their average is too low.
+          // Only fast syncs complete before the disconnect, which biases the average. So raise the
+          // estimate when no sync completed.
           if (follower.counts.synced === before) usual *= 1.01;
         }
       }),
@@ -218,6 +219,6 @@ test("when all clients have left, nobody is online", async () => {
       return left.every(count => count <= OWN);
     },
     { pause: 5000 },
-  ); // fetch closes what was idle for 4 s
+  ); // fetch closes idle connections after 4 s
   console.log(`connections left: ${left}`);
 });

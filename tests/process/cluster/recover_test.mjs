@@ -14,14 +14,14 @@ import { until } from "../lib/wait.mjs";
 
 const guide = readFileSync(new URL("../../../docs/guides/recover.md", import.meta.url), "utf8");
 
-/// The arguments of the guide's command, with other paths.
+/// Returns the arguments of a command in the guide, with this test's paths substituted.
 const argumentsOf = (verb, paths) =>
   new RegExp(`^sudo .*caucus admin (${verb} .*)$`, "m")
     .exec(guide)[1]
     .split(" ")
     .map(word => (word.startsWith("/") ? paths.shift() : word));
 
-test("a survivor has all confirmed messages, refuses the old nodes, and grows", async t => {
+test("the surviving node has all acknowledged messages, rejects the old nodes, and grows into a cluster", async t => {
   const place = tempDir();
   const [aside, backup] = [join(place, "survivor"), join(place, "backup")];
   const cluster = new Cluster();
@@ -40,7 +40,7 @@ test("a survivor has all confirmed messages, refuses the old nodes, and grows", 
   const running = await caucus("admin", ...argumentsOf("recover", [survivor.data, aside]));
   assert.match(running.text, /in use by another node/);
 
-  await lost[0].kill(); // so that a confirmation needs the survivor
+  await lost[0].kill(); // every quorum now includes the surviving node
   const last = await album.send(lost[1], {});
   await Promise.all([survivor.kill(), lost[1].kill()]);
   renameSync(survivor.data, aside);

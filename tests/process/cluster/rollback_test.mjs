@@ -1,5 +1,5 @@
-// Puts an older copy of a node's data folder back, as the restore of a VM
-// snapshot does, and follows the advice of docs/guides/recover.md.
+// Puts an older copy of a node's data directory back, as the restore of a VM snapshot does, and
+// follows the advice of docs/guides/recover.md.
 import assert from "node:assert/strict";
 import { cpSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -10,8 +10,8 @@ import { Cluster } from "../lib/cluster.mjs";
 import { tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-/// Starts three nodes, and copies the folder of C, which has this number.
-/// The number decides whether C dials its peers or accepts their links.
+/// Starts three nodes, and copies the data directory of node C, whose node number is `number`. The
+/// number determines whether C dials its peers or accepts their connections.
 async function startWithSnapshot(t, number) {
   const place = tempDir();
   const cluster = new Cluster();
@@ -53,7 +53,7 @@ const readinessShows = (node, pattern) =>
     pattern,
   );
 
-test("a rolled-back node stays quarantined, and rejoins with an empty folder", async t => {
+test("a rolled-back node stays quarantined, and rejoins with an empty data directory", async t => {
   const { cluster, a, b, c, album, rollBack, moveAside } = await startWithSnapshot(t, 2);
   await c.up();
   await album.send(c);
@@ -67,7 +67,7 @@ test("a rolled-back node stays quarantined, and rejoins with an empty folder", a
   const last = await album.send(a);
 
   await Promise.all([a, b, c].map(node => node.kill()));
-  c.launch(); // no peer can remind it
+  c.launch(); // the quarantine must persist without any peer
   await readinessShows(c, /^503 .*was rolled back/);
   a.launch();
   await statusShows(a, /CRITICAL[^]*was rolled back/);

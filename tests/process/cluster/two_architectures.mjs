@@ -1,5 +1,5 @@
-// ./dev check arm64: what a node stores or sends means the same on x86-64 and on
-// arm64, where `char` has no sign. The arm64 program runs under qemu.
+// ./dev check arm64: tests that the disk and wire formats are the same on x86-64 and on arm64,
+// where `char` is unsigned. The arm64 binary runs under QEMU.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -8,11 +8,11 @@ import { Node, binary } from "../lib/node.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { longMs, until } from "../lib/wait.mjs";
 
-// The library for cheap hashes is for x86-64 only.
+// The preloaded library that makes password hashing cheap is built only for x86-64.
 const x86 = { program: binary, wrap: [], realHashes: true };
 const arm64 = { ...x86, program: process.env.CAUCUSD_ARM64, wrap: ["qemu-aarch64", "-cpu", "cortex-a72"] };
 
-test("each architecture opens the folder in which the other one was killed", async t => {
+test("each architecture opens the data directory in which the other one was killed", async t => {
   const node = await Node.start(x86);
   t.after(() => node.remove());
   const [ann] = await node.accounts("ann");
@@ -31,7 +31,7 @@ test("each architecture opens the folder in which the other one was killed", asy
     client.terminate();
     await node.kill();
     await Object.assign(node, next).up();
-    await node.login("ann"); // the password's hash
+    await node.login("ann"); // verifies the stored password hash
     client = await Client.open(node, ann); // the old token
     assert.deepEqual(await client.ask("msg.send", message), ack);
     assert.deepEqual(await history(), stored);

@@ -1,6 +1,6 @@
-// A cluster of an older program is upgraded node by node while clients write.
-// The newer one only claims the next version (tests/process/older/). New commands
-// and fields need a real one: see releases/rolling_upgrade.mjs.
+// Tests a rolling upgrade under load. The two binaries differ only in the version that they report
+// (see tests/process/older/). New commands and fields need a real earlier release: see
+// releases/upgrade/rolling_upgrade.mjs.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { after, before, test } from "node:test";
@@ -57,7 +57,7 @@ test("the upgrade cannot be finished while a node is older", async () => {
   assert.match(status.text, RegExp(` 2-${newer} `));
 });
 
-test("a node can go back, even after all nodes were upgraded", async () => {
+test("a node can be downgraded, even after all nodes were upgraded", async () => {
   await restart(cluster.nodes[2], newer);
   assert.equal((await cluster.status()).cluster_version, older);
   await restart(cluster.nodes[1], older);
@@ -71,7 +71,7 @@ test("after `upgrade finish`, every node has the new version", async () => {
   );
 });
 
-test("then the older program refuses the folder, and leaves it as it is", async () => {
+test("the older binary then rejects the data directory, and leaves it unchanged", async () => {
   const node = cluster.nodes[2];
   await node.stop();
   const before = fileStates(node.data);
@@ -84,7 +84,7 @@ test("then the older program refuses the folder, and leaves it as it is", async 
   await node.up();
 });
 
-test("an older node, or one with other shards, cannot join", async () => {
+test("an older node, or one with a different shard count, cannot join", async () => {
   for (const [env, reason] of [
     [{ PRETEND_VERSION: `${older}` }, /, but the cluster is at version/],
     [{ PRETEND_SHARDS: "32" }, /has 32 shards, but the cluster has 64/],

@@ -65,14 +65,14 @@ test("a node that starts with a date in the future keeps its messages", async t 
   await shop.ask("conv.put", { conv, members: ["shop"] });
   const { seq } = await shop.send(conv, "today");
   const firstSeq = async () => (await shop.ask("msg.history", { conv, after: 0 })).first_seq;
-  // The second start finds a message of the wrong date, too.
+  // On the second start, the node also has a stored message with a future timestamp.
   for (const start of [1, 2]) {
     await node.stop();
     clocks.set("future", 365 * day);
     await node.up();
     shop = await Client.open(node, key);
     await shop.send(conv, "next year");
-    // Retention has run once this has gone.
+    // Import an expired message. Its disappearance shows that the retention job has run.
     const old = `a:old-${start}`;
     await shop.ask("conv.put", { conv: old, members: ["shop"] });
     await shop.ask("msg.import", {
@@ -102,7 +102,7 @@ test("a leader whose clock is 8 days ahead stores no message twice", async () =>
     const client = await Client.open(second, ann);
     const sent = [];
     for (let i = 0; i < 16; ++i) {
-      // enough that each node leads some of them
+      // Create enough groups that every node leads some of them.
       const { conv } = await client.ask("conv.create", { kind: "group", title: `${i}`, members: [] });
       const message = { conv, cid: "c", body: { text: "once" } };
       sent.push({ message, ack: await client.ask("msg.send", message) });

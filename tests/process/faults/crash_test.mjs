@@ -23,8 +23,7 @@ before(async () => {
 });
 after(() => node?.remove());
 
-/// The messages to send. Each belongs to one user and remembers its first
-/// acknowledgement.
+/// The messages to send. Each record has its sender and its first acknowledgement.
 const messages = Array.from({ length: total }, (_, i) => ({
   cid: `cid-${i}`,
   user: i % 2,
@@ -40,8 +39,8 @@ function acknowledge(message, ack) {
   ++acked;
 }
 
-/// One of `inFlight` loops that send messages of the session's user, until the
-/// queue is empty or the node dies.
+/// One of `inFlight` loops that send messages as the connection's user, until the queue is empty or
+/// the node dies.
 async function worker(client, queue) {
   for (let message; (message = queue.shift()); ) {
     try {
@@ -51,14 +50,13 @@ async function worker(client, queue) {
     } catch (error) {
       if (error instanceof Gone) return;
       if (!(error instanceof Refused) || !error.retry) throw error;
-      queue.unshift(message); // nothing was done, or `cid` makes the retry safe
+      queue.unshift(message); // either nothing was stored, or the idempotency key makes the retry safe
       await new Promise(resume => setTimeout(resume, error.retryAfterMs || 10));
     }
   }
 }
 
-/// Sends all messages without an acknowledgement. Ends when all are sent or the
-/// node has died.
+/// Sends all unacknowledged messages. Returns when all are sent or the node has died.
 async function sendAll() {
   const queues = [0, 1].map(user => messages.filter(m => m.user === user && !m.ack));
   const open = await Promise.all(Array.from({ length: sessions }, (_, i) => Client.open(node, accounts[i % 2])));

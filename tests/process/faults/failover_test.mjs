@@ -1,9 +1,8 @@
-// Nodes die and freeze while clients write. Every acknowledged message
-// must be stored once and in one order, and clients must soon be able to write
-// again. Nodes must also stop in time in these situations. Before that, the test
-// measures how many messages three nodes store (figure F5 of
-// docs/internals/scaling.md) with the build under test. `./dev bench --sockets` measures a
-// release build.
+// Kills and freezes nodes under load. Every acknowledged message must be stored exactly once and in
+// the same order everywhere, clients must soon be able to write again, and nodes must still shut
+// down promptly. The first test measures the throughput of three nodes (figure F5 of
+// docs/internals/scaling.md) with the build under test. `./dev bench --sockets` measures a release
+// build.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -15,8 +14,8 @@ import { promptMs } from "../lib/node.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { parallel, rest } from "../lib/wait.mjs";
 
-// The limit for a build with sanitizers on a busy machine. The design aims at
-// 3000 ms; each test prints its own figure.
+// The failover time limit, for a sanitizer build on a busy machine. The design target is 3000 ms;
+// each test prints its measured time.
 const writableMs = 20000;
 
 let cluster;
@@ -28,7 +27,7 @@ before(async () => {
 });
 after(() => cluster?.remove());
 
-/// Returns the node that leads the most groups, and their number.
+/// Returns the node that leads the most Raft groups, and how many it leads.
 async function topLeader() {
   const { nodes } = await cluster.settled();
   const { node, leaders } = nodes.reduce((a, b) => (b.leaders > a.leaders ? b : a));
@@ -62,12 +61,12 @@ test("three nodes store every message of many senders", async () => {
   );
   assert(found.good, text);
   assert(found.expected > 0);
-  // A client that reads too slowly gets heads instead of some events. All messages
-  // are read back, so `good` means that none is lost.
+  // A slow client receives only the latest seq in place of some events, so `delivered` may be low.
+  // All messages are read back, so `good` still proves that none was lost.
   assert(found.delivered > 0);
 });
 
-test("kill -9 of the node that leads the most groups", async () => {
+test("kill -9 of the node that leads the most Raft groups", async () => {
   const { victim, leaders } = await topLeader();
   const traffic = await Traffic.begin(cluster);
   try {
@@ -110,12 +109,11 @@ test("a node freezes for 10 s and continues", async () => {
 });
 
 const body = "x".repeat(8000);
-/// Shorter than the time after which a link gives up and sends nothing more.
+/// Shorter than the timeout after which a cluster link stops sending to an unresponsive peer.
 const writingMs = 2500;
-const stopMs = 20000; // it took 3 s beside other tests
+const stopMs = 20000; // measured: 3 s while other tests ran
 
-/// The most bytes that wait in the send queue of one connection between
-/// `ports`.
+/// Returns the size in bytes of the largest TCP send queue among the connections between `ports`.
 function mostQueued(ports) {
   const rows = readFileSync("/proc/net/tcp", "utf8")
     .split("\n")
@@ -148,8 +146,8 @@ async function makeGroups(node, count) {
   return { client, convs };
 }
 
-/// Returns the number of messages, and the most bytes that waited in a socket
-/// meanwhile. At the end, the node may have closed the connection.
+/// Sends messages for `ms`. Returns their number and the peak size of a TCP send queue. The queue
+/// is sampled throughout, because the node may have closed the connection by the end.
 async function writeFor(ms, client, convs, ports) {
   const end = Date.now() + ms;
   let sent = 0;
@@ -160,7 +158,7 @@ async function writeFor(ms, client, convs, ports) {
   await parallel(convs, convs.length, async conv => {
     for (; Date.now() < end; ++sent)
       await client.send(conv, body).catch(error => {
-        // the frozen node led it
+        // A retryable error is expected if the frozen node led the conversation's shard.
         if (!error.retry) throw error;
       });
   }).finally(() => clearInterval(look));

@@ -1,5 +1,5 @@
-// Disks stop completing writes. `status`, `upgrade check`, /readyz and /metrics
-// must keep responding, and must say so.
+// Freezes disks, so that writes never complete. `status`, `upgrade check`, /readyz and /metrics
+// must keep responding, and must report the problem.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
@@ -52,7 +52,7 @@ describe("a frozen disk", { concurrency: true }, () => {
     client.terminate();
   });
 
-  test("forbids a stop in an idle cluster, and a second one is critical", async t => {
+  test("makes stopping a node unsafe in an idle cluster, and a second frozen disk is critical", async t => {
     const disks = new SlowDisks();
     const cluster = new Cluster();
     t.after(() => {

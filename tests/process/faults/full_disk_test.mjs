@@ -1,6 +1,5 @@
-// A full disk. The node refuses writes before one can fail, continues to serve
-// reads, and recovers by itself. In a cluster, other nodes lead in the
-// meantime.
+// Tests a full disk. The node rejects writes before a disk write can fail, keeps serving reads, and
+// recovers automatically. In a cluster, other nodes take over its leaderships in the meantime.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { rmSync, statfsSync, writeFileSync } from "node:fs";
@@ -17,9 +16,9 @@ import { rest, until } from "../lib/wait.mjs";
 
 const diskMib = 256;
 const fullMs = 8000; // how long the disk stays full under load
-// If the full node continued to lead, messages would wait for all that time.
+// Less than `fullMs`, which is how long messages would wait if the full node stayed the leader.
 const writableMs = 7000;
-const refusalMs = 7000; // less than a node tries to find another leader: 10 s
+const refusalMs = 7000; // less than the 10 s for which a node looks for another leader
 
 let dir, mounted;
 
@@ -45,7 +44,7 @@ function leave(bytes) {
     try {
       while (free() >= bytes + part) writeFileSync(filler(), Buffer.alloc(part), { flag: "a" });
     } catch (error) {
-      if (error.code !== "ENOSPC") throw error; // the node writes too, and was first
+      if (error.code !== "ENOSPC") throw error; // the node used the free space first
     }
 }
 
@@ -58,7 +57,7 @@ const reports = (node, refused) =>
     new RegExp(`^caucus_writes_refused ${refused}$`, "m").test(await node.metrics()),
   );
 
-test("a single node refuses writes before its disk is full", async t => {
+test("a single node rejects writes before its disk is full", async t => {
   if (!mounted) return t.skip("it takes the right to mount");
   const data = join(dir, "single");
   const node = await Node.start({ data, args: ["--min-free", "64M"] });

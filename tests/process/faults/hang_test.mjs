@@ -1,5 +1,5 @@
-// A node stands still until its clients have long gone elsewhere. What they have
-// left in its sockets must not undo what they did since.
+// Freezes a node until its clients have long since failed over. When the node resumes, the stale
+// commands in its socket buffers must not undo the clients' later changes.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readFileSync, readdirSync } from "node:fs";
@@ -12,7 +12,7 @@ import { rest, until } from "../lib/wait.mjs";
 
 const hangMs = 31000; // beyond limits::hang_time_max
 
-test("a node that wakes from a hang runs none of the commands that have waited", async t => {
+test("a node that wakes from a hang runs none of the stale commands", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const key = await addKey(node, "shop");

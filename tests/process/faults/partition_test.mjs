@@ -1,6 +1,5 @@
-// Cuts the network between nodes, in network namespaces. The majority must
-// continue, and the minority must acknowledge nothing that is lost later. The
-// nodes use TLS between each other.
+// Tests network partitions, using network namespaces. The majority side must stay available, and
+// the minority side must not acknowledge a write that is later lost. Cluster links use TLS.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
@@ -11,14 +10,13 @@ import { Traffic } from "../lib/traffic/traffic.mjs";
 import { rest } from "../lib/wait.mjs";
 
 const linkPort = 7685;
-const cutMs = 6000; // ms; longer than a link waits for a sign of life
-// For a build with sanitizers. A silent link is noticed after 3 s at the
+const cutMs = 6000; // longer than a cluster link's heartbeat timeout
+// The failover time limit for a sanitizer build. A dead cluster link is detected after 3 s at the
 // earliest.
 const writableMs = 20000;
 
-// If two nodes can reach each other through a third one, no election is needed,
-// and no client has to try another node.
-// Otherwise it would take 16 s or more. Without other work on the machine, it
+// The recovery time limit when two nodes can still reach each other through a third. This needs no
+// election and no client failover, which would take 16 s or more. On an idle machine, recovery
 // takes 2 s.
 const aroundMs = 10000;
 const patience = 20000;
@@ -57,8 +55,8 @@ for (const count of sizes)
       }
     });
 
-    /// Calls `cut(one, others)` under load and checks that clients can soon write
-    /// again. `one` is the index of the node that leads the most groups.
+    /// Calls `cut(one, others)` under load and checks that clients can soon write again. `one` is
+    /// the index of the node that leads the most Raft groups.
     async function through(name, cut, { ms = writableMs, ...load } = {}) {
       const { nodes } = await cluster.settled();
       const { node } = nodes.reduce((a, b) => (b.leaders > a.leaders ? b : a));
@@ -73,7 +71,8 @@ for (const count of sizes)
         assert(took < ms);
         await rest(Math.max(0, cutMs - (performance.now() - begin)));
         if (ms === aroundMs) assert(traffic.history.slowest(begin) < ms);
-        // Also if all replicas are up to date, because a third node relays for them.
+        // `upgrade check` must say no even if a third node relays the traffic and all replicas are
+        // up to date.
         await Promise.all(
           cluster.nodes.map(async each =>
             assert.match((await adminAt(each, "upgrade", "check", "--allow-remote")).text, /^no: /),

@@ -1,5 +1,5 @@
-// A node freezes for longer than a client waits for an answer. Members must
-// still get every message that it stores in the end, without a gap.
+// Freezes a node for longer than the command timeout. Members must still receive every message that
+// the node eventually stores, without a gap.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client, Refused } from "../lib/client.mjs";

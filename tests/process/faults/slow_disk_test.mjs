@@ -1,5 +1,5 @@
-// The disk of one node becomes slow while clients write. Other nodes must take
-// over its groups, and it must get none back while its disk is slow.
+// Slows down one node's disk under load. Other nodes must take over its leaderships, and keep them
+// while the disk is slow.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Cluster } from "../lib/cluster.mjs";
@@ -9,12 +9,12 @@ import { rest, until } from "../lib/wait.mjs";
 
 const firstSyncMs = 12000; // longer than any message may wait
 const writableMs = 9000;
-const syncMs = 5000; // for the later ones
+const syncMs = 5000; // the delay of each later fsync
 const patience = 20000; // ms; long enough that no client tries another node
-// Longer than the cluster waits before it moves leaders back to their places.
+// Longer than the cluster waits before it rebalances leaders.
 const watchMs = 13000;
 
-test("a leader whose disk takes seconds for each sync hands over", async () => {
+test("a leader whose fsync takes seconds transfers its leadership", async () => {
   const disks = new SlowDisks();
   const cluster = new Cluster();
   let traffic;

@@ -1,14 +1,14 @@
-// ./dev soak: random faults in six nodes in three zones while clients write,
-// change and read, and sessions come and go. Before and after each fault, checks
-// that every session knows its messages and who is online. After every few
-// faults, checks that nothing is lost.
-// Others upload, search and delete. At the end, every confirmed file is read back.
-// Others stream messages, and their readers check each piece.
-// Others use the real client on two devices, whose pictures must be right after each fault.
-// `status` and `upgrade check` must be truthful throughout: see health_checks.mjs.
-// No operator repairs anything. At the end, all messages are read once more,
-// and every shard must have a copy in each zone.
-// Usage: node soak.mjs MINUTES [SEED]; CAUCUSD is the path of the program.
+// ./dev soak: injects random faults into six nodes in three zones, while clients connect,
+// disconnect, send, edit and read. No operator repairs anything. The checks are:
+// - Before and after each fault, every connection has its messages and correct presence.
+// - After each fault, SDK clients on two devices match the server's state.
+// - After every few faults, no acknowledged message is missing.
+// - Readers of streamed messages verify each chunk.
+// - Other clients upload, search and delete. At the end, every acknowledged file is read back.
+// - `status` and `upgrade check` are accurate throughout: see health_checks.mjs.
+// - At the end, all messages are read again, and every shard has a replica in each zone.
+//
+// Usage: CAUCUSD=PATH node soak.mjs MINUTES [SEED]
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { call } from "../lib/back_end.mjs";
@@ -28,9 +28,9 @@ import { Visitors } from "../lib/traffic/visitors.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
 const faultsPerRound = 4; // few, so that the checks after each round stay fast
-const writerPauseMs = 40; // two cores must have time left to copy shards
+const writerPauseMs = 40; // leaves two cores enough CPU for snapshot transfers
 const writableMs = 30000; // ms after a fault, on a busy machine
-const calmMs = 2000; // before a fault, whose `resync` would hide an earlier loss
+const calmMs = 2000; // quiet time before a fault, whose `resync` would hide an earlier lost event
 
 const minutes = Number(process.argv[2]);
 const random = new Random(process.argv[3] && Number(process.argv[3]));
@@ -39,7 +39,7 @@ const end = begin + minutes * 60000;
 
 const cluster = new ZonedCluster();
 const finished = []; // { user, conv, hash } of conversations that no longer change
-const unplayed = []; // faults
+const unplayed = []; // faults not yet injected in this cycle
 let visitors, devices, health;
 
 function say(text) {
@@ -47,7 +47,7 @@ function say(text) {
   console.log(`${String(Math.floor(seconds / 60)).padStart(3)}:${String(seconds % 60).padStart(2, "0")} ${text}`);
 }
 
-/// Every fault comes once before any comes again.
+/// Picks a random fault. Every fault is used once before any is repeated.
 function drawFault() {
   if (unplayed.length === 0)
     unplayed.push(...Object.values({ ...machineFaults, ...(cluster.network && networkFaults) }));
@@ -89,8 +89,8 @@ async function markShards() {
   return { markers: [...markers.values()], spares: [...spares.values()] };
 }
 
-/// Trusts neither the map nor the verdict of the status: compares each shard's real
-/// voters with the zones in which this script has started the nodes.
+/// Compares each shard's actual voters with the zones in which this script started the nodes,
+/// without relying on the cluster map or the reported health.
 async function checkCopies(markers) {
   const [node] = cluster.nodes;
   const zoneOf = number => cluster.nodes.find(other => other.number === number)?.zone;
@@ -185,7 +185,7 @@ try {
     `passed: nothing that was acknowledged is lost, doubled or out of order; ${await visitors.close()} sessions came and went, and missed nothing silently`,
   );
 } catch (error) {
-  await interruption; // the nodes that it stops are no fault
+  await interruption; // nodes stopped by an interrupt are not a failure
   say(`FAILED with seed ${random.seed}: ${error.stack}`);
   code = 1;
 }

@@ -1,4 +1,4 @@
-// A person who sends files, and checks later that all of them are there.
+// A simulated user who sends files, and later checks that all of them can be downloaded.
 import assert from "node:assert/strict";
 import { randomBytes, randomUUID } from "node:crypto";
 import { copyFileSync, readdirSync, rmSync } from "node:fs";
@@ -62,7 +62,7 @@ export class Album {
     for (const { id, bytes } of this.files) assert(bytes.equals(await download(node, this.account.token, id)), id);
   }
 
-  /// Waits until `hello` gives this reason why uploads are off.
+  /// Waits until the `hello` response reports that uploads are disabled for `reason`.
   untilOff(node, reason) {
     return until(`uploads to be off: ${reason}`, async () => {
       const client = await Client.open(node, this.account);

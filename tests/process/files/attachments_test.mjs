@@ -1,4 +1,4 @@
-// Files in messages and as avatars: who may read them, and when they leave the store.
+// Tests attachments and avatars: who may read them, and when they are deleted from the file store.
 import assert from "node:assert/strict";
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync, readdirSync, rmSync } from "node:fs";
@@ -63,7 +63,7 @@ test("a message describes its file, and only those who may read it get a link", 
   assert(!isStored(file.id));
 });
 
-test("a thumbnail is a small picture of its own, and goes with its file", async () => {
+test("a thumbnail is a separate small image, and is deleted with its file", async () => {
   for (const end of [
     ({ conv, seq }) => ann.ask("msg.delete", { conv, seq }),
     ({ conv, id }) => ann.ask("conv.leave", { conv }).then(() => ann.ask("file.cancel", { id })),
@@ -96,7 +96,7 @@ test("an admin reads a file of a direct conversation only while it is reported",
   assert.equal(await readersOf(id), "ann bob shop");
 });
 
-test("a report holds a deleted picture for the admins, until it ends in any way", async () => {
+test("a report keeps a deleted image available to admins until the report ends", async () => {
   for (const [kind, end] of [
     ["direct", (conv, seq) => root.ask("report.close", { conv, seq })],
     ["group", (conv, seq) => root.ask("report.close", { conv, seq, delete_message: true })],
@@ -114,7 +114,7 @@ test("a report holds a deleted picture for the admins, until it ends in any way"
   }
 });
 
-test("a former member can free a file, but only with the right to delete", async () => {
+test("a former member can free a file, but only with permission to delete", async () => {
   const conv = "a:left";
   await shop.ask("conv.put", { conv, members: ["ann", "bob"] });
   const id = await uploadCat({ conv });
@@ -132,7 +132,7 @@ test("a former member can free a file, but only with the right to delete", async
   await until("the collector", () => !isStored(id));
 });
 
-test("people list their own files in pages, also those in groups that they have left", async () => {
+test("users list their own files in pages, also those in groups that they have left", async () => {
   const ask = (op, fields) => shop.ask(op, { as: "lea", ...fields });
   await shop.ask("user.put", { user: "lea", restricted: false });
   assert.deepEqual(await ask("file.list"), { files: [] });
@@ -150,7 +150,7 @@ test("people list their own files in pages, also those in groups that they have 
   assert.deepEqual(await ask("file.list"), { files: files.slice(1) });
 });
 
-test("the quota comes back when a file goes, and services have none", async () => {
+test("deleting a file frees quota, and services have no quota", async () => {
   const size = 2 << 20;
   const { conv } = await eve.ask("conv.create", { kind: "group", members: ["eve"] });
   assert.deepEqual(eve.session.uploads, { max_file: size, quota: 3 << 20, thumbnails: true });
@@ -180,7 +180,7 @@ test("a purge fails while a file cannot be deleted, and the collector tries agai
   );
 });
 
-test("a group's avatar is a small picture, and its notice names only a change", async () => {
+test("a group's avatar is a small image, and only a change creates a system message about it", async () => {
   const conv = await create("group");
   const refusal = async id => ann.refusal("conv.update", { conv, avatar: await id });
   assert.equal(await refusal(uploadCat({ conv, filetype: "image/svg+xml" })), "bad_request");
@@ -197,7 +197,7 @@ test("a group's avatar is a small picture, and its notice names only a change", 
   );
 });
 
-test("everybody reads a person's avatar, until it is replaced or the person removed", async () => {
+test("every user can read an avatar until it is replaced or its account is deleted", async () => {
   const ids = [await uploadCat(), await uploadCat()];
   for (const avatar of ids) {
     await ann.ask("profile.set", { avatar });
@@ -209,7 +209,7 @@ test("everybody reads a person's avatar, until it is replaced or the person remo
   await until("the collector", () => !ids.some(isStored));
 });
 
-test("a purge waits for a removal, and for the person's unfinished upload", async () => {
+test("a purge waits for an account deletion, and for that user's partial upload", async () => {
   const { conv } = await eve.ask("conv.create", { kind: "group", members: ["bob"] });
   const sent = await upload(node, tokens.eve, "meow", { conv });
   await eve.send(conv, "Tom", { files: [{ id: sent }] });
@@ -232,7 +232,7 @@ test("a purge waits for a removal, and for the person's unfinished upload", asyn
   assert(!isStored(sent));
 });
 
-test("a file that no message names goes after a day", async t => {
+test("a file that is not attached to any message is deleted after a day", async t => {
   const { conv } = await bob.ask("conv.create", { kind: "group", members: [] });
   const [sent, unsent] = await Promise.all([1, 2].map(() => upload(node, tokens.bob, "meow", { conv })));
   await bob.send(conv, "Tom", { files: [{ id: sent }] });
@@ -247,7 +247,7 @@ test("a file that no message names goes after a day", async t => {
   assert(isStored(sent));
 });
 
-test("a report ends after 90 days, and its file goes with it", async t => {
+test("a report expires after 90 days, and its file is deleted", async t => {
   const clocks = new WrongClocks();
   const aging = await Node.start({ args: ["--trust-clock"], wrap: clocks.wrap("aging") });
   t.after(async () => {

@@ -1,4 +1,4 @@
-// Runs Garage, a real S3 server, behind a proxy that can be slow or away.
+// Runs Garage, a real S3 server, behind a proxy that can be slow or unreachable.
 import { execFile, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -13,7 +13,7 @@ const hex = bytes => randomBytes(bytes).toString("hex");
 
 export class Garage {
   key = { AWS_ACCESS_KEY_ID: `GK${hex(12)}`, AWS_SECRET_ACCESS_KEY: hex(32) };
-  delayMs = 0; // for each piece of a request; Infinity: it never arrives
+  delayMs = 0; // delay per request chunk; Infinity blocks the request
   pieces = 0;
   #dir = tempDir();
   #sockets = new Set();
@@ -69,7 +69,7 @@ export class Garage {
     return `s3://${name}/chat?endpoint=http://127.0.0.1:${this.#proxy.address().port}&region=garage`;
   }
 
-  /// Also ends all connections, and the delay.
+  /// Makes the server unreachable or reachable. Also closes all connections and resets the delay.
   setAway(isAway) {
     this.#isAway = isAway;
     this.delayMs = 0;

@@ -1,4 +1,4 @@
-// No image that clients show unasked can take gigabytes to decode.
+// Tests that an image which clients display automatically cannot take gigabytes to decode.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";

@@ -11,7 +11,7 @@ import { followBackupGuide } from "../operating/backup_guide.mjs";
 import { Album, objectsIn, startRestored, succeeds } from "./album.mjs";
 import { Garage } from "./garage.mjs";
 
-/// Programs that start after this have the key in their environment.
+/// Starts Garage, and puts its access key into the environment for processes that start later.
 async function startGarage(t) {
   const garage = new Garage();
   t.after(() => garage.remove());
@@ -54,7 +54,7 @@ test("a bucket keeps files until a purge, and a restored copy leaves them alone"
   await album.add(restored);
 });
 
-test("the guide brings a dead node back from a bucket, with the files of another one", async t => {
+test("the guide restores a dead node from a bucket, with its files in a second bucket", async t => {
   const { garage, url } = await startGarage(t);
   const { restored, album } = await followBackupGuide(t, await garage.createBucket("backups"), ["--files", url]);
   garage.setAway(true);
@@ -81,7 +81,7 @@ test("a backup has more objects in one shard than a page of a list", async t => 
   assert.match(await succeeds(caucus("admin", "backup", "verify", "--from", target)), /files: 1011,/);
 });
 
-test("messages go on while the bucket hangs or is away, and uploads wait for it", async t => {
+test("messaging continues while the bucket hangs or is down, and uploads wait for it", async t => {
   const { garage, url } = await startGarage(t);
   const { node, album } = await startNode(t, url);
   await album.add(node);
@@ -113,8 +113,8 @@ test("messages go on while the bucket hangs or is away, and uploads wait for it"
   await talk();
 });
 
-test("files move to a slow bucket while people talk and the mover crashes", async t => {
-  const cluster = await Cluster.start(3); // without the key
+test("files migrate to a slow bucket under load, while the migrating node crashes", async t => {
+  const cluster = await Cluster.start(3); // without the S3 access key
   t.after(() => cluster.remove());
   const [mover, second, third] = cluster.nodes;
   const album = await Album.begin(second);

@@ -1,4 +1,4 @@
-// Has a file of its own, so that other tests run while it waits.
+// Tests a slow download. The test has its own file, so that other tests can run while it waits.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import http from "node:http";

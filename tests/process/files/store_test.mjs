@@ -1,4 +1,4 @@
-// Follows the files of one node into a cluster, and through a backup.
+// Tests that uploaded files survive the growth of one node into a cluster, and a backup and restore.
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";

@@ -32,7 +32,7 @@ before(async () => {
   await once(proxy.listen(0, "127.0.0.1"), "listening");
   front = { http: `http://127.0.0.1:${proxy.address().port}/chat` };
   [ann] = await cluster.nodes[0].accounts("ann");
-  for (const node of cluster.nodes) // `client` is of the last node, which survives
+  for (const node of cluster.nodes) // `client` ends up on the last node, which is not killed
     await until("uploads", async () => !(client = await Client.open(node, ann)).session.uploads.off, { pause: 500 });
   ({ conv } = await client.ask("conv.create", { kind: "group", title: "Files", members: [] }));
 });
@@ -51,7 +51,7 @@ test("each request of an upload may reach another node", async () => {
   await checkOnAllNodes(await upload(front, ann.token, bytes, { conv }, { chunkSize, retryDelays: null }));
 });
 
-test("an upload is not confirmed while the store is away, and then needs only its last byte", async () => {
+test("an upload is not acknowledged while the file store is down, and then needs only its last byte", async () => {
   const { filesDir } = cluster;
   const offsets = [];
   const onAfterResponse = (request, reply) => {
@@ -67,7 +67,7 @@ test("an upload is not confirmed while the store is away, and then needs only it
   assert.equal(offsets[0], bytes.length - 1);
 });
 
-test("an upload begins again by itself when the node with its part dies", async () => {
+test("an upload restarts automatically when the node with the partial upload dies", async () => {
   const [victim] = cluster.nodes;
   const ids = [];
   const onAfterResponse = async (request, reply) => {

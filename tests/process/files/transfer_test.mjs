@@ -1,4 +1,4 @@
-// Uploads by tus 1.0.0 and downloads by signed addresses, on one node.
+// Tests uploads with tus 1.0.0 and downloads through signed URLs, on one node.
 import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -15,7 +15,7 @@ import { addressOf, download, upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 
 const origin = "https://shop.example";
-const bytes = randomBytes(1_300_000); // several pieces
+const bytes = randomBytes(1_300_000); // several chunks
 let node, ann, bob, eve, client, conv;
 
 before(async () => {
@@ -35,14 +35,14 @@ const open = (method, url, headers) =>
     headers: { "tus-resumable": "1.0.0", authorization: `Bearer ${ann.token}`, ...headers },
   });
 
-/// Returns the headers of the answer, with `status` and `body`.
+/// Returns the response headers, plus `status` and `body`.
 async function answerTo(request) {
   const [reply] = await once(request, "response");
   const body = await buffer(reply);
   return { ...reply.headers, status: reply.statusCode, body };
 }
 
-/// The same, checked against openapi.yaml.
+/// Sends a request, and validates the response against openapi.yaml.
 async function ask(method, url, headers, content) {
   const { status, body, ...told } = await answerTo(open(method, url, headers).end(content));
   assert.equal(
@@ -62,7 +62,7 @@ async function create(size) {
   return new URL(reply.location, endpoint()).href;
 }
 
-/// Sends the file to Bob, and returns his address for it.
+/// Sends the file to Bob, and returns his signed URL for it.
 async function share(id) {
   await client.send(conv, "a file", { files: [{ id }] });
   return addressOf(node, bob.token, id);
@@ -93,7 +93,7 @@ test("an upload continues after a lost connection", async () => {
   assert(bytes.equals((await ask("GET", await share(id))).body));
 });
 
-test("wrong requests are refused, and change nothing", async () => {
+test("wrong requests are rejected, and change nothing", async () => {
   const url = await create(4);
   const other = { authorization: `Bearer ${eve.token}` };
   const named = metadata => ({ "upload-length": 1, "upload-metadata": metadata });
@@ -139,7 +139,7 @@ test("a client that expects 100 Continue gets it only for a valid request", asyn
   }
 });
 
-test("the part of a cancelled upload leaves the disk", async () => {
+test("a cancelled partial upload is deleted from the disk", async () => {
   for (const cancel of [
     async url => assert.equal((await ask("DELETE", url)).status, 204),
     url => client.ask("file.cancel", { id: url.split("/").at(-1) }),
@@ -165,7 +165,7 @@ test("a service uploads for a user", async () => {
   assert(await share(await upload(node, key, "abc", { conv }, { headers: { "caucus-user": "ann" } })));
 });
 
-test("the page of an allowed origin may speak tus", async () => {
+test("the page of an allowed origin can use tus", async () => {
   const reply = await ask("OPTIONS", endpoint(), { origin });
   assert.equal(reply["tus-max-size"], `${client.session.uploads.max_file}`);
   assert.match(reply["access-control-allow-methods"], /PATCH/);
@@ -174,7 +174,7 @@ test("the page of an allowed origin may speak tus", async () => {
   assert(!(await ask("OPTIONS", endpoint(), { origin: "https://evil.example" }))["access-control-allow-origin"]);
 });
 
-test("a video is shown, and has ranges", async () => {
+test("a video is served inline, with range requests", async () => {
   const url = await share(await upload(node, ann.token, bytes, { conv, filename: "a.mp4", filetype: "video/mp4" }));
   const head = await ask("HEAD", url);
   assert.deepEqual([head["content-type"], head["content-length"]], ["video/mp4", `${bytes.length}`]);
@@ -188,7 +188,7 @@ test("a video is shown, and has ranges", async () => {
   assert.equal((await ask("GET", url.replace("/files/", "/files/AAAA"))).status, 403);
 });
 
-test("nothing that was uploaded can run", async () => {
+test("an uploaded file cannot execute in the browser", async () => {
   for (const filetype of ["text/html", "image/svg+xml", "text/javascript"]) {
     const filename = "../\u202ea\r\nX-Evil: 1";
     const reply = await ask(
@@ -216,7 +216,7 @@ test("clients that do not read hold up nobody, and the node does not read ahead"
   for (const request of stalled) request.destroy();
 });
 
-test("a restart drops the parts, and below --min-free only downloads work", async () => {
+test("a restart drops partial uploads, and below --min-free only downloads work", async () => {
   const address = await share(await upload(node, ann.token, "kept", { conv }));
   const url = await create(4);
   await ask("PATCH", url, at(0), "ab");

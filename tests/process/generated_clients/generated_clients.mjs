@@ -1,5 +1,5 @@
-// Others' generators accept docs/reference/openapi.yaml, and their clients work.
-// `./dev check openapi` runs this file.
+// Tests that third-party code generators accept docs/reference/openapi.yaml, and their clients
+// work. `./dev check openapi` runs this file.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { cpSync, rmSync } from "node:fs";

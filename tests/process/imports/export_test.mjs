@@ -1,4 +1,5 @@
-// `caucus export`, its import into another server, and the files of other imports.
+// Tests `caucus export`, importing the export into another server, and attachments in Slack and
+// Mattermost imports.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -39,7 +40,8 @@ async function expectRun(running, code, pattern) {
   assert.match(result.text, pattern);
 }
 
-/// The names of uploads are their hashes, so their content adds nothing.
+/// Reads an export directory for comparison. Uploaded files are named by their hash, so their
+/// content is skipped.
 const contentOf = name =>
   readdirSync(join(dir, name), { recursive: true })
     .sort()
@@ -134,7 +136,7 @@ after(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-/// Imports through a proxy that loses the film's first upload, and refuses the second.
+/// Imports through a proxy that fails the video's first upload with 404 and its second with 403.
 async function importWithoutFilm(t) {
   const statuses = [404, 403];
   const proxy = createServer((asked, answer) => {
@@ -184,7 +186,7 @@ test("export, import and export again give the same bytes, also after a failed i
   await addKey(fresh.node, "bot");
 });
 
-test("whoever is kept out of a group stays out after an import", async t => {
+test("a ban from a group survives an import", async t => {
   const [source, target] = await Promise.all([Importer.start(), Importer.start()]);
   t.after(() => Promise.all([source.remove(), target.remove()]));
   const conv = "a:pub";
@@ -211,7 +213,7 @@ test("whoever is kept out of a group stays out after an import", async t => {
   const [group] = linesOf("bans/conversations.jsonl");
   const user = "left";
   const lists = [
-    [{ user, removed: true, muted_until: 5 }], // the node refuses only this mute
+    [{ user, removed: true, muted_until: 5 }], // the node rejects only this member's timeout
     user,
     [user],
     [{ user }],
@@ -249,7 +251,7 @@ test("an import gives no role that the export lacks, or that an admin has taken 
   const as = "founder";
   for (const user of [...members, as]) await source.service.ask("user.put", { user, restricted: false });
   const { conv } = await source.service.ask("conv.create", { as, kind: "group", title: "Tea", members: [] });
-  // Only latecomers remain, so the import must begin with an empty group.
+  // Only members who joined later remain, so the import must start with an empty group.
   for (const [op, fields] of [
     ["conv.update", { history: "joined" }],
     ["msg.send", { cid: "1", body: { text: "hi" } }],
@@ -280,7 +282,7 @@ test("one bad record never stops the others", async t => {
     return rows;
   };
   spoil("users.jsonl", rows => {
-    rows.find(({ avatar }) => avatar).avatar.type = "application/json"; // rc.1 wrote this for 0 bytes
+    rows.find(({ avatar }) => avatar).avatar.type = "application/json"; // rc.1 stored this type for an empty file
     Object.assign(
       rows.find(({ user }) => user === "bob"),
       { name: 7, about: 7, contacts: ["?"], right_overrides: 7 },
@@ -309,7 +311,7 @@ test("one bad record never stops the others", async t => {
   assert.equal((await target.service.ask("user.info", { user: "ann" })).about, "tea");
 });
 
-test("a person gets all their own messages and files, and nothing of others", async () => {
+test("a user gets all their own messages and files, and nothing of others", async () => {
   await expectRun(exportOf(old, "ann", "--user", "ann"), 0, /1 user, 3 messages and 4 files/);
   const rows = linesOf("ann/conversations.jsonl");
   assert.deepEqual(
@@ -369,7 +371,7 @@ test("the longest streamed message arrives whole, and an open one arrives as fai
   );
 });
 
-test("a second import from Slack undoes no demotion, no ban and no closing", async t => {
+test("a second import from Slack does not undo a demotion, a ban or making a group private", async t => {
   const target = await Importer.start();
   t.after(() => target.remove());
   writeFiles({

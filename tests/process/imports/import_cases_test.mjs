@@ -1,5 +1,4 @@
-// Imports those of tests/exports/cases that need a real node or a real Redis, and
-// hostile archives.
+// Imports malicious archives, and the cases in tests/exports/cases that need a real node or a real Redis.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
@@ -18,7 +17,7 @@ const general = "a:slack-C1";
 const dir = tempDir();
 after(() => rmSync(dir, { recursive: true, force: true }));
 
-/// An empty node that ends with the test.
+/// Starts an empty node that is removed when the test ends.
 async function emptyNode(t, options) {
   const importer = await Importer.start(options);
   t.after(() => importer.remove());
@@ -77,11 +76,11 @@ test("slack-login: a JWT or an activation link opens an imported account", async
   const ann = await Client.open(node, await node.login("ann"));
   assert.deepEqual(await texts(ann, general), ["ann: hello"]);
   await Promise.all([ann.close(), bob.close()]);
-  // The accounts are still those of this import.
+  // The accounts still belong to the import, so a second run succeeds.
   assert.match(succeeds(await importer.run("slack", zip)), /already present: 1 mess/);
 });
 
-test("slack-taken-name: a stranger's account stops the import", async t => {
+test("slack-taken-name: an unrelated account stops the import", async t => {
   const importer = await emptyNode(t);
   const [account] = await importer.node.accounts("ann");
   const zip = zipOfCase("slack-taken-name", dir);
@@ -102,7 +101,7 @@ test("slack-taken-name: a stranger's account stops the import", async t => {
   await owner.close();
 });
 
-test("an import begins only with a service's key, and joins no group of others", async t => {
+test("an import needs an API key with the role service, and joins no unrelated group", async t => {
   const importer = await emptyNode(t);
   const zip = zipOfCase("slack-taken-name", dir);
   await importer.service.ask("conv.put", { conv: general });
@@ -148,7 +147,7 @@ test("slack-archived-channel: its authors can read it", async t => {
   assert.deepEqual(await texts(await importer.enter("bob"), general), ["ann: what we decided", "bob: agreed"]);
 });
 
-test("slack-outside-people: Ann keeps her direct conversations", async t => {
+test("slack-outside-users: Ann keeps her direct conversations", async t => {
   const importer = await emptyNode(t);
   succeeds(await importer.run("slack", zipOfCase("slack-outside-people", dir)));
   const ann = await importer.enter("ann");
@@ -167,7 +166,7 @@ test("slack-outside-people: Ann keeps her direct conversations", async t => {
     assert.equal(await service.refusal("conv.put", { conv: wrong }), code, wrong);
 });
 
-test("redis-numbered-users: people and rooms get their names", async t => {
+test("redis-numbered-users: users and rooms get their names", async t => {
   const [importer, redis] = await Promise.all([emptyNode(t), redisOfCase("redis-numbered-users")]);
   t.after(() => redis.remove());
   succeeds(await importer.runRedis(redis, "--match", "room:*", "--user-field", "from", "--text-field", "message"));
@@ -178,7 +177,7 @@ test("redis-numbered-users: people and rooms get their names", async t => {
   }
 });
 
-test("a channel of 5001 people, 2001 of them deactivated, arrives", async t => {
+test("a channel of 5001 users, 2001 of them deactivated, arrives", async t => {
   const importer = await emptyNode(t);
   const text = succeeds(
     await importer.run(

@@ -109,7 +109,7 @@ test("members find the messages, and none is unread", async () => {
   await ann.close();
 });
 
-test("a newcomer finds and joins the public channels, until they are closed", async () => {
+test("a newcomer finds and joins the public channels, until they are made private", async () => {
   const newcomer = await Client.open(node, (await node.accounts("newcomer"))[0]);
   const listed = async () => (await newcomer.ask("group.list")).groups.map(({ conv }) => conv);
   const conv = "a:slack-C01";
@@ -133,7 +133,7 @@ test("a second import changes nothing", async () => {
   assert.equal((await service.ask("conv.info", { conv: "a:slack-C01" })).head, head);
 });
 
-test("an online member is told where the log ends", async () => {
+test("an online member is notified of the latest seq", async () => {
   const { token } = await service.ask("user.token", { user: "ann" });
   const ann = await Client.open(node, { user: "ann", token });
   const conv = "a:slack-G01";

@@ -17,7 +17,7 @@ export class ControlPlane {
   #token = randomUUID();
   #programs = [];
 
-  /// `dir` gets the data and the logs.
+  /// Data and logs are stored in `dir`.
   constructor(dir) {
     this.#dir = dir;
   }
@@ -49,7 +49,7 @@ export class ControlPlane {
       "--service-account-issuer=test",
       "--service-account-key-file=accounts.key",
       "--service-account-signing-key-file=accounts.key",
-      "--disable-admission-plugins=TaintNodesByCondition", // our machines send no heartbeats
+      "--disable-admission-plugins=TaintNodesByCondition", // the fake kubelets send no heartbeats
       "--feature-gates=PodTopologyLabelsAdmission=true",
     ); // the default from 1.35 on
     await until("the API server", () => this.ask("GET", "/api/v1/namespaces/default").catch(() => null));
@@ -67,7 +67,8 @@ export class ControlPlane {
     this.#programs.push(spawn(program, args, { cwd: this.#dir, stdio: ["ignore", log, log] }));
   }
 
-  /// Returns the answer of a success, or throws. A relative `path` is in the namespace "default".
+  /// Returns the body of a successful response, or throws. A relative `path` is in the namespace
+  /// "default".
   async ask(method, path, body) {
     const content = body ? JSON.stringify(body) : "";
     const [reply] = await once(

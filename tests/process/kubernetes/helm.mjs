@@ -1,4 +1,4 @@
-// ./dev check helm: installs and updates the chart, while a back end sends messages.
+// ./dev check helm: installs and updates the chart, while a backend sends messages.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +14,7 @@ import { Kubelet } from "./kubelet.mjs";
 
 const chart = fileURLToPath(new URL("../../../deploy/helm/caucus", import.meta.url));
 const zones = ["zone-a", "zone-b", "zone-c"];
-const addresses = 4; // so few that a pod gets the former address of another one
+const addresses = 4; // few enough that pods reuse each other's IP addresses
 const conv = "a:tea";
 const survivesOne = /survives the failure of 1 node or 1 zone/;
 
@@ -26,7 +26,7 @@ const admin = (...args) => kubelet.containers.get("chat-0").exec("caucus", "admi
 let shop;
 let lastSent;
 
-/// Two machines and one disk for each zone, and the strictest rules for pods.
+/// Creates two Kubernetes nodes and one volume per zone, and enforces the strictest pod security level.
 async function prepareKubernetes() {
   await api.ask("PATCH", "/api/v1/namespaces/default", {
     metadata: { labels: { "pod-security.kubernetes.io/enforce": "restricted" } },
@@ -62,7 +62,7 @@ async function replacePods(count, action) {
   );
 }
 
-/// A lost or doubled message would change the next `seq`.
+/// Sends a message and checks its `seq`, which would reveal a lost or duplicated message.
 async function sendNext() {
   const { seq } = await shop.send(conv, { text: "Tea?" });
   assert.equal(seq, (lastSent ?? seq - 1) + 1);

@@ -1,5 +1,6 @@
-// Plays the kubelets and the DNS of Kubernetes. Each pod is a real node with the pod's
-// arguments, variables, user, volumes and probes, in a root and a network of its own.
+// Simulates the kubelets and the DNS of Kubernetes. Each pod is a real caucusd process with the
+// pod's arguments, environment, user, volumes and probes, in its own root directory and network
+// namespace.
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { chmodSync, chownSync, mkdirSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -15,7 +16,7 @@ const imageEnv = Object.fromEntries(
     .map(pair => pair.split("=")),
 );
 
-/// The downward API.
+/// Resolves a field reference of the Kubernetes downward API.
 function fieldOf({ metadata }, path) {
   const [, field, key] = path.match(/^metadata\.(\w+)(?:\['(.*)'\])?$/);
   return key ? (metadata[field][key] ?? "") : metadata[field];
@@ -24,11 +25,11 @@ function fieldOf({ metadata }, path) {
 class Container {
   isReady = false;
   #spec;
-  #enter; // the command that runs another one in the container
+  #enter; // the command prefix for entering the container
   #aliveAt = null; // when the startup or liveness probe last passed
 
-  /// `mounts` has the folder for each path. `wrap` enters the network, and a new
-  /// mount namespace: so the mounts never appear on the host.
+  /// `mounts` maps container paths to host directories. `wrap` enters the network namespace and a
+  /// new mount namespace, so the mounts never appear on the host.
   constructor(pod, { root, mounts, wrap, ip }) {
     [this.#spec] = pod.spec.containers;
     this.ip = ip;
@@ -59,7 +60,7 @@ class Container {
     return stdout + stderr;
   }
 
-  /// Throws where a kubelet would restart the container.
+  /// Runs the probes. Throws if a real kubelet would restart the container.
   async probe() {
     const { startupProbe, livenessProbe, readinessProbe } = this.#spec;
     if (await this.#passes(this.#aliveAt ? livenessProbe : startupProbe)) this.#aliveAt = Date.now();
@@ -80,9 +81,9 @@ class Container {
 }
 
 export class Kubelet {
-  /// By the name of their pod.
+  /// The containers by pod name.
   containers = new Map();
-  /// Awaited with the container before it gets SIGTERM.
+  /// An async callback that receives a container before the container gets SIGTERM.
   beforeStop = () => {};
   /// Called with the folder of a persistent volume before its pod starts.
   beforeMount = () => {};
@@ -90,7 +91,7 @@ export class Kubelet {
   #starts = 0;
   #isStopped = false;
 
-  /// The `network` has `addresses` namespaces, which new pods take in turn.
+  /// `addresses` is the number of namespaces in `network`. New pods use them round-robin.
   constructor({ api, network, addresses, dir }) {
     this.#options = { api, network, addresses, dir };
     mkdirSync(join(dir, "etc"));

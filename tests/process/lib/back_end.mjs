@@ -1,4 +1,4 @@
-// HTTP requests of a back end, and the keys that it needs for them.
+// Helpers that create API keys and call the REST API as a backend.
 import assert from "node:assert/strict";
 import { fetch } from "./contract/contract_http.mjs";
 import { adminToken } from "./token.mjs";
@@ -18,14 +18,14 @@ export async function call(node, token, method, path, body) {
   return { status: reply.status, body: await reply.json() };
 }
 
-/// Returns `ask(method, path, body?)`, which answers the body of a success.
+/// Returns a function `ask(method, path, body?)` that expects success and returns the response body.
 export const backEnd = (node, token) => async (method, path, body) => {
   const reply = await call(node, token, method, path, body);
   assert.equal(reply.status, 200, `${path}: ${JSON.stringify(reply.body)}`);
   return reply.body;
 };
 
-/// Creates a key and waits until the node accepts it.
+/// Creates an API key and waits until the node accepts it.
 export async function addKey(node, name, role = "service") {
   const {
     body: { key },

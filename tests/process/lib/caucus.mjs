@@ -1,4 +1,4 @@
-// Runs the program `caucus` from the folder of caucusd.
+// Runs the `caucus` binary that is next to caucusd.
 import { execFile } from "node:child_process";
 import { dirname, join } from "node:path";
 import { binary } from "./node.mjs";

@@ -1,4 +1,4 @@
-// Makes certificates with the program openssl, as an operator would.
+// Creates certificates with the openssl command, as an operator would.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -45,8 +45,8 @@ export function issueCertificate(dir, name, days = 365) {
   );
 }
 
-/// Makes one certificate for the links of all nodes. Returns its folder, which
-/// the caller removes, and the node's arguments for it.
+/// Creates one certificate for the cluster links of all nodes. Returns its directory, which the
+/// caller must remove, and the caucusd arguments that use it.
 export function makeCerts() {
   const dir = tempDir();
   issueCertificate(dir, "node");

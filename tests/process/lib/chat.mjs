@@ -1,4 +1,4 @@
-// Runs the program `caucus chat`, as a person or a script would.
+// Runs `caucus chat`, interactively or as a script would.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -83,7 +83,7 @@ class Running {
   }
 }
 
-/// The client that prints lines (--plain).
+/// The terminal client in line mode (--plain).
 export class Chat extends Running {
   constructor(node, user, ...more) {
     super(program, ["chat", "--plain", "--url", node.http ?? node, ...more, ...(user ? ["--user", user] : [])]);
@@ -115,7 +115,7 @@ export class FileChat extends Running {
   }
 }
 
-/// The client with a full screen, on a pseudo terminal.
+/// The terminal client in full-screen mode, on a pseudo-terminal.
 export class ScreenChat extends Running {
   constructor(node, user, { rows = 24, columns = 100, more = [], env } = {}) {
     super(
@@ -130,9 +130,9 @@ export class ScreenChat extends Running {
     return this.output.replace(/\x1b(\[[0-9;?]*[ -/]*[@-~]|[()][A-Z0-9]|[=>78])/g, "\x00");
   }
 
-  /// Redraws the screen until it matches `pattern`. Without a redraw, curses
-  /// draws only what has changed. Presses `key` before each redraw: to scroll
-  /// again if the lines above had not arrived yet.
+  /// Forces redraws until the screen matches `pattern`, because curses otherwise outputs only
+  /// changes. Presses `key` before each redraw, for example to scroll again if older lines had not
+  /// loaded yet.
   async shows(pattern, key = "") {
     for (let tries = longMs / 1000; ; --tries) {
       const from = this.text.length;

@@ -1,5 +1,5 @@
-// A client of the protocol, built on the npm package `ws`. It follows
-// docs/reference/protocol.md and shares no code with clients/.
+// A WebSocket test client, built on the npm package `ws`. It follows docs/reference/protocol.md and
+// shares no code with clients/.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { decode, encode } from "cborg";
@@ -7,7 +7,7 @@ import WebSocket from "ws";
 import { broken, closeFault, commandFault, serverFault } from "./contract/contract.mjs";
 import { longMs, parallel, within } from "./wait.mjs";
 
-/// The node answered a command with an error.
+/// The node rejected a command.
 export class Refused extends Error {
   constructor(op, err) {
     super(`${op}: ${err.code}: ${err.text}`);
@@ -18,12 +18,12 @@ export class Refused extends Error {
   }
 }
 
-/// The socket closed before an answer, so the result of the command is unknown.
+/// The socket closed before the response arrived, so the result of the command is unknown.
 export class Gone extends Error {}
 
 export class Client {
   #socket;
-  #cbor = false; // uses binary messages with the same objects in CBOR
+  #cbor = false; // whether frames are CBOR instead of JSON
   #asked = new Map(); // rid -> { op, fault, resolve, reject }
   #waiting = new Set(); // functions to call after each frame
   #nextRid = 1;
@@ -31,7 +31,7 @@ export class Client {
 
   /// Every event, and every error without a rid, in the order of arrival.
   events = [];
-  /// The node's answer to `hello`.
+  /// The node's response to `hello`.
   session = null;
   /// The `goaway` event, if the node has sent one.
   goaway = null;
@@ -44,7 +44,8 @@ export class Client {
     const socket = new WebSocket(node.ws, protocol ? [protocol] : [], {
       ...node.tls, // undefined without TLS
       perMessageDeflate: false,
-      // Masking is slow in JavaScript. The browser tests send real masks.
+      // Use a zero mask, because WebSocket masking is slow in JavaScript. The browser tests cover
+      // real masks.
       generateMask: mask => mask.fill(0),
       headers,
     });
@@ -69,8 +70,7 @@ export class Client {
     return client;
   }
 
-  /// Connects and sends `hello`, each within `ms`. Returns a client with a
-  /// session.
+  /// Connects and sends `hello`, each within `ms`. Returns an authenticated client.
   static async open(node, account, hello = {}, ms = longMs, protocol = undefined) {
     const client = await Client.connect(node, { ms, protocol });
     try {
@@ -87,8 +87,8 @@ export class Client {
     return this.session.user;
   }
 
-  /// Sends a command. Returns the `ok` part of the answer, or throws Refused or
-  /// Gone. If asyncapi.yaml forbids the command, the node must refuse it.
+  /// Sends a command. Returns the `ok` part of the response, or throws Refused or Gone. If
+  /// asyncapi.yaml forbids the command, the node must reject it.
   ask(op, fields = {}, ms = longMs) {
     const command = { op, rid: this.#nextRid, ...fields };
     const answer = this.#expectAnswer(command, ms);
@@ -122,7 +122,7 @@ export class Client {
     if (!this.#broken && !this.closed) this.#socket.send(this.#cbor ? encode(frame) : JSON.stringify(frame));
   }
 
-  /// Sends a command that the node must refuse. Returns the error code.
+  /// Sends a command that the node must reject. Returns the error code.
   async refusal(op, fields = {}) {
     try {
       const ok = await this.ask(op, fields);
@@ -142,8 +142,8 @@ export class Client {
     return this.ask("msg.send", { conv, cid: more.cid ?? randomUUID(), body: { text }, ...more });
   }
 
-  /// Sends `count` messages, at most 100 at a time because of the node's limit.
-  /// `text` makes a message's text from its number. Returns the answers.
+  /// Sends `count` messages, at most 100 at a time because of the node's limit. `text` makes a
+  /// message's text from its number. Returns the responses.
   sendMany(conv, count, text) {
     return parallel(
       Array.from({ length: count }, (_, i) => i),
@@ -231,13 +231,13 @@ export class Client {
         if (item.err) asked.reject(new Refused(asked.op, item.err));
         else asked.resolve(item.ok);
       } else {
-        this.events.push(item); // the answer to a command that was sent with `raw`
+        this.events.push(item); // the response to a command that was sent with `raw`
       }
     }
     this.#changed();
   }
 
-  /// After one wrong frame, everything that waits for this client fails.
+  /// Validates a received item against the contract. After a violation, every wait on this client fails.
   #check(item, asked) {
     const fault =
       serverFault(item, asked?.op) ??

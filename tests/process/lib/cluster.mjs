@@ -9,8 +9,8 @@ import { Node, freePort, tempDir } from "./node.mjs";
 import { adminToken } from "./token.mjs";
 import { longMs, parallel, until } from "./wait.mjs";
 
-/// The limit for all replicas and leaders to move to their places. Three nodes
-/// take half a minute with sanitizers, if the machine has other work too.
+/// The time limit for rebalancing all replicas and leaders. Three nodes take half a minute with
+/// sanitizers on a busy machine.
 export const moveMs = 300000;
 
 export class Cluster {
@@ -23,8 +23,8 @@ export class Cluster {
     this.name = name;
   }
 
-  /// Starts `count` nodes; the first one creates the cluster. Waits until all
-  /// are ready, hold their share of the replicas and lead some groups.
+  /// Starts `count` nodes, the first of which bootstraps the cluster. Waits until all nodes are
+  /// ready, hold their assigned replicas and lead some Raft groups.
   static async start(count, { args, program } = {}) {
     const cluster = new Cluster();
     try {
@@ -38,10 +38,10 @@ export class Cluster {
     return cluster;
   }
 
-  /// Starts one more node without waiting for it. `links` is the HOST:PORT for
-  /// connections between nodes; `wrap`, `program` and `realHashes`: see Node. `files` is the
-  /// value of --files, or null for none. `expect` is that of --bootstrap-expect.
-  /// A node that `begins` founds the cluster alone, and so becomes node 0.
+  /// Starts one more node without waiting for it. `links` is the HOST:PORT for cluster links.
+  /// `files` is the value of --files, or null for none. `expect` is the value of
+  /// --bootstrap-expect. With `begins`, the node bootstraps the cluster alone and becomes node 0.
+  /// See Node for `wrap`, `program` and `realHashes`.
   async launch({
     begins = false,
     expect = begins ? 1 : 0,
@@ -88,9 +88,9 @@ export class Cluster {
     await Promise.all(this.alive.map(node => node.ready(ms)));
   }
 
-  /// Sends an operator's request to `node`. Tries again while the control group
-  /// has no leader. After a timeout, the request may have been done, and the
-  /// node may be gone from the map.
+  /// Sends an operator request to `node`, and retries while the control group has no leader. A
+  /// request that timed out may still have removed its target node, so a later 404 counts as
+  /// success.
   async #admin(node, method, path) {
     let reply, body;
     let unsure = false;
@@ -123,8 +123,8 @@ export class Cluster {
     return this.#admin(node, "POST", `nodes/${number}/${what}`);
   }
 
-  /// Waits until all replicas are in their places and every group has a leader.
-  /// Returns the cluster's status.
+  /// Waits until replica rebalancing has finished and every Raft group has a leader. Returns the
+  /// cluster's status.
   async settled({ ms = moveMs, active } = {}) {
     const count = active ?? this.alive.length;
     let last;
@@ -142,8 +142,8 @@ export class Cluster {
     );
   }
 
-  /// Like `settled`, and every node leads some groups. A node that has returned
-  /// leads none for limits::leader_settle.
+  /// Like `settled`, but also waits until every node leads a Raft group. A restarted node gets no
+  /// leaderships during limits::leader_settle.
   balanced() {
     return until(
       "every node to lead",
@@ -155,8 +155,8 @@ export class Cluster {
     );
   }
 
-  /// Like `balanced`, and every node leads its whole share of the shards, so that
-  /// no more leaders move. One node also leads the control group.
+  /// Like `balanced`, but waits until shard leaders are evenly distributed, so that no more
+  /// leadership transfers follow. One node also leads the control group.
   leadersPlaced() {
     return until(
       "every node to lead its share",
@@ -169,20 +169,19 @@ export class Cluster {
     );
   }
 
-  /// Takes a dead node out of the list, but keeps its folder.
+  /// Takes a dead node out of the list, but keeps its data directory.
   leaveOut(node) {
     assert(!node.alive);
     this.nodes = this.nodes.filter(one => one !== node);
   }
 
-  /// Takes a dead node out of the list and removes its folder.
+  /// Takes a dead node out of the list and removes its data directory.
   forget(node) {
     this.leaveOut(node);
     rmSync(node.data, { recursive: true, force: true });
   }
 
-  /// For `after` hooks: stops all running nodes at once and removes all
-  /// folders.
+  /// For `after` hooks: stops all running nodes at once and removes all data directories.
   async remove() {
     const problems = [];
     await parallel(this.nodes, this.nodes.length, node => node.remove().catch(error => problems.push(error)));

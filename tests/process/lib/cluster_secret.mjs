@@ -1,4 +1,4 @@
-// A cluster secret for the nodes of this process.
+// A cluster secret shared by all nodes that this test process starts.
 import { randomBytes } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,6 +1,6 @@
-// The list of all commands that the tests of the laws walk. It comes from
-// docs/reference/permissions.md, which is generated from the declarations.
-// A command without a case here makes all these tests fail.
+// A test case for every command, used by the invariant tests. The list of commands comes from
+// docs/reference/permissions.md, which is generated from the command declarations. A command
+// without a case here fails all invariant tests.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -11,7 +11,8 @@ import { readText } from "./contract/contract_files.mjs";
 
 const text = scene => ({ text: scene.text ?? "hello" });
 
-/// Accepts `push.test`, which waits for the response. Other pushes stay queued.
+/// A fake push service. It accepts the notification from `push.test`, because that command waits
+/// for the response. Other notifications stay queued on the node.
 const pushService = createServer(async (request, response) => {
   const { type } = await json(request).catch(() => ({}));
   response.writeHead(type === "test" ? 201 : 503, { connection: "close" }).end();
@@ -26,24 +27,24 @@ export const poll = {
   actions: Array.from({ length: 10 }, (_, i) => ({ id: `${i}`.repeat(64), label: "🍵".repeat(80) })),
 };
 
-/// A scene is what a command finds:
-/// - `conv`: a group with the message `seq`, which is a `poll`, and with the users `members`
-/// - `strangers`: users who are not in it
-/// - `user`: the user whom a back end manages
-/// - `link`: an invite link to the group, if the case `needsLink`
-/// - `hook`: an incoming hook of the group, if the case `needsHook`
-/// - `file`: the id of an upload of the sender, if the case `needsFile`
-/// - `token`: a valid one of the sender
-/// - `text`, `data`, `crowd`, `since`: optional, to make the command large
-/// - `newCid()`: optional, gives a `cid` to a command that needs none
+/// A scene is the test data that a command runs against:
+/// - `conv`: a group with the users `members` and the message `seq`, which is a `poll`
+/// - `strangers`: users who are not in the group
+/// - `user`: a user whom a backend manages
+/// - `link`: an invite link to the group, if the case sets `needsLink`
+/// - `hook`: an incoming webhook in the group, if the case sets `needsHook`
+/// - `file`: the id of a file that the sender uploaded, if the case sets `needsFile`
+/// - `token`: a valid token for the sender
+/// - `text`, `data`, `crowd`, `since`: optional values that make the command large
+/// - `newCid()`: optional, supplies an idempotency key where the command does not require one
 ///
 /// A case has:
-/// - `fields(scene)`: the command
-/// - `takesAway(scene)`: another form of it, which must work on a full disk
-/// - `undo`: the case that lets the command change something again
-/// - `needsStream`: the message `seq` must be open
-/// - `cannotRepeat`: why the protocol does not promise that a repeat is harmless
-/// - `removes`: it removes a person, so invariants_removal_test.mjs tests it
+/// - `fields(scene)`: the command's fields
+/// - `takesAway(scene)`: a variant that removes access or data, and must work on a full disk
+/// - `undo`: the case that reverts the command, so that the command has an effect again
+/// - `needsStream`: the message `seq` must still be streaming
+/// - `cannotRepeat`: why the command is not idempotent
+/// - `removes`: the command deletes an account, so invariants_removal_test.mjs tests it
 const cases = {
   hello: { fields: ({ token }) => ({ token }), cannotRepeat: "the second one is already_hello" },
   "token.renew": { fields: ({ token }) => ({ token }) },
@@ -194,7 +195,7 @@ export const removals = all.filter(({ removes }) => removes);
 
 export const commandNamed = name => commands.find(one => one.name === name);
 
-/// The answer of a command, or { error: code }.
+/// Resolves to a command's response, or to { error: code }.
 export const outcome = answer =>
   answer.catch(error => {
     if (!error.code || error.retry === undefined) throw error;

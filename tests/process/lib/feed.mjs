@@ -1,9 +1,9 @@
-// Reads the event feed as a program with a key does.
+// Reads the event feed as a backend with an API key does.
 import assert from "node:assert/strict";
 import { adminToken } from "./token.mjs";
 import { longMs, rest, until } from "./wait.mjs";
 
-/// Creates a key. Tries again while the control group has no leader.
+/// Creates an API key. Tries again while the control group has no leader.
 export async function makeKey(node, name, role = "service") {
   const { key } = await until(
     `a key on ${node.http}`,
@@ -36,7 +36,7 @@ export async function readEvents(node, key, query = {}) {
 /// its cursor when a node dies.
 export class FeedReader {
   events = [];
-  problems = 0; // requests without a page
+  problems = 0; // failed requests
   #over = false;
 
   constructor(nodes, key, after) {

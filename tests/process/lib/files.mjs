@@ -1,6 +1,6 @@
-// Searches all files of a data folder or a backup for words: in their bytes, and
-// in what RocksDB's own tools read from them. These undo the compression, and
-// also show rows that were overwritten or deleted.
+// Searches all files in a data directory or a backup for words, both in the raw bytes and in the
+// output of RocksDB's dump tools. The tools decompress the data, and also show overwritten and
+// deleted rows.
 import { execFile } from "node:child_process";
 import { existsSync, readFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ const filesIn = dir =>
     one.isDirectory() ? filesIn(join(dir, one.name)) : [join(dir, one.name)],
   );
 
-/// Differs after any file below `dir` was written, added or removed.
+/// Returns a fingerprint that changes when any file under `dir` is written, added or removed.
 export const fileStates = dir => filesIn(dir).map(file => [file, statSync(file).mtimeMs]);
 
 /// All keys and values in a table file or a write-ahead log, as hexadecimal text.
@@ -22,8 +22,8 @@ async function dump(file) {
   return (await promisify(execFile)(tool, args, { maxBuffer: 1 << 30 })).stdout;
 }
 
-/// What the search index shows of a word with more than 16 letters and digits. It
-/// keeps 24 bytes, without those that the word before it starts with too.
+/// Returns the part of a long word that appears verbatim in the search index. The index truncates
+/// terms to 24 bytes, and omits the prefix that a term shares with the previous term.
 const asIndexed = word => (word.length > 16 ? word.toLowerCase().slice(6, 24) : word);
 
 async function search(dir, words) {
@@ -42,8 +42,8 @@ async function search(dir, words) {
   return files.every(existsSync) && words.filter(word => found.has(word));
 }
 
-/// Returns those of the words that some file below `dir` has. Begins again if a
-/// running node deletes a file in the meantime.
+/// Returns the words that occur in any file under `dir`. Restarts the search if a running node
+/// deletes a file in the meantime.
 export async function wordsIn(dir, words) {
   for (let tries = 1; ; ++tries) {
     const found = await search(dir, words).catch(error => {

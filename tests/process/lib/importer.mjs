@@ -31,7 +31,7 @@ export async function redisOfCase(name) {
 export class Importer {
   #clients = [];
 
-  /// Starts a node with a service key. The caller must `remove` the result.
+  /// Starts a node with an API key. The caller must `remove` the result.
   static async start(options) {
     const importer = new Importer();
     const node = (importer.node = await Node.start(options));
@@ -65,7 +65,7 @@ export class Importer {
     return this.run("redis", "--from", `redis://127.0.0.1:${redis.port}`, ...args);
   }
 
-  /// A session of an imported user who has no password.
+  /// Opens a connection as an imported user who has no password.
   async enter(user) {
     return this.#open(user, (await this.service.ask("user.token", { user })).token);
   }

@@ -1,4 +1,4 @@
-// The entries that one reader knows of a conversation, and the rules for them.
+// Collects the entries that one client has seen in a conversation, and checks their consistency.
 import assert from "node:assert/strict";
 
 const kindOf = ({ ev = "message" }) => ev;

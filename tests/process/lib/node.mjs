@@ -1,4 +1,4 @@
-// Runs a real caucusd on a free port, with its own data folder.
+// Runs a real caucusd on a free port, with its own data directory.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
@@ -15,18 +15,17 @@ import { longMs, parallel, until, within } from "./wait.mjs";
 export const binary = process.env.CAUCUSD ?? "";
 if (!existsSync(binary)) throw new Error(`CAUCUSD=${binary}: set it to the path of a built caucusd`);
 
-/// The folder for logs of nodes, to look at after a failure. If it is not set,
-/// no logs are written.
+/// The directory that receives the nodes' logs, for debugging. If it is unset, no logs are written.
 const logs = process.env.CAUCUS_TEST_LOGS;
 
 export const password = "correct horse battery";
 
-/// A node must stop within this time, in ms: Docker kills a container after 10 s.
-/// Without other work on the machine, it takes a second.
+/// The shutdown time limit in ms, because Docker kills a container after 10 s. On an idle machine,
+/// shutdown takes a second.
 export const promptMs = 9000;
 
-/// Above the ports of `free_ports` in scripts/lib.sh, and below the kernel's range for
-/// outgoing connections. So nobody else takes a port while its node is down.
+/// The port range for tests. It lies above `free_ports` in scripts/lib.sh and below the kernel's
+/// ephemeral range, so no other process takes a port while its node is down.
 const ports = { first: 20000, blocks: 250, perBlock: 50 };
 
 /// Returns a server that listens, or null if the port is in use.
@@ -38,9 +37,10 @@ async function tryListen(port) {
   );
 }
 
-/// Test files run side by side, and a port looks free while its node is down. So each
-/// process reserves whole blocks. The lock is a listener on the block's first port, which
-/// ends with the process. Node 18 has no abstract sockets.
+/// Yields ports from blocks that this process has reserved. Reservation is needed because test
+/// files run in parallel, and a port looks free while its node is down. The lock is a listener on
+/// the block's first port, which is released when the process exits. Node.js 18 has no abstract
+/// sockets, which could serve as locks instead.
 async function* reservedPorts() {
   const start = randomInt(ports.blocks);
   for (let i = 0; i < ports.blocks; ++i) {
@@ -81,16 +81,15 @@ export async function run(args, { program = binary, ...options } = {}) {
   }
 }
 
-/// The environment of a node, without the CAUCUS_ settings of the test's
-/// caller. Freed memory that the sanitizer keeps, and the stacks of allocations
-/// that it never forgets, would look like a leak. So both are small.
+/// Returns the environment for a node, without the caller's CAUCUS_ variables. Keeps
+/// AddressSanitizer's quarantine and stored stack traces small, because memory tests would mistake
+/// them for a leak.
 function environment() {
   const env = { ...process.env };
   for (const name of Object.keys(env)) if (name.startsWith("CAUCUS_")) delete env[name];
   env.CAUCUS_TEST_ASSERTIONS = "abort";
   const asan = env.ASAN_OPTIONS ? `${env.ASAN_OPTIONS}:` : "";
-  // Tests preload a library before that of the sanitizer, which would otherwise
-  // refuse to start.
+  // Disable the link order check, because tests preload a library ahead of the sanitizer runtime.
   env.ASAN_OPTIONS = `${asan}quarantine_size_mb=4:malloc_context_size=6` + ":verify_asan_link_order=0";
   return env;
 }
@@ -115,20 +114,18 @@ export class Node {
   #child;
   #gone; // resolves when the process has ended and its output is complete
   #said = "";
-  #readyz; // its last text, or why there was no answer
+  #readyz; // the last /readyz body, or the request's error
 
-  /// Starts a node and waits until it is ready. The caller must `stop` or
-  /// `kill` it, then `remove` its folder.
+  /// Starts a node and waits until it is ready. The caller must call `remove` afterwards.
   static async start(options = {}) {
     const node = new Node({ ...options, data: options.data ?? tempDir(), port: options.port ?? (await freePort()) });
     await node.up();
     return node;
   }
 
-  /// `ulimit` has arguments for the shell's command, such as `-n 700`. `wrap`
-  /// is a command line that runs caucusd by `exec`. With `realHashes`, passwords
-  /// cost what they cost in production. `program` runs instead of caucusd. All
-  /// four are optional.
+  /// `ulimit` has arguments for the shell's ulimit, such as `-n 700`. `wrap` is a command prefix
+  /// that must `exec` caucusd. `realHashes` uses the production cost for password hashing.
+  /// `program` is a binary to run instead of caucusd. All four are optional.
   constructor({ data, port, host = "127.0.0.1", args = [], ulimit, wrap = [], realHashes = false, program = binary }) {
     Object.assign(this, { data, port, host, args, ulimit, wrap, realHashes, program });
   }
@@ -146,7 +143,7 @@ export class Node {
   get pid() {
     return this.#child.pid;
   }
-  /// The number that the cluster gave this node; undefined before that.
+  /// The node number that the cluster assigned, or undefined until the node has logged it.
   get number() {
     const found = [...this.#said.matchAll(/msg=listening .* node=(\d+)/g)];
     return found.length > 0 ? Number(found.at(-1)[1]) : undefined;
@@ -155,7 +152,7 @@ export class Node {
   get cluster() {
     return /msg=cluster_port .* cluster=([0-9a-f]+)/.exec(this.#said)?.[1];
   }
-  /// The whole output so far.
+  /// The node's stdout and stderr so far, across restarts.
   get said() {
     return this.#said;
   }
@@ -163,13 +160,13 @@ export class Node {
     return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  /// Starts the node on its port and folder, and waits until it is ready.
+  /// Starts the node with its port and data directory, and waits until it is ready.
   async up(ms) {
     this.launch();
     await this.ready(ms);
   }
 
-  /// Starts the node on its port and folder, without waiting.
+  /// Starts the node with its port and data directory, without waiting.
   launch() {
     const line = [
       ...this.wrap,
@@ -187,8 +184,9 @@ export class Node {
     const child = spawn(line[0], line.slice(1), { stdio: ["ignore", "pipe", "pipe"], env });
     this.#child = child;
     this.#gone = once(child, "close");
-    this.#gone.catch(() => {}); // it could not be started, which `ready` notices
-    // Otherwise a failover or a restart could hide the abort.
+    this.#gone.catch(() => {}); // `ready` reports a failure to start
+    // Fail the test on a broken invariant, because a failover or a restart could otherwise hide the
+    // abort.
     child.on("close", (_, signal) => {
       const failure = signal === "SIGABRT" && /msg=invariant_broken.*/.exec(this.#said);
       if (failure) assert.fail(`caucusd has aborted: ${failure[0]}`);
@@ -210,13 +208,12 @@ export class Node {
       },
       { ms },
     );
-    // What the node logged before its answer may still be in the pipe.
+    // Log lines written before the /readyz response may still be in the pipe.
     await new Promise(setImmediate);
   }
 
-  /// Whether every command can succeed here. That is more than a 200 of /readyz,
-  /// because every shard must have a leader. It is also less, because tests talk
-  /// to nodes that still wait for their replicas.
+  /// Returns whether every command can succeed on this node. Unlike a 200 from /readyz, this
+  /// requires a leader for every shard, but accepts a node that is catching up or draining.
   async isReady() {
     this.#readyz = await this.readiness().catch(error => `${error.cause ?? error}`);
     return /^(ready|not ready; (catching up|draining))/.test(this.#readyz) && !this.#readyz.includes("no leader");
@@ -254,8 +251,8 @@ export class Node {
     assert(!/Sanitizer|runtime error:/.test(this.#said), excerpt(this.#said));
   }
 
-  /// Stops the node. Fails if the exit code is not 0 or a sanitizer reported an
-  /// error. Returns the ms that it took.
+  /// Stops the node. Fails if the exit code is not 0 or a sanitizer reported an error. Returns the
+  /// shutdown time in ms.
   async stop(signal = "SIGTERM", ms = longMs) {
     assert(this.alive, `caucusd has died:\n${excerpt(this.#said)}`);
     const begin = Date.now();
@@ -270,7 +267,7 @@ export class Node {
     return Date.now() - begin;
   }
 
-  /// For `after` hooks: stops the node if it runs, and removes its folder.
+  /// For `after` hooks: stops the node if it runs, and removes its data directory.
   async remove() {
     try {
       if (this.alive) await this.stop();

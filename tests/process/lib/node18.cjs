@@ -1,5 +1,5 @@
-// Adds the features of Node 20 that the tests and the JavaScript client
-// use. Debian 12 has Node 18, and scripts/deps/node.sh loads this file there.
+// Adds the features of Node 20 that the tests and the JavaScript SDK use. Debian 12 has Node 18,
+// and scripts/deps/node.sh loads this file there.
 globalThis.crypto ??= require("node:crypto").webcrypto;
 
 Object.defineProperty(Array.prototype, "toSorted", {

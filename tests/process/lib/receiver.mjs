@@ -26,7 +26,7 @@ export class Receiver {
 
   /// All requests, oldest first: { path, status, notification }. `notification` is the content.
   got = [];
-  /// Chooses the answer: (path) => a status, or a promise of one.
+  /// Determines the response: (path) => an HTTP status, or a promise of one.
   answer = () => 201;
 
   static async start(port = 0) {
@@ -57,7 +57,7 @@ export class Receiver {
     };
   }
 
-  /// The notifications for one device that were answered with success.
+  /// Returns the notifications for one device that this receiver accepted.
   taken(device = "hook") {
     return this.got.filter(one => one.path === `/${device}` && one.status < 300).map(one => one.notification);
   }
@@ -119,7 +119,7 @@ export class Receiver {
     const cipher = createDecipheriv("aes-128-gcm", part("aes128gcm", 16), part("nonce", 12));
     cipher.setAuthTag(sealed.subarray(-16));
     const text = Buffer.concat([cipher.update(sealed.subarray(0, -16)), cipher.final()]);
-    assert.equal(text.at(-1), 2); // the last record
+    assert.equal(text.at(-1), 2); // the padding delimiter of the last record
     return JSON.parse(text.subarray(0, -1));
   }
 }

@@ -20,9 +20,9 @@ export class Redis {
     return redis;
   }
 
-  /// Starts it with the data that it had, and waits until it answers.
+  /// Starts Redis with its existing data, and waits until it responds.
   async up() {
-    // The package redis-tools has the server under another name.
+    // Debian's redis-tools ships the server binary as redis-check-rdb; argv0 selects the server mode.
     this.#child = spawn(
       "redis-check-rdb",
       ["--port", this.port, "--dir", this.#data, "--save", "", "--appendonly", "yes", "--appendfsync", "always"],
@@ -49,8 +49,8 @@ export class Redis {
   }
 }
 
-/// Starts a process of caucus-redis, with all that `Node` offers. The shell
-/// drops caucusd and its data folder from the command line.
+/// Starts caucus-redis and returns it as a `Node`. The shell wrapper drops `caucusd --data DIR`
+/// from the command line.
 export const startSimple = (redis, { args = [], ...options } = {}) =>
   Node.start({
     wrap: ["sh", "-c", 'shift 3; exec "$0" "$@"', join(dirname(binary), "caucus-redis")],

@@ -1,7 +1,7 @@
-// Waits for the removal of a person.
+// Waits for an account deletion to complete.
 import { until } from "./wait.mjs";
 
-/// `admin`: the client of an admin or a service. Returns the user's row.
+/// `admin` is a client with the role admin or service. Returns the user's record.
 export const removalEnds = (admin, user) =>
   until(
     `the removal of ${user}`,

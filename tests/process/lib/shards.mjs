@@ -14,7 +14,7 @@ function hash(text) {
 
 export const shardOf = user => Number(hash(user) % BigInt(shards));
 
-/// Returns one name for each shard.
+/// Returns one username for each shard.
 export function oneOfEachShard(prefix) {
   const found = new Map();
   for (let i = 0; found.size < shards; ++i) found.set(shardOf(`${prefix}${i}`), `${prefix}${i}`);

@@ -1,7 +1,7 @@
 // Rolls a single node back, as the restore of a VM snapshot does.
 import { cpSync, renameSync, rmSync } from "node:fs";
 
-/// Copies the node's data directory. Returns a function that puts the copy back. Both
+/// Copies the node's data directory, and returns a function that restores the copy. Both steps
 /// restart the node.
 export async function snapshot(node) {
   const { data } = node;

@@ -1,4 +1,4 @@
-// Raw connections to a node, and what the kernel knows about the node's sockets.
+// Opens raw TCP connections to a node, and reads the kernel's statistics for the node's sockets.
 import { once } from "node:events";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { connect } from "node:net";
@@ -20,7 +20,7 @@ export async function sendRaw(node, text, options = {}) {
   return socket;
 }
 
-/// The node's client sockets. `bytes`: in the kernel's send and receive queues.
+/// Lists the node's client sockets. `bytes` is the amount of data in the kernel's send and receive queues.
 export function socketsOf(node) {
   const hex = text => parseInt(text, 16);
   return readFileSync("/proc/net/tcp", "utf8")

@@ -16,7 +16,7 @@ export function appendsOf(words) {
 export const appendedTo = (client, { conv, seq }) =>
   client.events.filter(event => event.ev === "msg.appended" && event.conv === conv && event.seq === seq);
 
-/// Joins such events. Fails at a gap or an overlap.
+/// Concatenates the text of `msg.appended` events. Fails on a gap or an overlap.
 export const joined = events =>
   events.reduce((text, event) => {
     assert.equal(event.offset, Buffer.byteLength(text));

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""Runs a command on a terminal of its own.
+"""Runs a command on a pseudo-terminal.
 
-Usage: terminal.py ROWS COLUMNS COMMAND... What is read becomes what is typed there,
-what is drawn there is written out. SIGUSR1 takes 4 rows and 30 columns off.
-Ends with the command's exit code.
+Usage: terminal.py ROWS COLUMNS COMMAND...
+
+Forwards stdin to the terminal as keystrokes, and the terminal's output to stdout. SIGUSR1 shrinks
+the terminal by 4 rows and 30 columns. Exits with the command's exit code.
 """
 
 import fcntl

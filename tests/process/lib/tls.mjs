@@ -19,7 +19,7 @@ export function makeCertificate(dir, name) {
   };
 }
 
-/// The other functions of a node use these three properties.
+/// A Node that clients reach over TLS.
 export class TlsNode extends Node {
   constructor(options) {
     super(options);

@@ -1,14 +1,15 @@
-// Makes the same session tokens as a node: JWTs (RFC 7519) with HS256, signed
-// with the secret in the node's data folder.
+// Creates the same tokens as a node: JWTs (RFC 7519) with HS256, signed with the signing key in the
+// node's data directory.
 import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export const part = object => Buffer.from(JSON.stringify(object)).toString("base64url");
 
-/// The newest key. In the file, 16 bytes follow each key but the first.
+/// Returns the newest signing key. In token.key, every key except the first is followed by 16 bytes
+/// of metadata.
 export function keyOf(node) {
-  if (node.tokenKey) return node.tokenKey; // of a test that wipes the folder
+  if (node.tokenKey) return node.tokenKey; // set by tests that wipe the data directory
   const ring = readFileSync(join(node.data, "token.key"));
   return ring.length > 32 ? ring.subarray(-48, -16) : ring;
 }
@@ -26,21 +27,20 @@ export function sign(what, key, alg = "HS256") {
   return `${text}.${mac}`;
 }
 
-/// The same token as it would be `seconds` after its login.
+/// Returns a copy of the token that is backdated by `seconds`.
 export function aged(node, token, seconds) {
   const found = JSON.parse(Buffer.from(token.split(".")[1], "base64url"));
   for (const time of ["iat", "exp", "auth_time"]) if (time in found) found[time] -= seconds;
   return sign(found, keyOf(node));
 }
 
-/// A token for operators. The node must have created its secret already.
+/// Returns an operator token. The node must already have created its signing key.
 export function adminToken(node, seconds = 300) {
   const { iss, iat, exp } = claims("", seconds);
   return sign({ iss, iat, exp, role: "admin" }, keyOf(node));
 }
 
-/// A token for a registered user, without a login, which would cost a password
-/// hash.
+/// Signs a token for a registered user directly, which avoids the password hashing of a login.
 export function mint(node, user, seconds = 3600) {
   return { user, token: sign(claims(user, seconds), keyOf(node)) };
 }

@@ -1,10 +1,10 @@
-// Uploads files with tus-js-client, unchanged, and reads them back.
+// Uploads files with the stock tus-js-client, and downloads them.
 import assert from "node:assert/strict";
 import tus from "tus-js-client";
 import { longMs, within } from "./wait.mjs";
 
-/// Returns the file's id. `metadata`: { conv?, filename?, filetype? }. `options`
-/// are those of tus-js-client. An error has the `status` of the last answer.
+/// Uploads a file and returns its id. `metadata` is { conv?, filename?, filetype? }. `options` are
+/// passed to tus-js-client. An error has the `status` of the last response.
 export const upload = (node, token, bytes, metadata = {}, options = {}) =>
   within(
     2 * longMs,
@@ -24,7 +24,7 @@ export const upload = (node, token, bytes, metadata = {}, options = {}) =>
     }),
   );
 
-/// The signed address of a file, or undefined if the user may not read it.
+/// The signed URL of a file, or undefined if the user may not read it.
 export async function addressOf(node, token, id) {
   const reply = await fetch(`${node.http}/api/v1/commands`, {
     method: "POST",

@@ -1,7 +1,7 @@
 // Functions that wait for a condition, always with a time limit.
 
-/// The default limit of every wait, in ms. It is far above what anything takes,
-/// because a busy machine may stall. Only a test that fails waits so long.
+/// The default timeout of every wait, in ms. It is generous because a busy machine may stall. Only
+/// a failing test waits this long.
 export const longMs = 60000;
 
 const say = what => (typeof what === "function" ? what() : what);
@@ -12,14 +12,15 @@ export class Late extends Error {}
 /// Waits for a fixed time. Only for tests in which time itself matters.
 export const rest = ms => new Promise(resume => setTimeout(resume, ms));
 
-/// Waits until the next command gets a later time than all earlier ones. Without it,
-/// messages of different conversations may tie or swap: see `limits::lease_age_max`.
+/// Waits long enough that the next command gets a later timestamp than all earlier commands.
+/// Otherwise, messages in different conversations may have equal or reversed timestamps: see
+/// `limits::lease_age_max`.
 export const laterTimestamp = () => rest(10);
 
-/// Rejects if `promise` takes longer than `ms`. `what` describes the condition:
-/// a text, or a function that makes the text when it is needed.
+/// Rejects if `promise` takes longer than `ms`. `what` describes the condition: a string, or a
+/// function that builds the string on failure.
 export function within(ms, what, promise) {
-  // Makes few promises: the test runner tracks each one, at a high cost.
+  // Create as few promises as possible, because the test runner's tracking of promises is expensive.
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(new Late(`not within ${ms} ms: ${say(what)}`)), ms);
     Promise.resolve(promise).then(

@@ -1,11 +1,11 @@
-// Plays all web sites under .test for a node, which takes them for public ones.
-// See faults/fake_internet.c.
+// Serves fake websites for all hosts under .test, which appear public to the node. See
+// faults/fake_internet.c.
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { preload } from "./faults/preload.mjs";
 
-/// A PNG picture of one pixel.
+/// A one-pixel PNG image.
 export const pixel = Buffer.from(
   "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==",
   "base64",
@@ -24,7 +24,7 @@ export const html =
     response.writeHead(200, { "content-type": type }).end(body);
 export const redirect = location => response => response.writeHead(302, { location }).end();
 
-/// A page as news sites write them.
+/// Returns a handler for a typical news article with Open Graph tags.
 export const article = ({ title, description = "", picture = "" }) =>
   html(`<!DOCTYPE html>
 <html lang="en"><head><meta charset="utf-8"><title>${title} | The Daily Test</title>
@@ -40,7 +40,7 @@ export class WebSites {
   pages = {};
   /// { host, url, headers } of all requests.
   requests = [];
-  /// What the node's environment needs, beside `library` in LD_PRELOAD.
+  /// The environment variables for `library`, which the node preloads.
   variables = {};
   library = preload("fake_internet");
 
@@ -61,7 +61,8 @@ export class WebSites {
     return sites;
   }
 
-  /// The last part of a node's `wrap`.
+  /// The command prefix that routes a node's requests to these sites. It must come last in the
+  /// node's `wrap`.
   get wrap() {
     return [
       "env",

@@ -28,14 +28,14 @@ export function askWebhooks(node, token, method, path = "", body = undefined) {
 export class WebhookReceiver {
   #server;
 
-  secret; // of the webhook
-  events = []; // those of accepted requests, in the order of their arrival
+  secret; // the webhook's signing secret
+  events = []; // the events of accepted requests, in arrival order
   requests = []; // { id, status } of all requests
   faults = [];
-  signatures = []; // of the last request
-  /// Chooses the answer to a request.
+  signatures = []; // the signatures of the last request
+  /// Returns the HTTP status for a request.
   answer = () => 204;
-  /// For a check: (request) => its answer, a status, or a promise of either.
+  /// For a moderation webhook: (request) => a verdict, an HTTP status, or a promise of either.
   decide;
 
   static async start() {

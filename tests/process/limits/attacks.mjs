@@ -1,8 +1,8 @@
-// An attack for each row of docs/internals/entry_points.md. It gets a dozen attackers
-// and a bystander, who are all in the group `conv`. It returns
-// - `probe`: the bystander takes the same way in, and must succeed at the first try;
-// - `flood`, unless it only holds slots: what each attacker does in the meantime;
-// - `verify`, if a slow bystander would not show the fault: runs at the end.
+// One attack for each row of docs/internals/entry_points.md. An attack receives a dozen attackers
+// and a well-behaved bystander, who are all in the group `conv`, and returns:
+// - `probe`: the bystander's use of the same entry point, which must succeed on the first try
+// - `flood`: what each attacker does meanwhile; omitted if the attack only occupies slots
+// - `verify`: an optional final check, for a bug that the bystander's latency would not reveal
 import assert from "node:assert/strict";
 import { randomInt, randomUUID } from "node:crypto";
 import { readFileSync, readdirSync } from "node:fs";
@@ -32,7 +32,7 @@ async function expect(status, asked) {
 
 const register = who => expect(201, who.ask("POST", "/api/v1/register", { user: randomUUID(), password }));
 
-/// Each attacker stalls `count` requests, which together is more than their shares.
+/// Makes each attacker stall `count` requests, which in total exceeds their per-caller quotas.
 async function holdSlots(attackers, count, stall) {
   const held = await each(attackers, who => times(count, () => stall(who)));
   assert(held.some(Boolean) && !held.every(Boolean), `${held.filter(Boolean).length} are held`);
@@ -46,14 +46,15 @@ const stallUpload = (who, id) =>
     "content-type": "application/offset+octet-stream",
   });
 
-/// Each item has 2 bytes, and would become 32.
+/// Builds an incoming webhook payload in which each 2-byte list item would expand to 32 bytes.
 function makeHookBomb(items) {
   let block = { type: "rich_text_list", style: "ordered", offset: 1e18, elements: Array(items).fill(0) };
   for (let i = 0; i < 4; ++i) block = { type: "rich_text_quote", elements: [block] };
   return { attachments: [{ is_share: true, blocks: [block] }] };
 }
 
-/// Nanoseconds on a CPU of the node's threads with such a name. Other load on the machine adds none.
+/// Returns the CPU time in ns of the node's threads that match `name`. Other load on the machine
+/// does not affect it.
 function cpuOf({ pid }, name) {
   const read = (id, file) => readFileSync(`/proc/${pid}/task/${id}/${file}`, "utf8");
   return readdirSync(`/proc/${pid}/task`)
@@ -108,7 +109,7 @@ export const attacks = {
     probe: () => bystander.connect(),
   }),
 
-  // input_cost_test.mjs shows the price of each kind.
+  // input_cost_test.mjs tests the rate-limit cost of each frame type.
   "frames without a command": ({ bystander }) => ({
     flood: who =>
       each([0x89, 0x8a, 0x00], async kind => {
@@ -202,7 +203,8 @@ export const attacks = {
     const onRefusal = ({ message }) => {
       isShareUsed ||= /faster than they can be delivered/.test(message);
     };
-    // Together more than a conversation holds. The answer to `conv.list` shows that the node has read them.
+    // In total, send more commands than a conversation can queue. The response to `conv.list`
+    // proves that the node has read them.
     await each(attackers, who =>
       times(2, async () => {
         const client = await who.connect(who.token);
@@ -263,7 +265,7 @@ export const attacks = {
   async downloads({ node, attackers, bystander, conv }) {
     const id = await upload(node, bystander.token, Buffer.alloc(1 << 20), { conv });
     const { pathname } = new URL(await addressOf(node, bystander.token, id));
-    // Nobody reads these answers. They are more than the node has file workers.
+    // Start more downloads than the node has file workers, and never read the responses.
     await each(attackers, who => times(8, () => who.begin("GET", pathname).end().head));
     return { probe: () => times(5, () => expect(200, bystander.ask("GET", pathname))) };
   },
@@ -300,7 +302,7 @@ export const attacks = {
       "/silent": () => {},
       "/tea": article({ title: "Tea" }),
       "/nested": html("<b>".repeat(100_000) + "</i>".repeat(100_000)),
-      // Stays below the limit of depth, and so takes all the time for parsing.
+      // This page stays below the nesting limit, so it uses the parser's whole time budget.
       "/costly": html("<b>".repeat(500) + "</i>".repeat(100_000)),
     });
     const preview = ({ client }, path) => client.ask("link.preview", { conv, url: `http://site.test/${path}` });

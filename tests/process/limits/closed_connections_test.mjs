@@ -1,4 +1,4 @@
-// The node releases a connection when its client closes it, whatever state it is in.
+// Tests that the node releases a connection in any state when the client closes it.
 import { once } from "node:events";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -17,7 +17,7 @@ before(async () => {
 });
 after(() => node?.remove());
 
-/// Closes the socket, and waits for half as long as the node's own timeouts would take.
+/// Closes the socket, and expects the node to release it within half of the node's own timeout.
 async function expectRelease(socket, what) {
   const inode = await until(
     "the node to accept",

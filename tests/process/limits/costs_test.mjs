@@ -1,5 +1,4 @@
-// One account causes as much work as it can. Others must not have to wait for
-// it.
+// Tests that one account which causes as much work as possible does not delay other users.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -11,8 +10,8 @@ import { until } from "../lib/wait.mjs";
 
 const SIZE = 4999; // with the creator, this is limits::people_list_max
 const SECONDS = 4; // how long each attack lasts
-// ms; a machine without other work needs a twentieth of it. Without a limit, the
-// groups that the first attack wants would be more than a minute of work.
+// The latency limit in ms; an idle machine needs a twentieth of it. Without rate limiting, the
+// groups in the first attack would take more than a minute to create.
 const LONG = 10000;
 
 const crowd = new Crowd();
@@ -29,8 +28,8 @@ after(async () => {
   crowd.remove();
 });
 
-/// Two other users talk while `attack(client, goOn)` runs. Returns the longest
-/// time in ms that one of their messages took, and what was refused.
+/// Lets two other users chat while `attack(client, goOn)` runs. Returns their maximum message
+/// latency in ms, and the attack's rejections.
 async function talkBeside(what, attack) {
   const [ann, bob] = [await Client.open(node, crowd.account("ann")), await Client.open(node, crowd.account("bob"))];
   const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
@@ -64,8 +63,7 @@ async function talkBeside(what, attack) {
   return { worst, seconds, ...tried };
 }
 
-/// Sends commands without a pause, `width` at a time. Ignores the node's advice
-/// to wait after a refusal.
+/// Sends commands without a pause, `width` at a time. Ignores the node's retry delay after a rejection.
 async function flood(client, goOn, width, op, fields) {
   const tried = { done: 0, refused: 0 };
   await Promise.all(
@@ -87,9 +85,8 @@ async function flood(client, goOn, width, op, fields) {
   return tried;
 }
 
-/// Sends commands at a fixed rate, whatever the answers are. Sends them as
-/// text: to check so many names in this process would delay the other two
-/// users.
+/// Sends commands at a fixed rate, regardless of the responses. Sends raw frames, because
+/// validating so many usernames in this process would delay the other two users.
 async function create(client, goOn) {
   const members = JSON.stringify(names);
   for (let rid = 1000; goOn(); ++rid) {
@@ -106,8 +103,8 @@ async function create(client, goOn) {
 test("creating groups of thousands does not delay others", async () => {
   const { worst, seconds, done, refused } = await talkBeside(`groups of ${SIZE}`, create);
   assert(refused > 0);
-  // The limit is 4000 units of work a second, a burst of twice as many, and one
-  // command on credit.
+  // The rate limit is 4,000 cost units per second, plus a burst of 8,000, plus one command that may
+  // overdraw the budget.
   assert(done <= ((seconds + 2) * 4000) / SIZE + 1, `${done} in ${seconds} s`);
   assert(worst < LONG, `${worst} ms`);
 });
@@ -120,7 +117,7 @@ test("heavy reads do not delay others", async () => {
   assert(worst < LONG, `${worst} ms`);
 });
 
-test("the daily limit of a user's bytes counts all connections and restarts", async () => {
+test("a user's daily byte quota spans all connections and survives restarts", async () => {
   const small = await Node.start({ args: ["--user-bytes-per-day", "200K"] });
   try {
     const [eve, joe] = await small.accounts("eve", "joe");
@@ -161,7 +158,7 @@ test("the daily limit of a user's bytes counts all connections and restarts", as
     await small.stop();
     await small.up();
     c = await Client.open(small, eve);
-    // After a restart, the shard reports the limit only with the next message.
+    // After a restart, the shard reports the exhausted quota only in response to the next message.
     const [more] = await writeAll();
     assert(more <= 2, `${more}`);
     c.terminate();

@@ -1,4 +1,5 @@
-// Walks the list of docs/internals/entry_points.md with a bystander.
+// Attacks each entry point in docs/internals/entry_points.md, and checks that a well-behaved
+// bystander is still served.
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
@@ -12,7 +13,7 @@ import { signOnArgs, startProvider } from "../releases/sign_on.mjs";
 import { attacks, times } from "./attacks.mjs";
 import { Visitor, visitorArgs } from "./visitor.mjs";
 
-/// Less than the 15 s after which commands and pushes give their slots back.
+/// Less than the 15 s after which commands and push notifications time out and release their slots.
 const patienceMs = 12_000;
 
 const ways = /^\| way in .*\n.*\n((?:\|.*\n)+)/m
@@ -27,7 +28,7 @@ const ways = /^\| way in .*\n.*\n((?:\|.*\n)+)/m
     return { name, paths: paths.match(/\/[^`]*/g) ?? [], terms };
   });
 
-test("each way in has a bound, a price, a share and an attack", () => {
+test("each entry point has a size limit, a rate limit, a per-caller quota and an attack", () => {
   assert.deepEqual(
     ways.map(({ name }) => name),
     Object.keys(attacks),
@@ -39,7 +40,7 @@ test("each path of openapi.yaml and of the sources is on the list", () => {
   const inSources = readdirSync(new URL("../../../net", import.meta.url), { recursive: true })
     .filter(file => file.endsWith("pp") && !file.startsWith("outbound/"))
     .flatMap(file => readText(`net/${file}`).match(/(?<=")\/[a-z.][^"]*(?=")/g) ?? [])
-    .filter(text => text !== "/api/"); // only a part of a path
+    .filter(text => text !== "/api/"); // only a path prefix
   assert(inSources.includes("/healthz"));
   const isListed = path =>
     ways
@@ -57,7 +58,8 @@ for (const isProxied of [false, true])
 
     before(async () => {
       sites = await WebSites.start();
-      // Few files make the pool of connections small. Four threads can fill a conversation.
+      // A low open file limit keeps the connection pool small. Four threads are enough to fill a
+      // conversation's queue.
       node = await Node.start({
         ulimit: "-n 2000",
         wrap: [...(await startProvider()), ...sites.wrap],
@@ -67,7 +69,7 @@ for (const isProxied of [false, true])
     });
     after(() => node?.remove());
 
-    /// A visitor with an account, a session in `client`, and a group of their `own`.
+    /// Creates a Visitor with an account, an authenticated connection in `client`, and a group in `own`.
     async function makePerson(t, address) {
       const who = new Visitor(node, address, isProxied);
       t.after(() => who.leave());

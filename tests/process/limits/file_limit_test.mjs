@@ -1,4 +1,4 @@
-// Clients may use up all sockets, but never the files that the store needs.
+// Tests that client sockets cannot use up the file descriptors that RocksDB needs.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { readFileSync, readdirSync, rmSync } from "node:fs";
@@ -9,7 +9,7 @@ import { Node, binary, limited, run, tempDir } from "../lib/node.mjs";
 import { longMs, parallel, until, within } from "../lib/wait.mjs";
 
 const FILES = 700;
-/// With so few files, a quarter is reserved for everything but sockets.
+/// With a limit of 700 file descriptors, the node reserves a quarter for uses other than sockets.
 const SOCKETS = 525;
 
 /// The process's soft limit of open files, from /proc.
@@ -22,7 +22,7 @@ function tables(node) {
   return readdirSync(node.data, { recursive: true }).filter(name => String(name).endsWith(".sst")).length;
 }
 
-/// A TCP connection that sends nothing. `refused` is true once it has closed.
+/// A TCP connection that sends nothing. `rejected` is true once it has closed.
 async function idle(node) {
   const socket = connect(node.port, "127.0.0.1");
   socket.on("error", () => {});
@@ -53,7 +53,7 @@ describe("a node that may open 700 files", () => {
     assert.match(node.said, new RegExp(`msg=file_limit files=${FILES} connections_max=${SOCKETS} `));
   });
 
-  test("refuses sockets that would use the reserved files", async () => {
+  test("rejects sockets that would use the reserved files", async () => {
     const count = 1000;
     sockets.push(...(await parallel(Array.from({ length: count }), 50, () => idle(node))));
     const open = () => sockets.filter(s => !s.refused).length;
@@ -71,7 +71,7 @@ describe("a node that may open 700 files", () => {
   test("still writes tables and logs while all sockets are in use", async () => {
     const had = tables(node);
     const text = "x".repeat(15000);
-    // More than RocksDB keeps in memory, so it must create files.
+    // Write more than RocksDB keeps in memory, so that it has to create files.
     for (let round = 0; tables(node) <= had; ++round) {
       assert(round < 20, "no table was written");
       await a.sendMany(conv, 400, i => `${i} ${text}`);

@@ -1,4 +1,4 @@
-// Tests which input a site pays for (net/socket/input_meter.hpp).
+// Tests which input is charged to the rate limit of the client's IP prefix (net/socket/input_meter.hpp).
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { after, before, test } from "node:test";
@@ -11,7 +11,7 @@ let node,
   visitors = 0;
 
 before(async () => {
-  // A site has 30 units, which are 60 KiB, and gets half as many each second.
+  // An IP prefix has a burst of 30 cost units (60 KiB), and regains 15 units per second.
   node = await Node.start({ args: [...visitorArgs, "--connects-per-second", "5"] });
   [{ token }] = await node.accounts("ann");
 });
@@ -24,7 +24,8 @@ function visit(t, isProxied) {
 }
 
 const bearer = () => ({ authorization: `Bearer ${token}` });
-/// The user pays for this request, so asking does not change the answer.
+/// Returns whether the IP prefix is throttled. The probe is charged to the user, so it does not
+/// affect the result.
 const isThrottled = async who => (await who.ask("GET", "/api/v1/sync", undefined, bearer())).status === 429;
 const sendFrames =
   (hasHello, ...frames) =>
@@ -47,14 +48,14 @@ for (const [name, send] of Object.entries({
   "refused commands": sendFrames(true, many(0x81, '{"op":"none"}'.padEnd(60_000))),
   "empty arrays": sendFrames(true, many(0x81, "[]")),
   "unfinished messages before hello": async who => {
-    // All at first, because a site that is in debt gets no further socket.
+    // Open all sockets first, because a throttled IP prefix cannot open more.
     for (const socket of await Promise.all([1, 2, 3, 4].map(() => who.upgrade())))
       socket.write(makeFrame(0x01, " ".repeat(65_000)));
   },
   "header lines": who => who.askRaw("GET /healthz", `${"a:\r\n".repeat(1900)}\r\n`),
   "chunk framing": who => void who.askRaw("POST /hooks/x", chunked + "1\r\na\r\n".repeat(100_000)),
 }))
-  test(`a site pays for ${name}`, async t => {
+  test(`an IP prefix is charged for ${name}`, async t => {
     for (const who of [visit(t, false), visit(t, true)]) {
       assert(!(await isThrottled(who)));
       await send(who);
@@ -62,7 +63,7 @@ for (const [name, send] of Object.entries({
     }
   });
 
-test("large commands and chunked bodies cost their site nothing", async t => {
+test("large commands and chunked bodies are not charged to the IP prefix", async t => {
   const who = visit(t, false);
   const client = await who.connect(token);
   const { conv } = await client.ask("conv.create", { kind: "group", members: [] });
@@ -78,7 +79,7 @@ test("large commands and chunked bodies cost their site nothing", async t => {
   }
 });
 
-test("a large hello is served even if it must wait for its site's units", async t => {
+test("a large hello is served even if it must wait for the IP prefix's rate limit", async t => {
   const who = visit(t, true);
   await Promise.all(
     [1, 2].map(async () => {

@@ -1,5 +1,5 @@
-// The laws (docs/internals/invariants.md) for the operations that exist only over HTTP, and that
-// each of them refuses a mistyped field.
+// Tests the invariants (docs/internals/invariants.md) for HTTP-only operations, and that each
+// operation rejects a mistyped field.
 import assert from "node:assert/strict";
 import { connect } from "node:net";
 import { after, before, test } from "node:test";
@@ -48,8 +48,9 @@ const withWebhook = fields => async () => {
   return { ...fields, name };
 };
 
-/// The fields of a request for each operation, or a function that prepares them. `status` is
-/// what one node answers, if not 200. The groups repeat the declared rights on purpose.
+/// The request fields for each operation, or a function that prepares them. `status` is the HTTP
+/// status on a single node, if it is not 200. The cases are grouped by permitted caller, which
+/// deliberately duplicates the declared permissions.
 const cases = {
   anybody: {
     "registration.info": {},
@@ -64,7 +65,7 @@ const cases = {
     "reset.check": withReset(),
     "password.reset": withReset({ password }),
     "second_factor.start": { user: "root" },
-    // The next code, which stays valid while the node restarts.
+    // Use the next TOTP code, which stays valid while the node restarts.
     "second_factor.enable": () => withUser({ password: "password", secret, new_otp: codeOf(secret, 1) })(),
     "second_factor.disable": withSecondFactor,
     "second_factor.renew": withSecondFactor,
@@ -133,8 +134,8 @@ const operations = Object.entries(openapi.doc.paths).flatMap(([path, methods]) =
     })),
 );
 
-/// Returns the case's `fields` and `status`, and `send`, which takes changes to the request.
-/// Its `by` is a token, or the name of one.
+/// Returns the case's `fields` and `status`, and a function `send` that accepts overrides for the
+/// request. The override `by` is a token or the name of a token.
 async function prepare({ name, sender, path, method }) {
   const found = cases[sender][name];
   const {
@@ -155,7 +156,7 @@ async function prepare({ name, sender, path, method }) {
   return { fields, status, send };
 }
 
-/// Returns the audit lines that `act` causes. Two other lines mark their place.
+/// Returns the audit log lines that `act` causes, delimited by two marker lines.
 async function audited(act) {
   const mark = async () => {
     const user = newName();
@@ -187,7 +188,7 @@ before(async () => {
   tokens.helpdesk = await addKey(node, "helpdesk", "admin");
   operate = backEnd(node, tokens.terminal);
   shop = backEnd(node, tokens.shop);
-  tokens.root = aged(node, (await node.login("root")).token, -3600); // recent for the whole run
+  tokens.root = aged(node, (await node.login("root")).token, -3600); // counts as a recent login throughout
   tokens.member = await newToken();
   tokens.admin = await newToken({ role: "admin" });
   await shop("PUT", "conversations/a:room", { members: ["root"] });
@@ -205,7 +206,7 @@ test("each operation has a case, under the sender that it declares", () => {
   );
 });
 
-test("an unknown field, or one of another type, is refused by its name", async () => {
+test("an unknown field, or one of another type, is rejected by its name", async () => {
   for (const operation of operations) {
     const { fields, send } = await prepare(operation);
     const inBody = Object.keys(fields).filter(
@@ -227,7 +228,7 @@ test("an unknown field, or one of another type, is refused by its name", async (
   }
 });
 
-test("laws 3 and 7: only the declared senders get in, and each use leaves a line", async () => {
+test("invariants 3 and 7: only the declared callers are accepted, and each use is audited", async () => {
   for (const operation of operations.filter(({ sender }) => privileged[sender])) {
     const { name, sender, audit, effect } = operation;
     const allowed = privileged[sender];
@@ -250,19 +251,19 @@ test("laws 3 and 7: only the declared senders get in, and each use leaves a line
   }
 });
 
-test("law 3: an operator whose login is old can only read", async () => {
+test("invariant 3: an operator whose login is old can only read", async () => {
   const by = aged(node, tokens.root, 7200);
   for (const operation of operations.filter(({ sender }) => privileged[sender])) {
     const { fields, send } = await prepare(operation);
     const { body } = await send({ by });
     assert.equal(body.reason === "login_too_old", operation.effect !== "reads", operation.name);
     if (operation.path.startsWith("webhooks/"))
-      // the number of webhooks is limited
+      // Delete the webhook again, because their number is limited.
       await call(node, tokens.terminal, "DELETE", `webhooks/${fields.name}`);
   }
 });
 
-test("law 3: a user's operation needs a login, and no key does instead", async () => {
+test("invariant 3: a user's operation needs a session, and an API key is not accepted", async () => {
   for (const operation of operations.filter(({ sender }) => sender === "user")) {
     const { send } = await prepare(operation);
     for (const [by, status] of [
@@ -274,7 +275,7 @@ test("law 3: a user's operation needs a login, and no key does instead", async (
   }
 });
 
-test("law 4: the requests of one connection take effect in their order", async () => {
+test("invariant 4: the requests of one connection take effect in their order", async () => {
   const request = (line, body = "", header = "") =>
     `${line} HTTP/1.1\r\nHost: h\r\n${header}` +
     `Authorization: Bearer ${tokens.terminal}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
@@ -290,7 +291,7 @@ test("law 4: the requests of one connection take effect in their order", async (
   assert.deepEqual(text.match(/(?<=HTTP\/1.1 )\d+/g), ["200", "200", "404"]);
 });
 
-test("law 5: sending an operation twice stores the same as sending it once", async () => {
+test("invariant 5: sending an operation twice stores the same as sending it once", async () => {
   const state = async ignored =>
     JSON.stringify(
       await Promise.all([
@@ -299,18 +300,18 @@ test("law 5: sending an operation twice stores the same as sending it once", asy
       ]),
       (key, value) => (["used", "caught_up", "error", ignored].includes(key) ? undefined : value),
     );
-  // A purge takes seconds, and the test of law 7 has sent two.
+  // Skip `purge`, which takes seconds, and which the test of invariant 7 has already sent twice.
   for (const operation of operations.filter(({ name }) => name !== "purge")) {
     const { send, status } = await prepare(operation);
     assert.equal((await send()).status, status, operation.name);
-    const ignored = operation.name.endsWith(".rotate") && "old_secrets"; // each rotation adds one
+    const ignored = operation.name.endsWith(".rotate") && "old_secrets"; // each rotation adds a secret
     const once = await state(ignored);
     assert((await send()).status < 500, operation.name);
     assert.equal(await state(ignored), once, operation.name);
   }
 });
 
-test("law 1: the largest answer, that with all webhooks, is bounded", async () => {
+test("invariant 1: the largest response, the list of all webhooks, is bounded", async () => {
   const largest = {
     url: url.padEnd(1024, "x"),
     conversations: Array.from({ length: 100 }, (_, i) => `a:${i}`.padEnd(64, "x")),
@@ -326,7 +327,7 @@ test("law 1: the largest answer, that with all webhooks, is bounded", async () =
   for (const name of names) await shop("DELETE", `webhooks/${name}`);
 });
 
-test("law 6: whatever takes access or data away works on a full disk", async () => {
+test("invariant 6: whatever takes access or data away works on a full disk", async () => {
   const requests = [];
   for (const operation of operations.filter(({ effect }) => ["takes_away", "reads"].includes(effect)))
     requests.push({ ...operation, ...(await prepare(operation)) });
@@ -335,7 +336,7 @@ test("law 6: whatever takes access or data away works on a full disk", async () 
   for (const { name, send, status } of requests) assert.equal((await send()).status, status, name);
 });
 
-test("law 2: exactly the operations that declare it cost a login", async () => {
+test("invariant 2: exactly the operations that declare it count against the login rate limit", async () => {
   await restart(["--logins-per-minute", "1", "--unlimited-address", "192.0.2.1"]);
   const isLimited = async ({ method, path }) =>
     (await call(node, "", method, path.replace(/\{\w+\}/g, "1"))).status === 429;

@@ -1,6 +1,5 @@
-// The two laws about size (docs/internals/invariants.md), for every command and with
-// the worst data that the limits allow: a command costs what it causes, and its
-// answer is bounded.
+// Tests invariants 1 and 2 (docs/internals/invariants.md) for every command, with worst-case data:
+// the response size is bounded, and the rate-limit cost reflects the work done.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
@@ -11,7 +10,7 @@ import { commandNamed, commands, forgetful, outcome, poll } from "../lib/command
 import { Node } from "../lib/node.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-const GROUPS = 2100; // with their `data`, more than a link takes at once
+const GROUPS = 2100; // with their `data`, too large for one cluster link message
 const args = ["--push-private", "--user-commands-per-second", "0", "--commands-per-second", "0"];
 const range = (length, make) => Array.from({ length }, (_, i) => make(i));
 const data = { x: "x".repeat(4088) };
@@ -32,7 +31,7 @@ async function connect(to) {
   );
 }
 
-/// The largest group, of which the whale is one of the owners.
+/// Creates the largest group, with the heavy user `whale` as one of its owners.
 async function newHall() {
   const { conv } = await whale.ask("conv.create", {
     kind: "group",
@@ -89,7 +88,7 @@ before(async () => {
 });
 after(() => cluster.remove());
 
-/// Makes a scene in which the command has as much to do as it can.
+/// Creates the test data that maximises the command's work.
 async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo, effect, site }) {
   const conv = op === "conv.delete" ? await newHall() : hub;
   const scene = {
@@ -125,17 +124,17 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
         }),
     );
   if (op === "msg.pin") {
-    // makes room for one
+    // Unpin a message to make space for a new pin.
     const {
       messages: [{ seq }],
     } = await whale.ask("conv.pins", { conv });
     await whale.ask(op, { conv, seq, on: false });
   }
   if (needsLink)
-    // by another owner, so that it outlasts the whale's leaving
+    // Another owner creates the link, so that it stays valid after `whale` leaves.
     scene.link = await shop.ask("invite.create", { conv, as: crowd[0] });
   if (needsHook) scene.hook = await shop.ask("hook.create", { conv, name: "Old" });
-  if (op === "conv.mute") scene.members = [crowd[1]]; // the others must still react
+  if (op === "conv.mute") scene.members = [crowd[1]]; // other members must still be able to react
   if (needsFile) scene.file = (await whale.ask("file.begin", { conv, size: 1 })).id;
   if (undo) await run(commandNamed(undo), scene);
   whale.events = [];
@@ -143,7 +142,7 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
 }
 prepare.count = 0;
 
-/// Returns all that the client gets for the command.
+/// Runs the command, and returns everything that the client receives for it.
 async function run({ op, fields, sender }, scene, at = node) {
   if (op !== "hello") return (sender === "everybody" ? whale : shop).ask(op, fields(scene));
   const client = await Client.open(at, { user: "whale", ...fields(scene) });
@@ -151,12 +150,12 @@ async function run({ op, fields, sender }, scene, at = node) {
   return client.session;
 }
 
-// -- law 2 --------------------------------------------------------------------
+// -- invariant 2 --------------------------------------------------------------
 
 const counters = ["work_units", "rows_read", "rows_written", "row_bytes_read", "row_bytes_written"];
 
-/// The node's counters, when the outbox and the presence have finished. Background
-/// work pauses between its steps, so only more `polls` show that it has ended too.
+/// Returns the node's counters once outbox and presence work has finished. Other background work
+/// pauses between steps, so detecting its end needs a higher `polls`.
 async function atRest(polls = 2) {
   let quiet = { since: Date.now(), counts: await node.counters(...counters), polls: 0 };
   return until(
@@ -178,13 +177,13 @@ const idleRowsPerMs = 1;
 const idleRows = 200;
 const idleBytes = 64 << 10;
 
-/// What one unit may cause at most: about four times what it stands for
-/// (model/frames/cost.hpp).
+/// The maximum rows and bytes, read and written, per rate-limit cost unit: about four times the
+/// nominal values in model/frames/cost.hpp.
 const perUnit = [64, 16, 128 << 10, 64 << 10];
 
 for (const command of commands)
-  test(`law 2: ${command.name} costs what it causes`, async t => {
-    // Late work of an earlier command may fall into one count, but not into all.
+  test(`invariant 2: ${command.name} is charged for the work that it causes`, async t => {
+    // Measure up to three times, because delayed work from an earlier command may distort a measurement.
     let seen;
     for (const polls of [2, 10, 25]) {
       const scene = await prepare(command);
@@ -198,7 +197,7 @@ for (const command of commands)
     assert.fail(seen);
   });
 
-test("law 2: a client that hangs up pays for its command all the same", async () => {
+test("invariant 2: a client that disconnects is still charged for its command", async () => {
   const { op, fields } = commandNamed("push.register");
   const client = await Client.open(node, { user: "whale", token: tokens.whale });
   await whale.ask("push.unregister", { device: fields({}).device });
@@ -208,7 +207,7 @@ test("law 2: a client that hangs up pays for its command all the same", async ()
   await until("the price", async () => (await node.counters("work_units"))[0] - before >= GROUPS);
 });
 
-test("law 2: strangers cannot fill a user's list of conversations", async () => {
+test("invariant 2: unrelated users cannot fill a user's list of conversations", async () => {
   const create = as => outcome(shop.ask("conv.create", { as, kind: "group", members: ["u4799"] }));
   const senders = await parallel(
     range(4, () => "shop"),
@@ -220,12 +219,12 @@ test("law 2: strangers cannot fill a user's list of conversations", async () => 
   );
   senders.forEach(one => one.terminate());
   const made = answers.filter(({ error }) => error !== "too_large").length;
-  // The node may forget the pending ones once, so the exact share is 556.
+  // The exact quota is 556, but the node may lose count of the pending conversations once.
   assert(made >= 540 && made < 1000, `${made}`);
   for (const as of ["u4701", "u4799"]) assert((await create(as)).conv, as);
 });
 
-test("law 2: beyond the daily limit, no command stores more and more", async () => {
+test("invariant 2: over the daily quota, no command keeps storing more data", async () => {
   const small = await Node.start({ args: [...args, "--user-bytes-per-day", "128K"] });
   try {
     const [account] = await small.accounts("eve", "bob", "joe");
@@ -240,7 +239,7 @@ test("law 2: beyond the daily limit, no command stores more and more", async () 
       for (const make of takesAway ? [fields, takesAway] : [fields]) {
         const ask = () => outcome(eve.ask(op, make(scenes[i])));
         if ((await ask()).error) continue;
-        // The first one may have left work in the outbox.
+        // The first command may have left work in the outbox.
         await until(
           `${name} to write no more rows`,
           async () => {
@@ -256,10 +255,10 @@ test("law 2: beyond the daily limit, no command stores more and more", async () 
   }
 });
 
-// -- law 1 --------------------------------------------------------------------
+// -- invariant 1 --------------------------------------------------------------
 
-test("law 1: no answer is larger than 1 MiB, and none cuts a link", async () => {
-  // Without room it takes no replica, so all answers cross the link.
+test("invariant 1: no response exceeds 1 MiB or breaks a cluster link", async () => {
+  // A node without free space gets no replicas, so all its responses cross the cluster link.
   const other = await cluster.launch({ args: [...args, "--min-free", "1000T"] });
   await cluster.ready();
   await connect(other);

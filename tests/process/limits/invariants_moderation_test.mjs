@@ -1,5 +1,6 @@
-// A sanction holds whichever way the person takes. Each sanction meets every declared command, and the ways
-// in that are no commands. A way that is not listed as harmless must leave the conversation as it was.
+// Tests that a user cannot bypass a moderation action such as a ban, a timeout or a block. Each
+// action is tested against every declared command and every other entry point. An attempt that is
+// not listed as harmless must leave the conversation unchanged.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
@@ -30,7 +31,8 @@ const block = ({ host, user }) => shop.ask("block.add", { as: host, user });
 const leave = ({ conv, client }) => client.ask("conv.leave", { conv });
 const join = ({ conv, client }) => client.ask("conv.join", { conv });
 
-/// The person begins as an owner, with a hook, a link, an upload and a message.
+/// The moderation actions. The affected user starts as an owner, with an incoming webhook, an
+/// invite link, an upload and a message.
 const sanctions = {
   removed: [remove],
   "removed after leaving": [leave, remove],
@@ -41,9 +43,11 @@ const sanctions = {
   blocked: [block],
 };
 
-/// These end something of the person's own, and cannot be repeated.
+/// Commands that stay allowed, because they only end the user's own membership or message, and
+/// cannot be repeated.
 const mayChange = ["conv.leave", "msg.delete", "msg.close"];
-/// These store nothing that the members see, or find the person in the group already.
+/// Commands that stay allowed, because they store nothing that members see, or do nothing for an
+/// existing member.
 const mayStore = ["conv.create", "conv.draft", "conv.join", "msg.report"];
 
 const ways = [
@@ -98,7 +102,7 @@ async function createScene(isDirect, { needsStream = false, needsFile } = {}) {
   return { conv, user, host, token, client, seq, file, hook, ownLink, link, members: ["friend"], strangers: ["guest"] };
 }
 
-/// Tries the ways one after the other in one scene, which has what the first one needs.
+/// Runs the attempts in `list` sequentially on shared test data, which is set up for the first attempt.
 async function tryWays(steps, list) {
   const scene = await createScene(steps.includes(block), list[0]);
   const { conv, client } = scene;
@@ -115,13 +119,14 @@ async function tryWays(steps, list) {
   await client.close();
 }
 
-/// A revoked link, for example, would make a later way fail for the wrong reason.
+/// Whether an attempt needs its own test data. For example, revoking a shared link would make a
+/// later attempt fail for the wrong reason.
 const needsOwnScene = ({ effect, needsStream, needsFile }) => effect === "takes away" || needsStream || needsFile;
 
-describe("no way leads around a sanction", { concurrency: 2 }, () => {
+describe("no entry point bypasses a moderation action", { concurrency: 2 }, () => {
   for (const [name, steps] of Object.entries(sanctions))
     test(name, async () => {
-      // Whoever may only read may still vote (decision 0121).
+      // A read-only member may still vote (decision 0121).
       const barred = ways.filter(({ op }) => op !== "msg.act" || !steps.includes(silence));
       await tryWays(
         steps,
@@ -131,7 +136,7 @@ describe("no way leads around a sanction", { concurrency: 2 }, () => {
     });
 });
 
-test("an admin lets a removed member in, and a refusal uses up no link", async () => {
+test("an admin can re-add a removed member, and a rejected join does not use up an invite link", async () => {
   const scene = await createScene(false);
   const { conv, user, host, client } = scene;
   const { code } = await shop.ask("invite.create", { conv, max_uses: 1 });
@@ -150,7 +155,7 @@ test("neither its id nor a link leads into an emptied group", async () => {
   assert.equal(await shop.refusal("invite.accept", { as: "guest", code: link.code }), "forbidden");
 });
 
-test("a report names the creator of a hook, also of a revoked one", async () => {
+test("a report names the creator of an incoming webhook, also of a revoked one", async () => {
   const { conv, user, client, hook } = await createScene(false);
   await post(hook);
   await client.ask("hook.revoke", { conv, id: hook.id });
@@ -159,7 +164,7 @@ test("a report names the creator of a hook, also of a revoked one", async () => 
   assert.equal(reports.find(report => report.conv === conv).message.hook_creator, user);
 });
 
-test("without the right send, a member can come back only once a day", async () => {
+test("without the send permission, a member can rejoin only once a day", async () => {
   for (const op of ["user.put", "conv.put"]) {
     const [as, conv] = [await newUser(), `a:${count}`];
     await shop.ask("conv.put", { conv, open: true, public: true, members: [as] });
@@ -173,7 +178,7 @@ test("without the right send, a member can come back only once a day", async () 
   }
 });
 
-test("a muted admin revokes only their own hooks and links", async () => {
+test("a timed-out admin can revoke only their own incoming webhooks and links", async () => {
   const scene = await createScene(false);
   const { conv, host, client, hook, link, ownLink } = scene;
   const { id } = await shop.ask("hook.create", { as: host, conv, name: "Other" });

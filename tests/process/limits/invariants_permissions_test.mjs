@@ -1,4 +1,5 @@
-// Laws 3, 5, 6 and 7 for each named right of docs/reference/permissions.md.
+// Tests invariants 3, 5, 6 and 7 (docs/internals/invariants.md) for each named permission in
+// docs/reference/permissions.md.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
@@ -27,7 +28,8 @@ before(async () => {
 });
 after(() => node?.remove());
 
-/// A connected admin of a new group, with the fields of `op` that need `right`.
+/// Creates a group and a connected admin of it, and the fields with which `op` requires the
+/// permission `right`.
 async function newScene(right, op) {
   const user = `user-${++count}`;
   const conv = `a:${user}`;
@@ -90,7 +92,7 @@ async function newScene(right, op) {
 }
 
 for (const { name, isPersonal, ops } of rights)
-  test(`law 3: the commands of \`${name}\` need that right, and no other`, async () => {
+  test(`invariant 3: the commands of \`${name}\` need that permission, and no other`, async () => {
     for (const op of ops) {
       const { user, conv, client, fields } = await newScene(name, op);
       const tries = [
@@ -116,13 +118,13 @@ for (const { name, isPersonal, ops } of rights)
         rights: Object.fromEntries(rights.map(one => [one.name, !others.includes(one)])),
       });
       if (!isPersonal) assert((await client.ask("conv.info", { conv })).rights.includes(name));
-      // A back end's token is no login, so it cannot remove its account.
+      // A token issued by a backend is not a login, so it cannot delete its own account.
       await tries[op === "account.remove" ? 1 : 0]();
       await client.close();
     }
   });
 
-test("the table has every right, and a wrong patch is refused", async () => {
+test("the table has every permission, and a wrong patch is rejected", async () => {
   const client = await Client.connect(node);
   assert.deepEqual(
     (await client.ask("hello", { token: key })).rights,
@@ -141,7 +143,7 @@ test("`invite: false` stops the links that exist", async () => {
   }
 });
 
-test("laws 5, 6 and 7: a right is taken on a full disk, once, with a line in the log", async () => {
+test("invariants 5, 6 and 7: revoking a permission works on a full disk, is idempotent, and is audited", async () => {
   const { user, conv } = await newScene("pin", "msg.pin");
   await node.stop();
   node.args = ["--min-free", "1000T"];

@@ -1,4 +1,4 @@
-// The seven laws (docs/internals/invariants.md) for the commands that remove a person.
+// Tests the seven invariants (docs/internals/invariants.md) for the commands that delete an account.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
@@ -33,7 +33,7 @@ const remove = ({ op, fields, sender }, user) =>
   shop.ask(op, { ...fields({ user }), as: sender === "everybody" ? user : undefined });
 
 for (const command of removals)
-  test(`laws 1, 2, 4 and 5: ${command.op} is paid for, keeps its order and works once`, async () => {
+  test(`invariants 1, 2, 4 and 5: ${command.op} is charged, ordered and idempotent`, async () => {
     const user = await newUser();
     const counters = () => node.counters("work_units", "rows_written");
     const earlier = await counters();
@@ -48,7 +48,7 @@ for (const command of removals)
     assert.deepEqual(await shop.ask("user.info", { user }), row);
   });
 
-test("laws 3 and 7: members remove only themselves, and a privilege leaves a line", async () => {
+test("invariants 3 and 7: members can delete only their own account, and privileged use is audited", async () => {
   const from = node.said.length;
   const expected = [];
   for (const { op, fields, sender } of removals)
@@ -71,11 +71,11 @@ test("laws 3 and 7: members remove only themselves, and a privilege leaves a lin
     ),
     expected,
   );
-  for (const { op, fields } of removals) // a key is removed in another way
+  for (const { op, fields } of removals) // these commands do not delete an API key's user
     assert.equal(await shop.refusal(op, fields({ user: "shop" })), "forbidden");
 });
 
-test("law 3: only a recent login lets people remove themselves", async () => {
+test("invariant 3: deleting one's own account needs a recent login", async () => {
   const messages = "erase";
   await node.register("ann");
   const old = loginOf("ann", 121);
@@ -91,7 +91,7 @@ test("law 3: only a recent login lets people remove themselves", async () => {
   assert((await ann.ask("account.remove", { messages })).removal);
 });
 
-test("law 3: people who erase themselves do not close the reports about them", async () => {
+test("invariant 3: users who erase themselves do not close the reports about them", async () => {
   const [rude, hurt, conv] = [await newUser(), await newUser(), "a:quarrel"];
   await shop.ask("conv.put", { conv, members: [rude, hurt] });
   const { seq } = await shop.send(conv, "insult", { as: rude });
@@ -102,7 +102,7 @@ test("law 3: people who erase themselves do not close the reports about them", a
   assert.match(JSON.stringify(await shop.ask("report.list")), /insult/);
 });
 
-test("law 6: a removal works, and ends, on a full disk", async () => {
+test("invariant 6: an account deletion completes on a full disk", async () => {
   const users = await Promise.all(removals.map(() => newUser()));
   const { conv } = await shop.ask("conv.create", { as: users[0], kind: "group", members: [...users, await newUser()] });
   for (const as of users) await shop.send(conv, "hi", { as });

@@ -1,5 +1,6 @@
-// The laws that hold for every command (docs/internals/invariants.md): rights, order,
-// repeats, a full disk and the audit log. invariants_load_test.mjs has the first two.
+// Tests invariants 3 to 7 (docs/internals/invariants.md) for every command: permissions, ordering,
+// idempotency, behaviour on a full disk, and auditing. invariants_load_test.mjs tests invariants 1
+// and 2.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
@@ -19,8 +20,8 @@ const args = [
   "--commands-per-second",
   "0",
 ];
-/// Users who are named after what they are in each scene. `root` is an admin of
-/// the server and in no group.
+/// Each user is named after their role in the test group. `stranger` is a non-member, and `root` is
+/// a server admin who is in no group.
 const people = ["stranger", "member", "author", "admin", "owner", "root"];
 
 let node, shop;
@@ -47,11 +48,11 @@ before(async () => {
 });
 after(() => node?.remove());
 
-/// Size does not matter to these laws, and they need thousands of scenes.
+/// Use a minimal poll, because size is irrelevant here and the tests create thousands of groups.
 const actions = [{ id: poll.actions[0].id, label: "Tea" }];
 
-/// A new group whose message is by `author`. It has an admin and plain members
-/// only `withAllRanks`, because each member is a write to another shard.
+/// Creates a group with a message by `author`. Adds an admin and ordinary members only if
+/// `withAllRanks` is set, because each member costs a write to another shard.
 async function newGroup({ open = false, author = "author", stream, withAllRanks = true }) {
   const { conv } = await shop.ask("conv.create", {
     kind: "group",
@@ -67,15 +68,16 @@ async function newGroup({ open = false, author = "author", stream, withAllRanks 
   return { conv, seq };
 }
 
-/// A new scene for lib/commands.mjs. `group` has the options of its group, or is
-/// false for none.
+/// Creates a scene: the test data for a case in lib/commands.mjs. `group` has the options for
+/// `newGroup`, or is false for no group.
 async function newScene(group = {}) {
   const user = `user-${++count}`;
   const [made] = await Promise.all([group && newGroup(group), shop.ask("user.put", { user, restricted: false })]);
   return { ...made, user, members: ["victim"], strangers: ["guest"], cid: "c1" };
 }
 
-/// Gives the scene a hook, or an invite link by `as`, if one of the commands needs it.
+/// Adds an incoming webhook, or an invite link created by `as`, to the scene if a command in `list`
+/// needs it.
 async function withLink(scene, list, as = "owner") {
   if (list.some(({ needsHook }) => needsHook))
     scene = { ...scene, hook: await shop.ask("hook.create", { conv: scene.conv, name: "Old" }) };
@@ -84,13 +86,13 @@ async function withLink(scene, list, as = "owner") {
   return { ...scene, link: await shop.ask("invite.create", { conv: scene.conv, as }) };
 }
 
-/// Gives the scene an upload of this sender, if one of the commands needs it.
+/// Adds a file uploaded by this sender to the scene if a command in `list` needs it.
 async function withFile(scene, list, { by, as }) {
   if (!list.some(({ needsFile }) => needsFile)) return scene;
   return { ...scene, file: (await clients[by].ask("file.begin", { size: 1, type: "image/png", as })).id };
 }
 
-// -- laws 3 and 7 -------------------------------------------------------------
+// -- invariants 3 and 7 -------------------------------------------------------
 
 const senders = [
   ...people.map(who => ({ by: who, who })),
@@ -102,7 +104,7 @@ const senders = [
 const roleAllows = ({ sender }, who) =>
   sender === "everybody" || who === "shop" || (who === "root" && sender === "admins, services");
 
-/// The error that the table of rights demands, or undefined.
+/// Returns the error code that the permissions table requires, or undefined if the command is allowed.
 function refusal(command, { as, who }, open) {
   if (as && command.site === "session") return "bad_request";
   if (command.op === "hello") return "already_hello";
@@ -127,7 +129,7 @@ function refusal(command, { as, who }, open) {
 /// How many lines the command must leave in the audit log.
 function linesFor(command, { by, as, who }, open) {
   if (as ? command.site === "session" : !roleAllows(command, who)) return 0;
-  if (command.op === "report.count") return 0; // it reads nobody's data
+  if (command.op === "report.count") return 0; // reads no user's data
   const isAboutOthersLinks = ["invite.list", "invite.revoke"].includes(command.op);
   const needsRole = isAboutOthersLinks || (command.rank !== "" && !(command.op === "conv.join" && open));
   if (by !== "shop") return who === "root" && (needsRole || command.sender !== "everybody") ? 1 : 0;
@@ -136,8 +138,8 @@ function linesFor(command, { by, as, who }, open) {
   return (actsForUser || (command.audit === "logged" && !isOwn) ? 1 : 0) + (who === "root" && needsRole ? 1 : 0);
 }
 
-/// Returns the audit lines that `act` causes. The log may arrive later than an
-/// answer, so a line before and one after them mark their place.
+/// Returns the audit log lines that `act` causes. Log output may lag behind responses, so two
+/// marker lines delimit them.
 async function audited(act) {
   const mark = async () => {
     const user = `mark-${++count}`;
@@ -156,38 +158,33 @@ async function audited(act) {
 }
 
 for (const command of commands)
-  test(
-    `laws 3 and 7: ${command.name} has the rights of the table, and each use ` + "of a privilege leaves a line",
-    async () => {
-      for (const open of command.rank.includes("open") ? [false, true] : [false]) {
-        const scenes = await parallel(senders, 8, async sender =>
-          withFile(await withLink(await newScene({ open, stream: command.needsStream }), [command]), [command], sender),
-        );
-        const lines = await audited(() =>
-          parallel([...senders.keys()], 4, async i => {
-            const { by, as } = senders[i];
-            const { error } = await outcome(
-              clients[by].ask(command.op, {
-                ...command.fields({ ...scenes[i], token: tokens[by], cid: undefined }),
-                as,
-              }),
-            );
-            assert.equal(error, refusal(command, senders[i], open), `${by} as ${as}`);
-          }),
-        );
-        for (const [i, { by, as }] of senders.entries()) {
-          const own = lines.filter(
-            line => line.startsWith(`msg=audit by=${by} `) && / as=(\S+)/.exec(line)?.[1] === as,
+  test(`invariants 3 and 7: ${command.name} follows the permissions table, and privileged use is audited`, async () => {
+    for (const open of command.rank.includes("open") ? [false, true] : [false]) {
+      const scenes = await parallel(senders, 8, async sender =>
+        withFile(await withLink(await newScene({ open, stream: command.needsStream }), [command]), [command], sender),
+      );
+      const lines = await audited(() =>
+        parallel([...senders.keys()], 4, async i => {
+          const { by, as } = senders[i];
+          const { error } = await outcome(
+            clients[by].ask(command.op, {
+              ...command.fields({ ...scenes[i], token: tokens[by], cid: undefined }),
+              as,
+            }),
           );
-          assert.equal(own.length, linesFor(command, senders[i], open), `${by} as ${as}`);
-          const { conv, user } = command.fields(scenes[i]);
-          for (const line of own) assert(line.includes(` op=${command.op}`) && line.includes(conv ?? user ?? ""), line);
-        }
+          assert.equal(error, refusal(command, senders[i], open), `${by} as ${as}`);
+        }),
+      );
+      for (const [i, { by, as }] of senders.entries()) {
+        const own = lines.filter(line => line.startsWith(`msg=audit by=${by} `) && / as=(\S+)/.exec(line)?.[1] === as);
+        assert.equal(own.length, linesFor(command, senders[i], open), `${by} as ${as}`);
+        const { conv, user } = command.fields(scenes[i]);
+        for (const line of own) assert(line.includes(` op=${command.op}`) && line.includes(conv ?? user ?? ""), line);
       }
-    },
-  );
+    }
+  });
 
-test("law 3: an admin can do nothing in a direct conversation of others", async () => {
+test("invariant 3: an admin can do nothing in a direct conversation of others", async () => {
   const { conv } = await clients.author.ask("conv.create", { kind: "direct", members: ["member"] });
   const { seq } = await clients.author.send(conv, "secret");
   const scene = { conv, seq, members: ["member"], strangers: ["root"] };
@@ -195,7 +192,7 @@ test("law 3: an admin can do nothing in a direct conversation of others", async 
   await until("the index", async () => (await search({ by: "member" })).length > 0);
   for (const sender of [{ by: "root" }, { by: "helpdesk" }, { by: "shop", as: "root" }]) {
     assert.deepEqual(await search(sender), []);
-    // These answer the same whether there is such a conversation or not.
+    // The excluded commands respond identically whether or not the conversation exists.
     await parallel(
       commands.filter(
         ({ op, fields }) => fields(scene).conv && !["report.close", "msg.search", "link.preview"].includes(op),
@@ -211,7 +208,7 @@ test("law 3: an admin can do nothing in a direct conversation of others", async 
   }
 });
 
-test("law 3: only a service has a way to become somebody else", async () => {
+test("invariant 3: only a service can act as another user", async () => {
   const { conv, user } = await newScene();
   const ways = [
     ["user.put", { user, password_hash: "" }],
@@ -230,7 +227,7 @@ test("law 3: only a service has a way to become somebody else", async () => {
   assert.equal(await shop.refusal("conv.list", { as: user }), "forbidden");
 });
 
-test("laws 3 and 7: keys, webhooks and backups are not for admins, and leave a line", async () => {
+test("invariants 3 and 7: API keys, webhooks and backups are closed to admins, and are audited", async () => {
   const hook = { url: "http://127.0.0.1:9/secret-path" };
   for (const [method, path, body, line] of [
     ["POST", "admin/keys", { name: "crm" }, "key.add key=crm new_role=service"],
@@ -258,9 +255,9 @@ test("laws 3 and 7: keys, webhooks and backups are not for admins, and leave a l
   assert.equal(forUser.status, 403);
 });
 
-// -- laws 4 and 5 -------------------------------------------------------------
+// -- invariants 4 and 5 -------------------------------------------------------
 
-/// Leaves out what differs between two scenes with the same history.
+/// Masks the values that differ between two runs of the same commands.
 const comparable = (value, { conv = "CONV", user }) =>
   JSON.parse(
     JSON.stringify(value, (key, part) =>
@@ -273,9 +270,8 @@ const comparable = (value, { conv = "CONV", user }) =>
       .replace(/g:\w{20,}/g, "NEW"),
   );
 
-/// Runs the commands in a new scene, in one frame or one after the other.
-/// Returns their answers, how many different `id`s those have, and all that is
-/// stored afterwards.
+/// Runs the commands on fresh test data, in one frame or sequentially. Returns the responses, the
+/// number of distinct `id`s in them, and the stored state afterwards.
 async function play(list, { together }) {
   const isAboutUser = list[0].site.endsWith("user") || list[0].op === "conv.create";
   const by = isAboutUser || list.some(({ sender }) => sender !== "everybody") ? "shop" : "owner";
@@ -285,7 +281,8 @@ async function play(list, { together }) {
     token: tokens[by],
     ...(await newScene(needsGroup && { open: true, author: by, stream, withAllRanks: false })),
   };
-  // Later commands may overtake a mark that still has to rise (decision 0098).
+  // Advance the read position first, because later commands may overtake a receipt that advances it
+  // (decision 0098).
   if (["mark.read", "mark.delivered"].includes(list[0].op) && by === "owner")
     await clients.owner.ask("mark.read", { conv: plain.conv, seq: plain.seq });
   const uploader = { by, as: isAboutUser ? plain.user : undefined };
@@ -309,7 +306,7 @@ async function play(list, { together }) {
           .map(answer => answer.catch(error => (error instanceof Refused ? error.code : Promise.reject(error)))),
       )),
     );
-  // Over HTTP, because one connection has only four pages at a time.
+  // Use HTTP, because a WebSocket connection allows only four paginated reads in flight.
   const { status, text } = await exchange(`${node.http}/api/v1/commands`, {
     method: "POST",
     headers: { authorization: `Bearer ${tokens.shop}` },
@@ -340,9 +337,10 @@ const subjects = [
 
 for (const group of subjects)
   for (const first of group)
-    test(`law 4: ${first.name} takes effect before the next command of its frame`, async () => {
+    test(`invariant 4: ${first.name} takes effect before the next command of its frame`, async () => {
       forgetEvents();
-      // Two reads change nothing. Two scenes at a time have four pages at most.
+      // Skip pairs of reads, which change nothing. Two parallel runs stay within the limit of four
+      // paginated reads in flight.
       await parallel(
         group.filter(next => first.effect !== "reads" || next.effect !== "reads"),
         2,
@@ -353,7 +351,7 @@ for (const group of subjects)
       );
     });
 
-test("law 4: a message may follow the command that creates its conversation", async () => {
+test("invariant 4: a message may follow the command that creates its conversation", async () => {
   const answers = await Promise.all([
     clients.admin.ask("conv.create", { kind: "direct", members: ["owner"] }),
     clients.admin.send("d:admin:owner", "hi"),
@@ -366,7 +364,7 @@ test("law 4: a message may follow the command that creates its conversation", as
   );
 });
 
-test("laws 3 and 4: `as` has the rights that earlier commands of the frame leave", async () => {
+test("invariants 3 and 4: `as` uses the permissions that result from earlier commands in the frame", async () => {
   for (const [change, undo] of [
     [{ role: "member" }, { role: "admin" }],
     [{ disabled: true }, { disabled: false }],
@@ -387,7 +385,7 @@ test("laws 3 and 4: `as` has the rights that earlier commands of the frame leave
   }
 });
 
-test("law 7: the line about a push device says where pushes go", async () => {
+test("invariant 7: the audit line for a push device includes its destination", async () => {
   assert.deepEqual(
     await audited(() =>
       shop.ask("push.register", {
@@ -403,27 +401,27 @@ test("law 7: the line about a push device says where pushes go", async () => {
   await shop.ask("push.unregister", { as: "guest", device: "spy" });
 });
 
-test("law 5: sending a command twice stores the same as sending it once", async () => {
+test("invariant 5: sending a command twice stores the same as sending it once", async () => {
   forgetEvents();
   await parallel(
     commands.filter(one => !one.cannotRepeat),
     1,
     async command => {
-      // One after the other: a session takes only one `token.renew` at a time.
+      // Send sequentially, because a connection accepts only one `token.renew` at a time.
       const once = await play([command], { together: false });
       const twice = await play([command, command], { together: false });
       assert.deepEqual(twice.state, once.state, command.name);
       assert.equal(twice.idCount, once.idCount, command.name);
       if (command.op !== "conv.leave")
-        // which finds nothing any more
+        // A second `conv.leave` fails, because the user is no longer a member.
         assert.equal(typeof twice.answers[1], "object", command.name);
     },
   );
 });
 
-// -- law 6 --------------------------------------------------------------------
+// -- invariant 6 --------------------------------------------------------------
 
-test("law 6: whatever takes access or data away works on a full disk", async () => {
+test("invariant 6: whatever takes access or data away works on a full disk", async () => {
   const sender = ({ sender }) => (sender === "everybody" ? clients.owner : shop);
   const scenes = await parallel(commands, 4, async command => {
     const scene = await withLink(
@@ -432,10 +430,10 @@ test("law 6: whatever takes access or data away works on a full disk", async () 
       "heir",
     );
     if (command.op === "invite.accept")
-      // a member would store nothing
+      // Leave first, because joining as an existing member would store nothing.
       await clients.owner.ask("conv.leave", { conv: scene.conv });
     if (command.takesAway)
-      // stores what will be taken away
+      // Store the data that the command will later remove.
       await sender(command).ask(command.op, command.fields(scene));
     return withFile({ ...scene, token: tokens.owner, cid: undefined, newCid: () => "off" }, [command], { by: "owner" });
   });
@@ -463,12 +461,12 @@ test("law 6: whatever takes access or data away works on a full disk", async () 
       assert.equal((await ask(fields)).error, effect === "stores" ? "unavailable" : undefined, name);
     }
     if (op === "conv.remove" || op === "conv.delete")
-      // the outbox works too
+      // The outbox must also work on a full disk.
       await watcher.event("conv.removed", ({ ev, conv }) => ev === "conv.removed" && conv === scenes[i].conv);
   }
-  // This looks as if it took something away, but would store a new row.
+  // This command looks like a demotion, but would create a new user.
   assert.equal(await shop.refusal("user.put", { user: "late", role: "member", data: {} }), "unavailable");
-  // No `cid` is stored, or its second use would be a conflict.
+  // On a full disk, the idempotency key is not stored. Otherwise, reusing it would cause a conflict.
   const { conv, seq } = scenes[0];
   for (const reaction of ["+1", "-1"])
     await clients.owner.ask("msg.react", { conv, seq, reaction, on: false, cid: "new" });

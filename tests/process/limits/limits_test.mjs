@@ -1,6 +1,5 @@
-// The limits for one client, one user and one address, and the errors beyond
-// them. All tests run on this machine, so a trusted proxy header sets the
-// addresses.
+// Tests the limits per connection, per user and per IP address, and their errors. All clients are
+// local, so they set their IP address through a trusted proxy header.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
@@ -35,8 +34,7 @@ after(() => node?.remove());
 
 const from = address => ({ "x-forwarded-for": address });
 
-/// Connects without a hello. If the node refuses, the error has the HTTP
-/// status.
+/// Connects without a hello. If the node rejects, the error has the HTTP status.
 const connect = address => Client.connect(node, { headers: from(address) });
 
 function login(address, fields = {}) {
@@ -47,13 +45,14 @@ function login(address, fields = {}) {
   });
 }
 
-/// Opens a session, as soon as the node has noticed that older ones are closed.
+/// Opens an authenticated connection, and retries until the node has released the user's closed
+/// connections.
 const enter = who =>
   until("room for a session", () =>
     Client.open(node, who).catch(error => (error.code === "rate_limited" ? null : Promise.reject(error))),
   );
 
-test("the answer to hello has the limits of the node", async () => {
+test("the hello response includes the node's limits", async () => {
   const c = await Client.open(node, ann);
   const { limits } = c.session;
   assert.equal(limits.user_connections, 2);
@@ -62,7 +61,7 @@ test("the answer to hello has the limits of the node", async () => {
   await c.close();
 });
 
-test("a user has a limited number of connections; a refusal says when to retry", async () => {
+test("a user has a limited number of connections; a rejection says when to retry", async () => {
   const open = [await enter(ann), await enter(ann)];
   const third = await Client.connect(node);
   await assert.rejects(
@@ -86,8 +85,8 @@ test("all connections of a user share one rate limit", async () => {
     (await Promise.all(Array.from({ length: 200 }, (_, i) => ask(i % 2 ? one : two)))).filter(
       ({ code }) => code === "rate_limited",
     );
-  // The node allows a burst of two seconds' worth, and more as time passes. So a
-  // slow one may take them all at first.
+  // The rate limit allows a two-second burst and refills over time, so a slow node may accept the
+  // whole first flood.
   let limited = await flood();
   assert(limited.length <= 100, `${limited.length}`);
   if (limited.length === 0)
@@ -101,7 +100,7 @@ test("all connections of a user share one rate limit", async () => {
   for (const c of [one, two, other]) await c.close();
 });
 
-test("an address has a limited number of WebSockets, even behind a proxy", async () => {
+test("an IP address has a limited number of WebSockets, even behind a proxy", async () => {
   const open = [];
   for (let i = 0; i < 3; ++i) open.push(await connect("192.0.2.1"));
   await assert.rejects(connect("192.0.2.1"), /429/);
@@ -118,7 +117,7 @@ test("an address has a limited number of WebSockets, even behind a proxy", async
   for (const c of open.slice(1)) await c.close();
 });
 
-test("an address has a limited number of password attempts", async () => {
+test("an IP address has a limited number of password attempts", async () => {
   assert.equal((await login("192.0.2.4", { password: "wrong" })).status, 401);
   assert.equal((await login("192.0.2.4")).status, 200);
   const refused = await login("192.0.2.4");
@@ -158,7 +157,7 @@ async function letIn(...args) {
     // The node may close the socket before it has read the whole request.
     for (const c of all) if (!open.includes(c)) assert.match(c.message, /429|ECONNRESET|EPIPE|hang up/);
     for (const c of open) await c.close();
-    // The limit may refuse this request too.
+    // The limit may reject this request too.
     const [refused] = await until("the counters", () => alone.counters("address_limited").catch(() => null));
     assert(open.length === all.length || refused > 0);
     return open.length;
@@ -169,10 +168,10 @@ async function letIn(...args) {
 
 test("without a proxy, the limit is for the address of the connection", async () => {
   const count = await letIn("--connections-per-address", "6");
-  assert(count >= 1 && count <= 6, `${count}`); // fetch uses some of them
+  assert(count >= 1 && count <= 6, `${count}`); // fetch uses some of the allowed connections
 });
 
-test("an address may connect only so many times a second", async () => {
+test("an IP address has a connection rate limit", async () => {
   const count = await letIn("--connects-per-second", "1");
   assert(count < 8, `${count}`);
 });
@@ -187,12 +186,12 @@ test("an invalid limit is reported", async () => {
 
 const token = (user, seconds) => sign(claims(user, seconds), keyOf(node));
 
-/// Opens a session with a token that expires soon. Makes another token if it has
-/// expired already.
+/// Connects with a token that expires in `seconds`. Retries with a new token if the token expires
+/// before the connection opens.
 const openFor = seconds =>
   until("a short session", () => Client.open(node, { user: "ann", token: token("ann", seconds) }).catch(() => null));
 
-test("a session ends when its token expires", async () => {
+test("a connection closes when its token expires", async () => {
   const c = await openFor(3);
   assert(c.session.token_s <= 3);
   assert.equal((await c.end()).code, 4101);
@@ -201,7 +200,7 @@ test("a session ends when its token expires", async () => {
   await late.end();
 });
 
-test("token.renew extends a session without an interruption", async () => {
+test("token.renew extends a connection without an interruption", async () => {
   const reply = await fetch(`${node.http}/api/v1/token`, {
     method: "POST",
     headers: { authorization: `Bearer ${token("ann", 60)}` },
@@ -213,7 +212,7 @@ test("token.renew extends a session without an interruption", async () => {
   assert.equal(await c.refusal("token.renew", { token: bob.token }), "forbidden");
   assert.equal(await c.refusal("token.renew", { token: "x" }), "bad_token");
   const other = await openFor(6);
-  // Without token.renew, a session ends with its token.
+  // Without `token.renew`, a connection closes when its token expires.
   assert.equal((await other.end()).code, 4101);
   await c.ask("conv.list");
   await c.close();

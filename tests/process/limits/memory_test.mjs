@@ -11,7 +11,7 @@ import { parallel, rest, until } from "../lib/wait.mjs";
 const LIMIT_MIB = 512;
 const ATTACKERS = Array.from({ length: 9 }, (_, i) => `eve${i}`);
 const SOCKETS_EACH = 95;
-const ROUNDS = Number(process.env.ROUNDS ?? 4); // of about a second
+const ROUNDS = Number(process.env.ROUNDS ?? 4); // each takes about a second
 
 async function startScene(t) {
   const node = await Node.start({
@@ -74,7 +74,7 @@ test("WebSockets that request history and never read stay connected", async t =>
   assert(last.events.every(({ err }) => !err || err.retry));
 });
 
-test("WebSockets that never read their events get the newest position later", async t => {
+test("WebSockets that never read their events get the latest seq later", async t => {
   const { node, ann, conv, openAll, endure, closeAll } = await startScene(t);
   const [last, ...others] = await openAll(account => Client.open(node, account));
   [last, ...others].forEach(client => client.pause());

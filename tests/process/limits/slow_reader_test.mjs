@@ -1,5 +1,4 @@
-// Clients that send commands but do not read the answers cost the node only a
-// few megabytes each.
+// Tests that a client which never reads its responses uses only a few megabytes of the node's memory.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -8,8 +7,8 @@ import { Node } from "../lib/node.mjs";
 const CLIENTS = 4;
 const FRAMES = 4;
 const PER_FRAME = 62;
-/// Four pages of answers wait when the client stops reading, and four were on
-/// their way before. The allocator and the sanitizer keep some more.
+/// Allows for four queued history pages, four more that were in flight when the client stopped
+/// reading, and allocator and sanitizer overhead.
 const BYTES_PER_CLIENT = 8 * 1024 * 1024;
 
 describe("clients that do not read", () => {
@@ -67,7 +66,7 @@ describe("clients that do not read", () => {
     assert(pages > 1);
   });
 
-  test("do not fill the node's memory, and get all answers in the end", async t => {
+  test("do not fill the node's memory, and get all responses in the end", async t => {
     const clients = [];
     for (let i = 0; i < CLIENTS; ++i) clients.push(await Client.open(node, ann));
     // Fills the node's caches before the first measurement.
@@ -84,7 +83,7 @@ describe("clients that do not read", () => {
         );
     }
     let most = 0;
-    // Readers serve clients in turn, so these answers come after the others.
+    // The node serves reads round-robin, so these responses come after those for the stalled clients.
     for (let i = 0; i < 10; ++i) {
       assert.equal((await readAll()).length, 100);
       most = Math.max(most, node.rss());

@@ -1,8 +1,7 @@
-// 100 clients in a busy group stop reading. The node's memory must stay within
-// its limit, and other clients must be served as before. A client that reads
-// again must get the heads and catch up completely. Some clients stay until the
-// node closes them, and then resume. One client without any traffic disappears
-// silently: only pings can reveal that.
+// 100 clients in a busy group stop reading. The node's memory must stay bounded, and other clients
+// must be unaffected. A client that reads again must receive a `heads` event with the latest seqs,
+// and catch up completely. Some clients stay stalled until the node disconnects them, and then
+// resume. One idle client disappears silently, which only pings can detect.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { get } from "node:http";
@@ -15,17 +14,16 @@ import { adminToken, mint } from "../lib/token.mjs";
 import { parallel, rest, until } from "../lib/wait.mjs";
 
 const STUCK = 100; // sockets
-const STAY = 10; // how many of them wait until the node closes them
+const STAY = 10; // sockets that stay stalled until the node closes them
 const USERS = 30; // the users of these sockets
 const HEALTHY = 8; // clients that read
 const PROBES = 60; // messages whose latency is measured
-// For each client, limits::write_queue_pause_bytes with everything that waits. The
-// rest is for the store, the allocator and the sanitizer with messages of 16
-// KiB.
+// The memory budget. WRITE_QUEUE is per client: limits::write_queue_pause_bytes plus pending data.
+// SLACK covers RocksDB, the allocator and the sanitizer with 16 KiB messages.
 const WRITE_QUEUE = 512 << 10;
 const SLACK = 64 << 20;
 const SLOWER = 3; // how many times slower the other clients may become
-const BUSY = 1000; // ms that is allowed in any case, for a busy machine
+const BUSY = 1000; // latency in ms that is always acceptable on a busy machine
 const STALLED = 60000; // limits::stalled_reader_timeout
 
 let node, conv, writer, healthy, stuck, head, prefix, unhindered, pausedAt;
@@ -63,7 +61,7 @@ async function say(text) {
   return head;
 }
 
-/// The ms from sending a message to the event of each client that reads.
+/// Measures the delivery latency in ms to each healthy client.
 async function latencies() {
   const times = [];
   for (let i = 0; i < PROBES; ++i) {
@@ -82,7 +80,7 @@ async function latencies() {
   return figures(times);
 }
 
-/// The number of the node's connections, without that of this request.
+/// Returns the number of open connections, excluding this metrics request.
 async function connections() {
   const asked = get(`${node.http}/metrics`, { agent: false, headers: { authorization: `Bearer ${adminToken(node)}` } });
   const [reply] = await once(asked, "response");
@@ -100,7 +98,7 @@ test("stuck clients use only a limited amount of memory", async () => {
   const degraded = async () => (await node.counters("write_queue_degraded"))[0];
   const already = await degraded();
   let all;
-  // First, the kernel buffers data for each socket that nobody reads.
+  // The first messages only fill the kernel's socket buffers.
   do {
     for (let i = 0; i < 10; ++i, ++sent) {
       await say(`${sent} ${text}`);
@@ -110,7 +108,7 @@ test("stuck clients use only a limited amount of memory", async () => {
   } while (all < STUCK && sent < 1500);
   const took = performance.now() - begin;
   assert(all >= STUCK, `${all} after ${sent} messages`);
-  // These must not use more memory.
+  // Further messages must not increase memory use.
   for (let i = 0; i < 50; ++i) await say(`more ${text}`);
   most = Math.max(most, node.rss());
   const bound = STUCK * WRITE_QUEUE + SLACK;
@@ -126,7 +124,8 @@ test("stuck clients use only a limited amount of memory", async () => {
 });
 
 test("stuck clients do not slow down the others", async () => {
-  // Waits until they have read the large messages. A gap would show as `heads`.
+  // Wait until the healthy clients have read the large messages. Skipped messages would show up as
+  // a `heads` event.
   await Promise.all(healthy.map(client => client.when("the newest", () => client.events.some(e => e.seq === head))));
   for (const client of healthy) assert(!client.events.some(e => e.ev === "heads"), "a reader got heads");
   const now = await latencies();
@@ -136,7 +135,7 @@ test("stuck clients do not slow down the others", async () => {
   assert(now.p90 < Math.max(SLOWER * unhindered.p90, BUSY));
 });
 
-/// Fetches everything that is missing up to the head, with history or sync.
+/// Fetches everything that is missing up to the latest seq, with history or sync.
 async function catchUp(client, log, how) {
   for (let after; how === "sync" && log.contiguous < head; ) {
     const page = await client.ask("sync", { since: { [conv]: log.contiguous }, after });
@@ -151,8 +150,8 @@ async function catchUp(client, log, how) {
   assert.equal(log.contiguous, head);
 }
 
-/// The log of a client: what it knew before it stopped reading, and its events.
-/// Fails if an event came twice or out of order.
+/// Builds a client's log from the entries that it had before stalling and the events since. Fails
+/// on a duplicate or out-of-order event.
 function heard(client) {
   const log = new Log(conv);
   log.addAll(prefix);
@@ -165,10 +164,10 @@ function heard(client) {
   return log;
 }
 
-test("stuck clients get the heads when they read again, and catch up", async () => {
+test("stuck clients get the latest seqs when they read again, and catch up", async () => {
   const begin = performance.now();
   let left = 0;
-  let cut = 0; // this machine was so slow that the node closed these clients
+  let cut = 0; // clients that the node disconnected because the machine was slow
   await parallel(stuck.slice(STAY), 10, async ({ who, client }, i) => {
     client.resume();
     try {
@@ -197,7 +196,7 @@ test("stuck clients get the heads when they read again, and catch up", async () 
   assert(left > 0, "nobody had missed anything");
 });
 
-/// What a closed client does: it reconnects and says what it has.
+/// Reconnects a disconnected client and resumes from its last seq.
 async function comeBack(who, client) {
   const log = heard(client);
   const again = await Client.open(node, who);
@@ -217,7 +216,7 @@ test("stuck clients are closed after 60 s, and resume", async () => {
   assert(took > STALLED, "that was too early");
   await parallel(stuck.slice(0, STAY), 5, async ({ who, client }) => {
     client.resume();
-    // Because the kernel may not know yet that the socket is closed.
+    // Write to the socket, because the kernel may not have detected the disconnect yet.
     client.raw(`{"op":"presence.unwatch"}`);
     assert.equal((await client.end()).code, 1006);
     await comeBack(who, client);

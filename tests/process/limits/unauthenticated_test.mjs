@@ -1,4 +1,4 @@
-// What a node does about people who have no account, or too few rights.
+// Tests the node's defences against unauthenticated and unauthorised clients.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -37,14 +37,14 @@ function visit(t, address) {
   return who;
 }
 
-test("with the proxy of compose.yaml, the stalled logins of a client in the LAN count for it", async t => {
+test("behind the proxy of compose.yaml, stalled logins count against the LAN client that sent them", async t => {
   const stall = address => visit(t, address).stall("POST", "/api/v1/login", 100);
   const held = await Promise.all([1, 2, 3, 4, 5].map(() => stall("192.168.1.7")));
   assert.equal(held.filter(Boolean).length, 3);
   assert(await stall("192.168.1.8"));
 });
 
-test("an address pays for each request that no user pays for", async t => {
+test("a request that is not charged to a user is charged to its IP address", async t => {
   const status = async (who, path, token) =>
     (await who.ask("GET", path, undefined, { authorization: `Bearer ${token}` })).status;
   for (const [i, path] of ["/", "/new/route", "/api/v1/sync", "/api/v1/files/guess"].entries()) {
@@ -55,7 +55,7 @@ test("an address pays for each request that no user pays for", async t => {
   for (let i = 0; i < 50; ++i) assert.equal(await status(member, "/api/v1/sync", ann.token), 200);
 });
 
-test("wrong passwords from one IPv6 /56 wait, and fail2ban can read them", async t => {
+test("wrong passwords from one IPv6 /56 are throttled, and logged for fail2ban", async t => {
   const logIn = (address, typed) => visit(t, address).ask("POST", "/api/v1/login", { user: "ann", password: typed });
   const answers = [await logIn("198.51.100.7", "wrong")];
   for (let i = 1; i <= 20; ++i) answers.push(await logIn(`2001:db8:0:${i}::1`, "wrong"));
@@ -74,14 +74,14 @@ test("wrong passwords from one IPv6 /56 wait, and fail2ban can read them", async
   );
 });
 
-test("an upload without a conversation has an avatar's size and types", async () => {
+test("an upload without a conversation is limited to avatar sizes and types", async () => {
   const client = await Client.open(node, ann);
   assert.equal(await client.refusal("file.begin", { size: 20e6, type: "image/png" }), "too_large");
   await assert.rejects(upload(node, ann.token, "x", { filetype: "application/zip" }), { status: 400 });
   await client.ask("profile.set", { avatar: await upload(node, ann.token, "x", { filetype: "image/png" }) });
 });
 
-test("a node with an https address tells browsers to keep to it", async () => {
+test("a node with an https URL sends HSTS", async () => {
   const { headers } = await fetch(node.http, { method: "HEAD" });
   assert.equal(headers.get("strict-transport-security"), "max-age=31536000");
 });

@@ -1,11 +1,12 @@
-// Somebody with an address of their own, who comes directly or through a proxy.
+// A client with its own IP address, which connects directly or through a simulated reverse proxy.
 import { once } from "node:events";
 import http from "node:http";
 import net from "node:net";
 import { buffer } from "node:stream/consumers";
 import { Client } from "../lib/client.mjs";
 
-/// All other addresses of loopback are then ordinary clients.
+/// Node arguments that trust only 127.0.0.1, so that other loopback addresses are rate-limited like
+/// ordinary clients.
 export const visitorArgs = ["--trusted-proxy", "127.0.0.1", "--unlimited-address", "127.0.0.1"];
 
 /// A client's WebSocket frame. `first` has the opcode, and 0x80 if it ends a message.
@@ -23,16 +24,16 @@ export class Visitor {
   #clients = [];
   #sockets = [];
 
-  /// With `isProxied`, the node sees what Caddy sends: a connection from the proxy
-  /// for each request under way, whose body is passed on as it arrives.
+  /// With `isProxied`, imitates Caddy: each in-flight request has its own connection from the
+  /// proxy, and its body is forwarded without buffering.
   constructor(node, address, isProxied = true) {
     this.#node = node;
     this.#headers = isProxied ? { "x-forwarded-for": address } : {};
     this.#agent = new http.Agent({ keepAlive: true, localAddress: isProxied ? "127.0.0.1" : address });
   }
 
-  /// Returns a request without an end. Its `answer()` is { status, headers, text },
-  /// with the status 0 if the node has cut the connection.
+  /// Starts a request without ending it. The request's `answer()` resolves to { status, headers,
+  /// text }, with status 0 if the node closed the connection.
   begin(method, path, headers = {}) {
     const request = http.request(this.#node.http + path, {
       method,
@@ -63,8 +64,8 @@ export class Visitor {
       .answer();
   }
 
-  /// Sends a head that promises `length` bytes, and one byte once the node wants
-  /// them. Resolves then with the request, or with null after a refusal.
+  /// Sends headers that announce `length` bytes, then only one byte after 100 Continue. Resolves to
+  /// the stalled request, or to null if the node rejects it.
   stall(method, path, length, headers) {
     const request = this.begin(method, path, { ...headers, "content-length": length, expect: "100-continue" });
     return new Promise(resolve => {
@@ -73,7 +74,7 @@ export class Visitor {
     });
   }
 
-  /// A WebSocket with a session, if there is a token.
+  /// Opens a WebSocket, and authenticates it if `token` is given.
   async connect(token) {
     const client = await Client.connect({ ws: this.#node.ws, tls: { agent: this.#agent } }, { headers: this.#headers });
     this.#clients.push(client);
@@ -81,7 +82,8 @@ export class Visitor {
     return client;
   }
 
-  /// The TCP socket of a WebSocket, for bytes that no client would send. Null after a refusal.
+  /// Upgrades to a WebSocket and returns the raw TCP socket, for sending invalid frames. Returns
+  /// null if the node rejects the upgrade.
   upgrade() {
     const request = this.begin("GET", "/ws", {
       connection: "upgrade",
@@ -95,7 +97,7 @@ export class Visitor {
     });
   }
 
-  /// Sends a request line and `rest` as they are. Resolves with the status, or 0 without an answer.
+  /// Sends a request line and `rest` as they are. Resolves with the status, or 0 without a response.
   askRaw(line, rest) {
     const socket = this.#keep(
       net.connect({ host: "127.0.0.1", port: this.#node.port, localAddress: this.#agent.options.localAddress }),

@@ -21,13 +21,13 @@ after(() => node?.remove());
 
 const newGroup = async () => (await ann.ask("conv.create", { kind: "group", members: [] })).conv;
 
-/// The bot begins a message to Ann.
+/// Starts a streamed message from the bot to Ann.
 async function begin(text = "", more = {}) {
   const conv = more.conv ?? (await newGroup());
   return { conv, seq: (await bot.send(conv, text, { stream: true, ...more })).seq };
 }
 
-/// Opens messages of 64,000 bytes in a new group.
+/// Starts `count` streamed messages of 64,000 bytes in a new group.
 async function beginLong(count) {
   const conv = await newGroup();
   const messages = await parallel(Array(count).fill(""), 8, text => begin(text, { conv }));
@@ -41,7 +41,7 @@ async function beginLong(count) {
 
 const rowOf = ({ conversations }, conv) => conversations.find(row => row.conv === conv);
 
-test("an answer of 300 appends costs two entries, two events and linear bytes", async t => {
+test("a message of 300 appends costs two entries, two events and linear bytes", async t => {
   const words = Array.from({ length: 300 }, (_, i) => `${i} `.padStart(i < 190 ? 8 : 7, "w"));
   const text = words.join("");
   const conv = await newGroup();
@@ -65,7 +65,7 @@ test("an answer of 300 appends costs two entries, two events and linear bytes", 
   assert(bytes < 2 * text.length + 100 * words.length);
 });
 
-test("appends that wait for no answer keep their order, and are joined", async () => {
+test("pipelined appends keep their order, and are merged", async () => {
   const words = Array.from({ length: 60 }, (_, i) => `é${i}👍"\n`);
   const message = await begin("", { from: "bob" });
   const fields = { ...message, from: "bob" };
@@ -80,7 +80,7 @@ test("appends that wait for no answer keep their order, and are joined", async (
   assert(appendedTo(ann, message).length < words.length);
 });
 
-test("a refused writer learns the length, and that a reader has cancelled", async () => {
+test("a rejected writer learns the length, and that a reader has cancelled", async () => {
   const message = await begin("é");
   const refusalAt = async offset => {
     const {
@@ -97,14 +97,14 @@ test("a refused writer learns the length, and that a reader has cancelled", asyn
   assert.deepEqual(await refusalAt(2), [409, "closed", 2, "cancelled"]);
 });
 
-test("half a character is refused, in the first text too", async () => {
+test("an incomplete character is rejected, also in the initial text", async () => {
   const message = await begin();
   const text = "👍"[0];
   assert.equal(await bot.refusal("msg.append", { ...message, offset: 0, text }), "bad_request");
   await assert.rejects(begin(text), { code: "bad_request" });
 });
 
-test("every read has the text so far once, but search waits for the close", async () => {
+test("reads return the partial text once, but search waits until the stream closes", async () => {
   const message = await begin("Dar");
   const { conv } = message;
   await bot.ask("msg.append", { ...message, offset: 3, text: "jeeling" });
@@ -125,13 +125,13 @@ test("every read has the text so far once, but search waits for the close", asyn
   await until("the index", async () => (await search()).length === 1);
 });
 
-test("a waiting sync over HTTP waits for an append", async () => {
+test("a long-polling sync over HTTP waits for an append", async () => {
   const { conv } = await bob.ask("conv.create", { kind: "group", members: [] });
   const message = await begin("", { conv });
   const poll = async wait_s =>
     rowOf((await call(node, accounts[1].token, "POST", "sync", { since: { [conv]: 1 }, wait_s })).body, conv)
       .unfinished[0].body.text;
-  // Any event ends the wait, and the outbox may still send `conv.added`.
+  // Retry, because any event ends the long poll, and the outbox may still deliver `conv.added`.
   await until("a poll that waits", async () => {
     const start = Date.now();
     assert.equal(await poll(1), "");
@@ -149,7 +149,7 @@ test("a waiting sync over HTTP waits for an append", async () => {
   );
 });
 
-test("a new member without the history hears nothing of an older open message", async () => {
+test("with hidden history, a new member receives no appends to an older message", async () => {
   const message = await begin("secret");
   const { conv } = message;
   await ann.ask("conv.update", { conv, history: "joined" });
@@ -180,14 +180,14 @@ test("a slow reader is told that appends were left out", async () => {
   });
   await bot.ask("msg.append", { ...message, offset: 0, text: "late" });
   ann.resume();
-  // The socket may have found room again just before the append.
+  // Accept the append itself too, because the socket may have drained just before it.
   await ann.when(
     "a sign of the append",
     () => appendedTo(ann, message).length > 0 || ann.events.some(({ heads }) => heads?.[message.conv] === 1),
   );
 });
 
-test("--stream-silence must leave time for the packages' empty appends", async () => {
+test("--stream-silence must leave time for the SDKs' keep-alive appends", async () => {
   const { code, stderr } = await run(["--stream-silence=2s"]);
   assert.equal(code, 2);
   assert.match(stderr, /is not a duration from 5s to 1h/);

@@ -1,5 +1,5 @@
-// Buttons on a real node, also through the JavaScript package. apply_buttons_test.cpp has
-// the rules, and cluster/clicks_crash_test.mjs the race.
+// Tests message buttons on a real node, also through the JavaScript SDK. apply_buttons_test.cpp
+// tests the detailed rules, and cluster/clicks_crash_test.mjs tests concurrent clicks.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import WebSocket from "ws";
@@ -26,7 +26,7 @@ before(async () => {
   receiver = await WebhookReceiver.start();
   shop = new CaucusServer({ url: node.http, key: await addKey(node, "shop") });
   await shop.putUser("bot", { restricted: false });
-  for (const user of ["ann", "bob"]) await shop.putUser(user); // restricted
+  for (const user of ["ann", "bob"]) await shop.putUser(user); // creates restricted users
   [ann, bob] = ["ann", "bob"].map(user => shop.asUser(user));
 });
 after(() => Promise.all([receiver.stop(), node.remove()]));
@@ -47,7 +47,7 @@ async function connect(t, user) {
   return client;
 }
 
-test("a program gets the click by socket and by webhook, and a restricted user may only click", async () => {
+test("a bot gets the click by socket and by webhook, and a restricted user may only click", async () => {
   const conv = await newGroup();
   receiver.secret = (await shop.putWebhook("clicks", { url: receiver.url, types: ["message.acted"] })).secret;
   const bot = await Client.open(node, await shop.token("bot"));
@@ -172,7 +172,7 @@ test("a streamed approval can be awaited", async () => {
   assert.equal((await waitForDecision(shop, approval)).action, "no");
 });
 
-test("a check sees the labels", async () => {
+test("a moderation webhook receives the button labels", async () => {
   receiver.secret = (await shop.putWebhook("rules", { url: receiver.url, check: {} })).secret;
   receiver.decide = request => ({ action: "refuse", reason: request.actions[1].label });
   const conv = await newGroup({ check: "rules" });
@@ -210,7 +210,7 @@ test("onClick gets each click once and in order, also those during a lost connec
   ])
     await click(person, poll, action);
   const stop = bot.on("entries", () => {
-    // closes it again while it loads the missed clicks
+    // Close the client again while it is loading the missed clicks.
     stop();
     bot.close();
   });

@@ -1,5 +1,5 @@
-// A client lists one page, and learns all that changes later from one cursor.
-// tests/actors/reading/resume_test.cpp has the changes of leaders.
+// Tests the sync cursor: a client lists one page of conversations, and fetches all later changes
+// with a single cursor. tests/actors/reading/resume_test.cpp covers leader changes.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -12,7 +12,7 @@ let node, accounts, ann, bob, groups, cursor;
 const connect = async () => ([ann, bob] = await Promise.all(accounts.map(account => Client.open(node, account))));
 const idsOf = rows => rows.map(({ conv }) => conv);
 
-/// Bob's rows and `gone` of all pages.
+/// Syncs as Bob, and returns the rows and the `gone` lists of all pages.
 async function sync(since) {
   const all = { rows: [], gone: [] };
   let page = {};
@@ -29,7 +29,7 @@ before(async () => {
   node = await Node.start();
   accounts = await node.accounts("ann", "bob");
   await connect();
-  await bob.ask("contact.add", { user: "ann" }); // so she may add him to so many
+  await bob.ask("contact.add", { user: "ann" }); // lets Ann add Bob to this many groups
   groups = idsOf(
     await parallel(Array(GROUPS).fill(), 50, () => ann.ask("conv.create", { kind: "group", members: ["bob"] })),
   );
@@ -67,7 +67,7 @@ test("if nothing is new, sync is small and reads no conversation", async () => {
     const page = await bob.ask("sync", { cursor });
     assert.deepEqual(page, { conversations: [], more: false, cursor: page.cursor });
     assert(page.cursor.length < 400);
-    return (await readRows()) - before < 1.2 * GROUPS; // the list itself
+    return (await readRows()) - before < 1.2 * GROUPS; // only the conversation list is read
   });
 });
 
@@ -85,7 +85,7 @@ test("a row begins at the cursor, or at `since`, also after a restart", async ()
   );
 });
 
-test("a change behind the first page comes with the next round", async () => {
+test("a change made after the first page arrives with the next sync", async () => {
   const busy = groups.slice(10, 22).toSorted();
   for (const conv of busy) await ann.sendMany(conv, 50, String);
   const first = await bob.ask("sync", { cursor });
@@ -108,7 +108,7 @@ test("the cursor finds the appends to an open message", async () => {
   await ann.ask("msg.close", { conv, seq });
 });
 
-test("the cursor finds the marks of others, but nothing that is private", async () => {
+test("the cursor finds the receipts of others, but nothing that is private", async () => {
   const conv = groups[4];
   await bob.sendMany(conv, 2, String);
   await sync();
@@ -123,24 +123,25 @@ test("the cursor finds the marks of others, but nothing that is private", async 
   assert.deepEqual((await sync()).rows, []);
 });
 
-test("a removal comes, until the cursor has passed it", async () => {
+test("a removal is reported until the cursor has passed it", async () => {
   await ann.ask("conv.remove", { conv: groups[5], members: ["bob"] });
   await until("the removal", async () => (await sync()).gone.includes(groups[5]));
-  // A sync takes its position before it reads, so it can show a change that it does not cover.
+  // A sync computes its cursor before reading, so it can return a change that the next sync returns
+  // again.
   await until("the cursor to pass it", async () => (await sync()).gone.length === 0);
   assert.deepEqual(await sync(), { rows: [], gone: [] });
 });
 
-test("the row of somebody who has joined says where", async () => {
+test("the row of a user who has joined includes the join position", async () => {
   const conv = groups[5];
   const { seq } = await ann.ask("conv.add", { conv, members: ["bob"] });
   await until("the row", async () => (await sync()).rows[0]?.joined_after === seq - 1);
 });
 
-test("a cursor does not show that nothing has happened", async () => {
+test("a cursor does not reveal whether anything has happened", async () => {
   const cursors = await parallel(Array(5).fill(), 1, async () => (await bob.ask("sync", { cursor })).cursor);
   assert.equal(new Set(cursors).size, cursors.length);
 });
 
-test("another user's cursor is refused", async () =>
+test("another user's cursor is rejected", async () =>
   assert.equal(await ann.refusal("sync", { cursor }), "bad_request"));

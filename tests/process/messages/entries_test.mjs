@@ -1,6 +1,6 @@
-// Edits, deletions, reactions, members, roles and titles are entries of the
-// log. Events, history and sync must all show them, also after a crash.
-// reads_test.mjs checks this between clients of three nodes.
+// Edits, deletions, reactions and changes to members, roles and titles are entries in a
+// conversation's log. Tests that events, history and sync all show them, also after a crash.
+// reads_test.mjs tests the same across three nodes.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -18,7 +18,7 @@ describe("on one node", () => {
   });
   after(() => node?.remove());
 
-  test("edits, deletions and reactions are reported, and shown to users who were away", async () => {
+  test("edits, deletions and reactions are reported, and shown to users who were offline", async () => {
     const conv = await group(ann, ["bob", "cat"]);
     await ann.send(conv, "tpyo");
     await ann.send(conv, "regretted");
@@ -52,7 +52,7 @@ describe("on one node", () => {
     const [row] = page.conversations.filter(one => one.conv === conv);
     assert.equal(row.complete, true);
     assert.deepEqual([row.messages, row.from_seq, row.to_seq], [[], 3, 7]);
-    // Does not count the deleted message, nor edits and reactions.
+    // The unread count excludes the deleted message, edits and reactions.
     assert.equal(row.unread, 1);
     const all = await history(late, conv);
     assert.deepEqual(
@@ -130,7 +130,7 @@ describe("on one node", () => {
     }
   });
 
-  test("a repeated change does nothing, and forbidden changes are refused", async () => {
+  test("a repeated change does nothing, and forbidden changes are rejected", async () => {
     const conv = await group(ann, ["bob"]);
     await ann.send(conv, "one");
     const edit = { conv, seq: 1, body: { text: "two" } };
@@ -237,7 +237,8 @@ describe("on one node", () => {
       ],
     );
     await bob.ask("conv.add", { conv, members: ["cat"] });
-    // Only the sender's own list is up to date with the answer (protocol/sync.md).
+    // Poll, because only the sender's own conversation list is current when the response arrives
+    // (protocol/sync.md).
     await until("Cat's list", async () => (await cat.ask("conv.list")).conversations.some(row => row.conv === conv));
     const again = await cat.ask("sync", { since: { [conv]: 1 } });
     assert.equal(again.gone, undefined);

@@ -22,7 +22,7 @@ after(async () => {
   crowd.remove();
 });
 
-test("200 members are told that they were added to a new group", async () => {
+test("200 members are notified that they were added to a new group", async () => {
   ({ conv } = await clients[0].ask("conv.create", {
     kind: "group",
     title: "all of us",
@@ -66,7 +66,7 @@ test("200 members get every message once and in order", async () => {
   }
 });
 
-test("an unwatched large group reports no typing and no marks of other members", async () => {
+test("a large group sends no typing events or receipts without a subscription", async () => {
   for (const c of clients) c.events.length = 0;
   await clients[3].ask("typing", { conv, on: true });
   await clients[3].ask("mark.read", { conv, seq: rounds });

@@ -1,11 +1,12 @@
-// Checks that lib/traffic/history.mjs finds every kind of fault. Needs no node.
+// Tests that the history checker (lib/traffic/history.mjs) detects every kind of violation. Needs
+// no node.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { History, check, problems } from "../lib/traffic/history.mjs";
 
 const conv = "d:ann:bob";
 
-/// A history without a fault: three messages, two nodes, one session.
+/// Returns a correct history with three messages, two nodes and one connection.
 function good() {
   const history = new History();
   const messages = [];
@@ -39,9 +40,8 @@ function good() {
   return { history, finals, events, at: i => finals[i].convs.get(conv) };
 }
 
-/// The same history with three changes: the first message is edited, the second
-/// one gets a reaction, and the third one is deleted. These are entries 4, 5
-/// and 6, and the session got all of them as events.
+/// Extends `good()` with entries 4 to 6: an edit of the first message, a reaction to the second,
+/// and the deletion of the third. The connection received all of them as events.
 function goodChanges() {
   const what = good();
   const { history, events, at } = what;
@@ -66,13 +66,13 @@ function goodChanges() {
   return what;
 }
 
-test("it finds no problem in a correct history", () => {
+test("the checker finds no problem in a correct history", () => {
   const { history, finals } = good();
   assert.deepEqual(problems(history, finals), []);
   check(history, finals);
 });
 
-test("it finds no problem in correct changes", () => {
+test("the checker finds no problem in correct changes", () => {
   const { history, finals } = goodChanges();
   assert.deepEqual(problems(history, finals), []);
   history.acknowledged(history.changes[0], { conv, changed: false });
@@ -89,14 +89,14 @@ test("a message without an acknowledgement may be stored or not", () => {
   assert.deepEqual(problems(history, finals), []);
 });
 
-test("a retry may get the same answer", () => {
+test("a retry may get the same response", () => {
   const { history, finals } = good();
   const record = history.sends[1];
   history.acknowledged(record, structuredClone(record.acks[0]));
   assert.deepEqual(problems(history, finals), []);
 });
 
-test("it computes how long a conversation could not be written", () => {
+test("the checker computes how long a conversation could not be written", () => {
   const { history } = good();
   assert.equal(history.recovery(15), 10); // invoked at 20, acknowledged at 25
   assert.equal(history.recovery(31), Infinity);
@@ -208,7 +208,7 @@ const faults = [
   ],
 ];
 
-/// The same for changes to messages.
+/// Applies a fault to the messages of both nodes.
 const both = work => what => [0, 1].forEach(i => work(what.at(i).messages));
 const changeFaults = [
   ["an acknowledged change that is nowhere", both(messages => messages.splice(4, 1)), /lost: bob message.reaction 2/],
@@ -280,7 +280,7 @@ const changeFaults = [
   ],
 ];
 
-describe("it finds", () => {
+describe("the checker finds", () => {
   for (const [name, make, says] of [...faults, ...changeFaults])
     test(name, () => {
       const what = changeFaults.some(([one]) => one === name) ? goodChanges() : good();

@@ -1,5 +1,5 @@
-// A user who is not in a conversation learns nothing about it: not from an
-// answer, not from the time it takes, and not over HTTP.
+// Tests that a non-member learns nothing about a conversation from responses or their timing, over
+// WebSocket or HTTP.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -44,8 +44,7 @@ const questions = conv => [
   ["presence.watch", { conv }],
 ];
 
-/// Sends a command that must be refused. Returns the error, and the ms that it
-/// took.
+/// Sends a command that must be rejected. Returns the error, and the ms that it took.
 async function refused(client, op, fields) {
   const begin = performance.now();
   try {
@@ -55,7 +54,7 @@ async function refused(client, op, fields) {
   }
 }
 
-describe("a stranger", () => {
+describe("a non-member", () => {
   test("cannot guess a group's id", async () => {
     const ids = await Promise.all(Array.from({ length: 20 }, () => group()));
     assert.equal(new Set(ids).size, ids.length);
@@ -77,7 +76,7 @@ describe("a stranger", () => {
     }
   });
 
-  test("learns nothing from the time that an answer takes", async () => {
+  test("learns nothing from response times", async () => {
     const closed = await group();
     const none = `g:${"x".repeat(22)}`;
     const times = {
@@ -87,12 +86,12 @@ describe("a stranger", () => {
       "d:bob:nobody": [],
     };
     const convs = Object.keys(times);
-    // Other work of the machine can only add to a time. So the shortest times
-    // are compared, and a busy machine gets more attempts.
+    // Background load can only increase a measured time. So compare the minimum times, and take
+    // more samples on a busy machine.
     const least = () => Object.values(times).map(all => Math.min(...all));
     const spread = () => Math.max(...least()) - Math.min(...least());
     for (let i = 0; i < 4 * 12 || (spread() >= 20 && i < 4 * 100); ++i) {
-      // Each conversation follows each other one.
+      // Rotate the order of the conversations, so that it does not bias the times.
       const conv = convs[(i + Math.floor(i / 4)) % 4];
       times[conv].push((await refused(e, "conv.join", { conv })).ms);
     }
@@ -123,7 +122,7 @@ describe("a stranger", () => {
     }
   });
 
-  test("can join an open group by its id, until the group is closed", async () => {
+  test("can join a public group by its id, until the group is made private", async () => {
     const conv = await group(true);
     assert.equal(await e.refusal("conv.info", { conv }), "conv_not_found");
     assert.equal((await e.ask("conv.join", { conv })).changed, true);

@@ -1,6 +1,6 @@
-// A group of 5,000 members on one node. It must be created and joined quickly
-// and with little memory, all members who are online must get its messages, and
-// those who watch it must get its presence.
+// Tests a group of 5,000 members on one node. Creating and joining the group must be fast and use
+// little memory. All online members must receive its messages, and subscribers must receive its
+// presence events.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -12,10 +12,10 @@ const SIZE = 5000;
 const CREATED = 2500; // members in conv.create; the others come later
 const JOINING = 200; // members who join by themselves; the others are added
 const ADDED = 100; // members in one conv.add: limits::people_change_max
-const ONLINE = 300; // members with a session
+const ONLINE = 300; // connected members
 const MESSAGES = 50;
 const BATCH = 1000; // ms, limits::presence_batch_time
-const MEMORY = 150 << 20; // the limit for everything; sanitizers use most of it
+const MEMORY = 150 << 20; // total limit, mostly for sanitizer overhead
 
 const crowd = new Crowd();
 const names = Array.from({ length: SIZE }, (_, i) => `m${String(i).padStart(4, "0")}`);
@@ -36,8 +36,7 @@ const heard = (seq, who = clients) =>
 before(async () => {
   node = await Node.start({ args: crowd.args });
   await timed(`${SIZE} users`, () => crowd.create(node, names));
-  // Spread over all members, so that some are in the group from the start and
-  // some come later.
+  // Pick the online users evenly from all members, to include both initial and later members.
   const every = SIZE / ONLINE;
   clients = await timed(`${ONLINE} sessions`, () =>
     parallel(

@@ -1,4 +1,5 @@
-// The cards of links: what the node fetches, what it never calls, and what a writer cannot forge.
+// Tests link previews: what the node fetches, which addresses it never contacts (SSRF), and what a
+// sender cannot forge.
 import assert from "node:assert/strict";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -19,7 +20,7 @@ import { WebhookReceiver } from "../lib/webhook.mjs";
 const dir = tempDir();
 const clocks = new WrongClocks();
 const url = "http://news.test/tea";
-/// More than the node reads of one answer, together with what the kernel buffers.
+/// More than the node's response size limit plus the kernel's socket buffers.
 const FLOOD_BYTES = 48 << 20;
 let node,
   sites,
@@ -36,7 +37,7 @@ before(async () => {
     "/img/tea.png?a=1&b=2": html(pixel, "application/octet-stream"),
     "/secret": article({ title: "Secret" }),
   });
-  // No option for private addresses, and no proxy, may count for previews.
+  // Link previews must ignore the outbound proxy and all options that allow private addresses.
   const proxy = `http://127.0.0.1:${sites.variables.HTTP_PORT}`;
   node = await Node.start({
     args: [
@@ -84,7 +85,7 @@ async function newScene(rights = { restricted: false }) {
 const admin = (method, path, body) => backEnd(node, adminToken(node, 7 * 86400))(method, `admin/${path}`, body);
 const isStored = id => objectsIn(join(node.data, "files")).some(name => name.endsWith(id));
 
-test("a reader gets the card and its picture from the node, and a deletion purges both", async () => {
+test("a reader gets the preview and its image from the node, and a deletion purges both", async () => {
   const { conv, ann, bob, preview, send } = await newScene();
   sites.pages["/short"] = redirect("//www.news.test/tea#top");
   const link = "http://short.test/short";
@@ -109,7 +110,7 @@ test("a reader gets the card and its picture from the node, and a deletion purge
   assert.deepEqual(await wordsIn(node.data, ["Tea & cake", "short.test"]), []);
 });
 
-test("a writer can neither change a card, nor keep it without its link", async () => {
+test("a writer can neither change a preview, nor keep it without its link", async () => {
   const { conv, ann, bob, preview, send, read } = await newScene();
   const { card, code } = await preview();
   const changed = Buffer.from(Buffer.from(code, "base64url").toString("latin1").replace("cake", "coke"), "latin1");
@@ -127,7 +128,7 @@ test("a writer can neither change a card, nor keep it without its link", async (
   await bob.event("the edit", ({ link_preview_removed }) => link_preview_removed);
   await until("the picture to go", () => !isStored(picture));
 
-  // An upload of the writer that has the same `cid` does not become the picture.
+  // The sender cannot substitute the preview image by starting an upload with the same `cid`.
   await ann.ask("file.begin", { conv, cid: "own", size: pixel.length, name: "link-preview", type: "image/png" });
   assert.deepEqual((await preview(url, { cid: "own" })).card, withoutPicture);
 });
@@ -186,7 +187,8 @@ test("the node calls no private address, however a link leads there", async () =
     assert.deepEqual(await preview("http://news.test/away"), {}, link);
     assert.equal((await preview("http://news.test/picture")).card.picture, undefined, link);
   }
-  // The name is public at its first lookup, and private at the one for port 443.
+  // DNS rebinding: the name resolves to a public address for the first request, and to a private
+  // address for the next.
   sites.pages["/away"] = redirect("http://changing.test/secret");
   assert.equal((await preview("https://changing.test/picture")).card.title, "Bait");
   assert.deepEqual(await preview("https://changing.test/away"), {});
@@ -231,7 +233,7 @@ test("a hostile site gets a bounded fetch, and holds up no send", async () => {
     ["0\r\n", `X: ${"a".repeat(999)}\r\n`],
     ["1;", "a"],
   ]) {
-    // trailers, an extension
+    // Flood the node with HTTP trailers, and with a chunk extension.
     let written = 0;
     sites.pages["/flood"] = ({ socket }) => {
       const block = filler.repeat((1 << 16) / filler.length);
@@ -244,7 +246,7 @@ test("a hostile site gets a bounded fetch, and holds up no send", async () => {
   assert.deepEqual(await slow, {});
 });
 
-test("a check sees the card, and its replacement may take the link away", async t => {
+test("a moderation webhook receives the preview, and its replacement may remove the link", async t => {
   const { conv, preview, send } = await newScene();
   const receiver = await WebhookReceiver.start();
   t.after(() => receiver.stop());
@@ -257,7 +259,7 @@ test("a check sees the card, and its replacement may take the link away", async 
   assert.deepEqual(seen.link_preview, card);
 });
 
-test("programs and restricted users get no cards by default, and a setting decides", async () => {
+test("bots and restricted users get no previews by default, and a setting controls previews", async () => {
   const { conv, ann, preview, send } = await newScene();
   const { code } = await preview();
   const restricted = await newScene({});
@@ -291,7 +293,7 @@ test("programs and restricted users get no cards by default, and a setting decid
   await until("the setting", () => preview().catch(() => false));
 });
 
-test("a card that is not sent expires with its picture", async () => {
+test("an unsent preview expires with its image", async () => {
   const { card, code } = await (await newScene()).preview();
   assert(isStored(card.picture));
   await node.stop();

@@ -1,6 +1,6 @@
-// `sync` may be late about a membership, so its event must arrive even while output
-// waits for the socket. One large page of `sync` is enough for that, but only for a moment.
-// This test keeps the socket blocked instead.
+// `sync` may briefly omit a membership change, so the membership event must be delivered even when
+// the connection's write queue is full. One large `sync` page can fill the queue, but only briefly,
+// so this test keeps the socket blocked instead.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";

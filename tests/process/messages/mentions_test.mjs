@@ -1,4 +1,4 @@
-// Who is mentioned, and the list of mentions.
+// Tests which users a message mentions, and the list of a user's mentions.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
@@ -25,7 +25,7 @@ const newGroup = async (members = ["bob"]) => (await ann.ask("conv.create", { ki
 const mentioned = async (client, conv) => (await client.ask("conv.info", { conv })).mentioned ?? [];
 const newest = async conv => (await ann.ask("msg.history", { conv })).messages.at(-1);
 
-test("a reply mentions, and a deletion brings the mention before it back", async () => {
+test("a reply counts as a mention, and deleting it restores the previous mention", async () => {
   const conv = await newGroup();
   const question = await bob.send(conv, "when?");
   const reply = await ann.send(conv, "now", { reply_to: question.seq });
@@ -105,7 +105,7 @@ test("in a large group, a plain member mentions everyone only by an override", a
   await shout(bob);
 });
 
-test("a hook mentions members, and its post survives a missing right", async () => {
+test("an incoming webhook can mention members, and still posts if it lacks a mention permission", async () => {
   const conv = await newGroup();
   const { path } = await ann.ask("hook.create", { conv, name: "CI" });
   for (const [mention_all, scope] of [

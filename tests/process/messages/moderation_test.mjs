@@ -1,4 +1,4 @@
-// Read-only conversations, mutes and hidden history, through every way to write and to read.
+// Tests read-only conversations, member timeouts and hidden history against every way to write and read.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
@@ -86,7 +86,7 @@ test("without `send`, only the retry of a stored message succeeds, and nobody se
   assert(!ann.events.some(({ ev }) => ev === "typing"));
 });
 
-test("a user without `send` can put no text before others, but can react with an emoji", async () => {
+test("a user without `send` cannot show any text to others, but can react with an emoji", async () => {
   const troll = await Client.open(node, (await node.accounts("troll"))[0]);
   const { conv } = await troll.ask("conv.create", { kind: "group", title: "Fools" });
   const { seq } = await troll.send(conv, "early");
@@ -129,7 +129,7 @@ test("only an admin who can read the history, or a service, can share it", async
   }
 });
 
-test("admins and their hooks write unless it is read-only for all, and services always", async () => {
+test("admins and their incoming webhooks can write unless the group is read-only for all; services always can", async () => {
   const conv = await createGroup();
   const { path } = await ann.ask("hook.create", { conv, name: "Alerts" });
   for (const [read_only, ...expected] of [
@@ -145,7 +145,7 @@ test("admins and their hooks write unless it is read-only for all, and services 
   }
 });
 
-test("a mute respects roles, is shown to the members, and ends by itself", async () => {
+test("a timeout respects roles, is shown to the members, and ends by itself", async () => {
   const conv = await createGroup();
   const mute = (client, user, time = later) => outcomeOf(client.ask("conv.mute", { conv, user, until: time }));
   await ann.ask("conv.update", { conv, members: ["bob"], role: "admin" });
@@ -164,7 +164,7 @@ test("a mute respects roles, is shown to the members, and ends by itself", async
   assert(await mayWrite(ann, conv));
 });
 
-test("somebody who has left can be muted and unmuted", async () => {
+test("a former member can be timed out, and the timeout can be lifted", async () => {
   const conv = await createGroup();
   for (const [time, expected] of [
     [later, "forbidden"],
@@ -178,7 +178,7 @@ test("somebody who has left can be muted and unmuted", async () => {
   }
 });
 
-test("only a group's admins list who is kept out, and an ended sanction is no ban", async () => {
+test("only a group's admins can list bans, and an ended sanction is not listed", async () => {
   const conv = await createGroup();
   await shop.ask("user.put", { user: "kim" });
   assert.equal(await bob.refusal("conv.bans", { conv }), "forbidden");
@@ -195,7 +195,8 @@ test("only a group's admins list who is kept out, and an ended sanction is no ba
   assert.deepEqual(await shop.ask("conv.bans", { conv }), { bans: [] });
 });
 
-/// Eve joins a group with hidden history. Everything older has the word "secret", and changes afterwards.
+/// Adds Eve to a group with hidden history. All earlier content contains the word "secret", and is
+/// modified after she joins.
 async function joinLate() {
   const conv = await createGroup();
   const [id, avatar] = await Promise.all(

@@ -1,6 +1,5 @@
-// Nodes that do not lead a conversation can answer its history. It must never
-// be older than what the client knows, work while the leader is frozen, and be
-// linearizable on request.
+// Tests follower reads of conversation history. A read must never be older than what the client has
+// seen, must work while the leader is frozen, and must be linearizable on request.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
@@ -48,8 +47,7 @@ const sendAtLast = (client, conv, cid = randomUUID()) =>
     }
   });
 
-/// Counts the histories that a node answered itself, and those that it passed
-/// on.
+/// Counts the history reads that a node served locally, and the reads that it forwarded.
 async function reads(node) {
   const [here, passed] = await node.counters("histories_read_here", "histories_passed");
   return { here, passed };
@@ -81,7 +79,7 @@ test("clients of different nodes see the same log", async () => {
   }
 });
 
-test("a client always finds its own messages and all that it has heard of", async () => {
+test("a client always reads its own messages and all that it has received", async () => {
   const [conv] = convs;
   const before = await Promise.all(cluster.nodes.map(reads));
   await Promise.all(
@@ -102,14 +100,14 @@ test("a client always finds its own messages and all that it has heard of", asyn
   const shares = await parallel(cluster.nodes, 3, async (node, i) => {
     const now = await reads(node);
     const here = now.here - before[i].here;
-    // While a leader changes, one question may count more than once.
+    // During a leader change, one request may be counted more than once.
     assert(here + now.passed - before[i].passed >= 200);
     return `${here}/200`;
   });
   console.log("histories that each node answered itself, a write every 25: " + shares.join(", "));
 });
 
-test("every node answers itself once it knows the last commit", async () => {
+test("every node serves reads locally once it has the last commit", async () => {
   const [conv] = convs;
   const { seq } = await clients[0].send(conv, "the last one");
   await parallel(cluster.nodes, 3, async (node, i) => {
@@ -118,7 +116,7 @@ test("every node answers itself once it knows the last commit", async () => {
       assert.equal(await newest(clients[i], conv, { seen: seq }), seq);
       return (await reads(node)).here > here;
     });
-    // On a busy machine, a node may need its leader once in a while.
+    // On a busy machine, a follower occasionally has to forward a read to the leader.
     await until(`node ${i} answers 50 times in a row`, async () => {
       const before = await reads(node);
       for (let k = 0; k < 50; ++k) assert.equal(await newest(clients[i], conv), seq);
@@ -163,7 +161,7 @@ test(
       const took = Math.round(performance.now() - begin);
       console.log(`${2 * convs.length} histories in ${took} ms ` + "beside a node that stands still");
       const acks = await parallel(convs, 6, async conv => [conv, await sendAtLast(clients[1], conv)]);
-      // Three pages wait for the frozen node.
+      // Start three linearizable reads while the node is still frozen.
       const asked = clients
         .slice(0, 1)
         .flatMap(client => acks.slice(0, 3).map(([conv]) => newest(client, conv, { linearizable: true })));

@@ -1,4 +1,4 @@
-// Retries with the same `cid` are safe: they get the first answer again.
+// Tests that a retry with the same idempotency key (`cid`) returns the original response.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -17,7 +17,7 @@ after(() => node?.remove());
 
 const message = (cid, text) => ({ conv, cid, body: { text } });
 
-test("a retry with the same cid and body gets the first answer", async () => {
+test("a retry with the same cid and body gets the original response", async () => {
   const first = await a.ask("msg.send", message("x", "once"));
   const second = await a.ask("msg.send", message("x", "once"));
   assert.deepEqual(second, first);

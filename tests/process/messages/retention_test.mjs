@@ -1,4 +1,4 @@
-// `--keep-messages` and a group's own time, with a real node.
+// Tests `--keep-messages` and per-group retention periods, with a real node.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
@@ -7,7 +7,7 @@ import { Node, run } from "../lib/node.mjs";
 
 const dayS = 86400;
 
-test("the shorter time counts, and members see a beginning", async t => {
+test("the shorter retention period applies, and members see where the history starts", async t => {
   const node = await Node.start({ args: ["--keep-messages", "365d"] });
   t.after(() => node.remove());
   const ann = await Client.open(node, ...(await node.accounts("ann")));
@@ -41,7 +41,7 @@ test("the shorter time counts, and members see a beginning", async t => {
   }
 });
 
-test("a time that could be misread is refused", async () => {
+test("an ambiguous duration is rejected", async () => {
   for (const time of ["6m", "365", "0d"]) {
     const { code, stderr } = await run(["--keep-messages", time]);
     assert.notEqual(code, 0);

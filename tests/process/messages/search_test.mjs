@@ -12,7 +12,7 @@ import { parallel, until } from "../lib/wait.mjs";
 
 const newGroup = async (client, members = []) => (await client.ask("conv.create", { kind: "group", members })).conv;
 
-/// The texts of all pages. Null if one is incomplete.
+/// Returns the message texts from all result pages, or null if any page is `incomplete`.
 async function find(client, fields) {
   const texts = [];
   for (let before; ; ) {
@@ -24,7 +24,7 @@ async function find(client, fields) {
   }
 }
 
-test("the index is purged, is built again after damage, and goes with --search off", async t => {
+test("the index is purged, is rebuilt after corruption, and is deleted by --search off", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const [account] = await node.accounts("ann");
@@ -61,7 +61,7 @@ test("the index is purged, is built again after damage, and goes with --search o
   assert.equal(existsSync(folder), false);
 });
 
-test("text pays for its index, whichever way it comes", async t => {
+test("indexing is charged to the sender, however the text is written", async t => {
   const node = await Node.start({ args: ["--user-bytes-per-day", "100000"] });
   t.after(() => node.remove());
   const first = (client, conv, more) => client.ask("msg.send", { conv, cid: "c", body: { text: "a" }, ...more });

@@ -1,4 +1,4 @@
-// A client that comes back gets everything that it missed.
+// Tests that a reconnecting client receives everything that it missed.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -8,7 +8,7 @@ import { parallel, until } from "../lib/wait.mjs";
 
 let node, ann, bob, a;
 let first, second; // conversations
-let head; // of the first one
+let head; // the latest seq of `first`
 
 before(async () => {
   node = await Node.start();
@@ -144,8 +144,8 @@ describe("with more conversations than `since` can name", () => {
   let z;
   let convs;
 
-  /// Does what a client must do: names the conversations after `after`, as many
-  /// as a command may have.
+  /// Pages through `sync` as a client must: each request lists as many known conversations after
+  /// `after` as the protocol allows.
   async function run(known) {
     const rows = [];
     for (let after = ""; after !== undefined; ) {

@@ -1,5 +1,5 @@
-// Two users talk: acknowledgements, events, marks, typing, presence, lists and
-// pages.
+// Tests basic chat between two users: acknowledgements, events, receipts, typing, presence,
+// conversation lists and history.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -35,7 +35,7 @@ describe("hello", () => {
     await c.close();
   });
 
-  test("is refused if it is repeated", async () => {
+  test("is rejected if it is repeated", async () => {
     assert.equal(await a.refusal("hello", { token: ann.token }), "already_hello");
   });
 });
@@ -169,7 +169,7 @@ describe("history", () => {
   });
 });
 
-describe("marks", () => {
+describe("receipts", () => {
   test("are reported to the other user, and never go back", async () => {
     await b.ask("mark.delivered", { conv, seq: 43 });
     await a.event(
@@ -188,7 +188,7 @@ describe("marks", () => {
     assert.equal(row.delivered, 45);
   });
 
-  test("cannot go beyond the head", async () => {
+  test("cannot go beyond the latest seq", async () => {
     await b.ask("mark.delivered", { conv, seq: 1_000_000 });
     const { members } = await a.ask("conv.members", { conv });
     assert.equal(members.find(m => m.user === "bob").delivered, 45);
@@ -259,7 +259,7 @@ describe("presence", () => {
     await a.event("online", sees("online"));
   });
 
-  test("is not reported to strangers", async () => {
+  test("is not reported to unrelated users", async () => {
     const e = await Client.open(node, eve);
     a.events.length = 0;
     await b.ask("presence.set", { status: "busy" });

@@ -1,4 +1,4 @@
-// What is unread after a send, and after replies that stay in their thread.
+// Tests unread counts after a send, and after thread-only replies.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
@@ -23,7 +23,7 @@ const newGroup = async () => (await ann.ask("conv.create", { kind: "group", memb
 const rowOf = (client, conv) => client.ask("conv.info", { conv });
 const reply = (client, conv, reply_to, fields) =>
   client.send(conv, "reply", { reply_to, thread_only: true, ...fields });
-/// "@3" is a reply with seq 3 that mentions the user.
+/// Lists the user's unread replies. "@3" means a reply with seq 3 that mentions the user.
 const repliesOf = async (client, conv) =>
   ((await rowOf(client, conv)).unread_replies ?? []).map(({ seq, mention }) => `${mention ? "@" : ""}${seq}`).join(" ");
 
@@ -44,7 +44,7 @@ test("a send leaves unseen messages unread, and is never unread itself", async (
   assert.deepEqual(await marks(), [24, 0, 0]);
 });
 
-test("a reply is unread for those who take part, until they read its thread", async () => {
+test("a reply is unread for thread participants, until they read its thread", async () => {
   const conv = await newGroup();
   await ann.sendMany(conv, 2, String);
   await reply(bob, conv, 1);
@@ -72,7 +72,7 @@ test("a reply is unread for those who take part, until they read its thread", as
   assert.equal(await repliesOf(cat, conv), "");
 });
 
-test("the other person of a direct conversation takes part, and a flood hides no thread", async () => {
+test("the other user of a direct conversation is a participant, and a flood hides no thread", async () => {
   const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
   await ann.sendMany(conv, 2, String);
   await reply(ann, conv, 1);

@@ -1,4 +1,4 @@
-// Operators use HTTP and `caucus admin`, here with a cluster of one node.
+// Tests the operator REST API and `caucus admin` on a single-node cluster.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -38,7 +38,7 @@ async function ask(path, token, method = "GET", where = node) {
 const admin = (...args) => adminAt(node, ...args);
 
 describe("an operator", () => {
-  test("sees the node, which leads all groups and is settled", async () => {
+  test("sees the node, which leads all Raft groups, with no rebalancing pending", async () => {
     const { status, body } = await ask("/api/v1/admin/cluster", adminToken(node));
     assert.equal(status, 200, JSON.stringify(body));
     assert.match(body.cluster, /^[0-9a-f]{1,16}$/);
@@ -73,7 +73,7 @@ describe("an operator", () => {
     assert.equal(refused.text, "caucus: node 0 is the last active node (conflict)\n");
   });
 
-  test("can use a token on a machine without the data folder", async () => {
+  test("can use a token on a machine without the data directory", async () => {
     const made = await caucus("admin", "token", "--data", node.data);
     assert.equal(made.code, 0, made.text);
     const token = made.text.trim();
@@ -93,7 +93,7 @@ describe("an operator", () => {
 });
 
 describe("anybody else", () => {
-  test("is refused", async t => {
+  test("is rejected", async t => {
     const role = { ...claims("ann", 60), role: "admin" };
     const [user, admin] = await node.accounts("somebody", "admin");
     const rows = {

@@ -1,5 +1,5 @@
-// Follows docs/guides/backup.md with a folder or a bucket: a disk dies, and the
-// node starts again without its data.
+// Follows docs/guides/backup.md with a directory or an S3 bucket: the node loses its disk, and is
+// restored from a backup.
 import assert from "node:assert/strict";
 import { readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,8 @@ import { makeKey } from "../lib/feed.mjs";
 import { Node, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-/// Returns the restored node and its album. `more`: options of the first node.
+/// Returns the restored node and the Album with its test files. `more` has extra arguments for the
+/// original node.
 export async function followBackupGuide(t, target, more = []) {
   const place = tempDir();
   const nodes = [];

@@ -65,7 +65,7 @@ async function goOn(node, traffic) {
 async function backUpUnderLoad(cluster, dir) {
   const traffic = await Traffic.begin(cluster, { users: 3 });
   try {
-    await succeeds(adminAt(cluster.nodes[0], "backup", "--dir", dir)); // another node goes on from here
+    await succeeds(adminAt(cluster.nodes[0], "backup", "--dir", dir)); // another node builds on this backup
     await traffic.everyoneWrites();
     const before = traffic.history.sends.filter(one => one.acks.length > 0);
     const begin = Date.now();
@@ -139,12 +139,12 @@ test("a backup is complete although leaders change", async t => {
   t.after(() => cluster.remove().finally(() => rmSync(dir, { recursive: true })));
   const [dead, node] = cluster.nodes;
   await dead.kill();
-  // The elections could end before `caucus` has started.
+  // Use the REST API, because the elections could finish before the `caucus` binary has started.
   const { body } = await call(node, adminToken(node), "POST", "admin/backup", { dir });
   assert.equal(body.complete, true, JSON.stringify(body));
 });
 
-test("a restored node shares the shards that nobody has written to", async () => {
+test("a restored node replicates shards that were never written to", async () => {
   const place = tempDir();
   const dir = join(place, "backup");
   const data = join(place, "restored");
@@ -165,12 +165,12 @@ test("a restored node shares the shards that nobody has written to", async () =>
   }
 });
 
-test("the guide brings a dead node back from a folder", async t => {
+test("the guide restores a dead node from a directory", async t => {
   const folder = tempDir();
   await followBackupGuide(t, folder).finally(() => t.after(() => rmSync(folder, { recursive: true })));
 });
 
-test("backups go on after a failure, a dead writer and a lost majority", async t => {
+test("backups continue after a failure, the death of the backup node, and a loss of quorum", async t => {
   const place = tempDir();
   const dir = join(place, "backups");
   writeFileSync(dir, "no folder");

@@ -1,9 +1,9 @@
-// A node that lost its folder copies a shard from another node, because no log
-// has the oldest entries any more. Under load, the test kills first the
-// receiver and then the sender in the middle of the copy.
+// Tests snapshot transfer. A node that lost its data directory needs a snapshot, because no Raft
+// log has the oldest entries any more. Under load, the test kills first the receiver and then the
+// sender in mid-transfer.
 //
-// The first node writes the data while it is alone: its log is then short, and
-// it need not send every message to two others.
+// The first node writes the data before the others join, because a single node keeps a shorter Raft
+// log and has no replication overhead.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Bulk } from "../lib/traffic/bulk.mjs";
@@ -14,25 +14,25 @@ import { add, removeDead, settled } from "../lib/traffic/under_load.mjs";
 import { until } from "../lib/wait.mjs";
 
 const mib = 1024 * 1024;
-// A node that is alone cuts its log after 32 MiB, down to 1024 messages.
+// A single node compacts its Raft log after 32 MiB, down to 1,024 entries.
 const bulkBytes = 64 * mib;
 // Each chunk has 1 MiB of rows, plus the rest of its last row.
 const leastChunks = Math.floor(bulkBytes / (1.02 * mib));
 
 const sent = async node => (await node.counters("snapshot_chunks_sent"))[0];
 
-/// The counters of `fresh` since its start.
+/// Returns the snapshot counters of the new node `fresh` since its last start.
 async function copied(fresh) {
   const [begun, chunks] = await fresh.counters("snapshots_begun", "snapshot_chunks_received");
   return { begun, chunks };
 }
 
-// The kills come after so many chunks. Up to 32 are copied in a second, so a later
-// moment could be missed on a busy machine.
+// Nodes are killed after this many snapshot chunks. Up to 32 chunks are sent per second, so a busy
+// machine could miss a later point.
 const someChunks = 15;
 
-/// Kills `fresh` while it copies, and restarts it. It must start the copy
-/// again, or the later checks see no chunks. Returns what had been copied.
+/// Kills `fresh` while it receives a snapshot, and restarts it. The node must restart the transfer,
+/// or the later checks see no chunks. Returns the progress before the kill.
 async function killReceiver(fresh) {
   const part = await until(
     "chunks to arrive",
@@ -47,8 +47,8 @@ async function killReceiver(fresh) {
   return part;
 }
 
-/// Kills the node from which `fresh` copies, and restarts it. Returns what had
-/// been copied.
+/// Kills the node that sends the snapshot to `fresh`, and restarts it. Returns the progress before
+/// the kill.
 async function killSender(others, fresh) {
   const before = await Promise.all(others.map(sent));
   const sender = await until(
@@ -66,7 +66,7 @@ async function killSender(others, fresh) {
   return part;
 }
 
-/// Loses a node and lets a new one copy its data.
+/// Replaces a node with an empty node, which needs a snapshot.
 async function loseAndCopy(cluster) {
   const lost = cluster.nodes[2];
   const { number } = lost;
@@ -89,8 +89,8 @@ async function loseAndCopy(cluster) {
   );
 }
 
-test("a copy survives the death of the receiver and of the sender", async () => {
-  // With the usual limit, a fast machine would wait, and send many messages twice.
+test("a snapshot transfer survives the death of the receiver and of the sender", async () => {
+  // Disable the rate limit, which would make a fast machine wait and resend many messages.
   const cluster = await Cluster.start(1, { args: ["--user-commands-per-second", "0"] });
   let traffic;
   try {

@@ -23,7 +23,7 @@ async function command(user, op, fields) {
   return body.ok;
 }
 
-/// Runs `caucus admin` until it ends with this code and text. Returns the text.
+/// Repeats `caucus admin` until it exits with `code` and its output matches `pattern`. Returns the output.
 async function untilSays(args, code, pattern) {
   let run;
   await until(
@@ -66,7 +66,7 @@ after(async () => {
   await receiver?.stop();
 });
 
-test("explain says how far a message has come to each member, without its text", async () => {
+test("explain shows a message's delivery state for each member, without its text", async () => {
   const text = await untilSays(
     ["explain", conv, seq],
     0,
@@ -182,8 +182,9 @@ test("a yes from a node of 1.0.0 does not count while another node lags", async 
   assert.deepEqual([run.code, JSON.parse(run.text).obstacles], [1, ["node 1 is catching up"]]);
 });
 
-test("the status does not wait for a node that refuses and then hangs", async () => {
-  // It refuses for 5 s, and answers after 13 s. A retry must not restart the 9 s.
+test("the status does not wait for a node that rejects and then hangs", async () => {
+  // The server rejects requests for 5 s, then hangs until 13 s have passed. A retry must not reset
+  // the CLI's 9 s deadline.
   let first;
   const run = await askStatusOf((_, response) => {
     const passed = Date.now() - (first ??= Date.now());
@@ -193,7 +194,7 @@ test("the status does not wait for a node that refuses and then hangs", async ()
   assert.equal(run.code, 2, run.text);
 });
 
-test("without a majority, the status still shows the nodes and what to do", async () => {
+test("without a quorum, the status still shows the nodes and what to do", async () => {
   await Promise.all(cluster.others(node).map(other => other.kill()));
   await untilSays(["status"], 2, /^CRITICAL: no quorum [^]*admin recover[^]* active +down /);
   assert.match(await node.readiness(), /^not ready; partitioned/);

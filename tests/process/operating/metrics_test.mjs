@@ -1,4 +1,4 @@
-// Who may read /metrics, and whether its figures are true.
+// Tests access to /metrics and the accuracy of its values.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
@@ -51,7 +51,7 @@ describe("one node", () => {
     return reply.status;
   }
 
-  test("strangers, members and services cannot read the metrics", async () => {
+  test("unauthenticated clients, members and services cannot read the metrics", async () => {
     for (const [bearer, status] of [
       [null, 401],
       [`${token}0`, 401],
@@ -63,7 +63,7 @@ describe("one node", () => {
       assert.equal(await statusWith(bearer), status, `${bearer}`);
   });
 
-  test("the metrics token opens nothing else", async () => {
+  test("the metrics token grants no other access", async () => {
     for (const path of ["admin/cluster", "webhooks", "sync"])
       assert.equal((await call(node, token, "GET", path)).status, 401, path);
   });
@@ -91,7 +91,7 @@ describe("one node", () => {
     assert(!stderr.includes(token));
   });
 
-  test("messages, commands, errors and posts to hooks count once each", async () => {
+  test("messages, commands, errors and posts to incoming webhooks count once each", async () => {
     const client = await Client.open(node, ann);
     const { conv } = await client.ask("conv.create", { kind: "group", title: "A", members: [] });
     const { seq } = await client.send(conv, "hi", { cid: "1" });
@@ -150,7 +150,7 @@ describe("one node", () => {
   });
 });
 
-test("a certificate's end is the earliest of the chain that the node has loaded", async t => {
+test("the certificate expiry is the earliest in the loaded chain", async t => {
   const { dir, args } = makeCerts();
   const [cert, key, ca, brief] = ["node.pem", "node.key", "ca.pem", "brief.pem"].map(name => join(dir, name));
   const node = await TlsNode.start({
@@ -176,7 +176,7 @@ test("a certificate's end is the earliest of the chain that the node has loaded"
   issueCertificate(dir, "brief", 2);
   const chain = `${readFileSync(cert)}${readFileSync(brief)}`;
   const first = expiryIn(cert);
-  writeFileSync(cert, readFileSync(brief)); // it does not fit the key
+  writeFileSync(cert, readFileSync(brief)); // does not match the private key
   await reload(node, "certificate_kept");
   assert.equal(await expiryAt(node, "client"), first);
   writeFileSync(cert, chain);
@@ -185,7 +185,7 @@ test("a certificate's end is the earliest of the chain that the node has loaded"
   assert.equal(await expiryAt(node, "cluster"), first);
 });
 
-test("the time of a delivery begins on the sender's node", async t => {
+test("delivery latency is measured from the sender's node", async t => {
   const cluster = await Cluster.start(2);
   t.after(() => cluster.remove());
   await cluster.leadersPlaced();
@@ -193,7 +193,8 @@ test("the time of a delivery begins on the sender's node", async t => {
   const accounts = await nodes[0].accounts("ann", "bob");
   const clients = await Promise.all(nodes.map((node, i) => Client.open(node, accounts[i])));
   const { conv } = await clients[0].ask("conv.create", { kind: "group", title: "A", members: ["bob"] });
-  // In one direction the command crosses the link, and in the other the event.
+  // Test both directions: the cluster link carries the command in one direction and the event in
+  // the other.
   for (const [from, to] of [
     [0, 1],
     [1, 0],
@@ -202,7 +203,7 @@ test("the time of a delivery begins on the sender's node", async t => {
     process.kill(nodes[to].pid, "SIGSTOP");
     const begin = Date.now();
     const sent = clients[from].send(conv, "hi");
-    await clients[from].refusal("made.up"); // so the node has read the send
+    await clients[from].refusal("made.up"); // proves that the node has read the send
     const arrived = Date.now();
     await until("a delay to measure", () => Date.now() > arrived + 105);
     process.kill(nodes[to].pid, "SIGCONT");

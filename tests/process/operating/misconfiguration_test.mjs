@@ -43,7 +43,8 @@ async function untilStatus(node, pattern) {
   );
 }
 
-/// Stops the node, which flushes its log. A merged line would have `times=` before its reason.
+/// Checks that the event was logged exactly once. Stops the node first to flush its log. A line
+/// that merges repeats would have `times=` before the reason.
 async function assertLoggedOnce(node, event, reason) {
   await node.stop();
   const lines = node.said.split("\n").filter(line => line.includes(`msg=${event} `));

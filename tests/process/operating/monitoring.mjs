@@ -33,7 +33,7 @@ function assertPromtool(args, input) {
 const expand = query =>
   query.replaceAll("$job", "caucus").replaceAll("$instance", ".*").replaceAll("$__rate_interval", "5m");
 
-/// Runs with the configuration in `dir`, but with these nodes, and faster.
+/// Runs Prometheus with the configuration in `dir`, but with this test's nodes and shorter intervals.
 class Prometheus {
   #said = "";
 
@@ -54,7 +54,7 @@ class Prometheus {
     this.gone = once(this.child, "close");
   }
 
-  /// Waits until it has scraped this many nodes.
+  /// Waits until Prometheus has scraped this many nodes.
   scraped(count) {
     return until(
       () => `all nodes to be scraped:\n${this.#said}`,
@@ -70,7 +70,7 @@ class Prometheus {
     return data;
   }
 
-  /// The numbers in the answer, without NaN.
+  /// Runs a query and returns its values, without NaN.
   async values(query) {
     const { result } = await this.get("query", { query });
     return result.map(({ value }) => Number(value[1])).filter(Number.isFinite);
@@ -105,7 +105,7 @@ describe("a monitored cluster", () => {
   const messages = 20;
   let dir, cluster, prometheus;
 
-  /// Sends messages from one node to another, and a command that is refused.
+  /// Sends messages from one node to another, and a command that is rejected.
   async function talk(accounts) {
     const [ann, bob] = await Promise.all(accounts.map((account, i) => Client.open(cluster.nodes[i], account)));
     const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
@@ -129,7 +129,7 @@ describe("a monitored cluster", () => {
     cluster = await Cluster.start(3, { args: [...certs.args, "--metrics-token-file", token] });
     await cluster.leadersPlaced();
     const accounts = await cluster.nodes[0].accounts("ann", "bob");
-    await talk(accounts); // a rate needs a series that was there before
+    await talk(accounts); // rate() needs an earlier sample
     prometheus = new Prometheus(dir, cluster.nodes, await freePort());
     await prometheus.scraped(3);
     await talk(accounts);
@@ -159,8 +159,8 @@ describe("a monitored cluster", () => {
     }
   });
 
-  // A rule with a wrong name or label is silent for ever. With `bool`, a
-  // comparison answers also when it is false.
+  // An alert rule with a misspelt metric or label never fires. With the `bool` modifier, a
+  // comparison returns data even when it is false.
   it("has data for every condition of every alert", async () => {
     for (const { expr } of rules) {
       await prometheus.values(expr);
@@ -169,7 +169,7 @@ describe("a monitored cluster", () => {
     }
   });
 
-  it("counts each message once, in Prometheus and in the curves of every node", async () => {
+  it("counts each message once, in Prometheus and in the charts of every node", async () => {
     await prometheus.assertData(`sum(caucus_messages_stored_total) == ${messages}`);
     for (const node of cluster.nodes)
       for (const period of ["hour", "day"]) {
@@ -188,7 +188,7 @@ describe("a monitored cluster", () => {
       }
   });
 
-  it("shows dead nodes in alerts and curves, also without a majority", async () => {
+  it("shows dead nodes in alerts and charts, also without a quorum", async () => {
     const [first, second, last] = cluster.nodes;
     const nodesUp = count =>
       until(`${count} nodes in the curve`, async () => (await readActivity(last, "hour")).at(-1).nodes === count, {

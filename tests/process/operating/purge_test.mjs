@@ -1,5 +1,4 @@
-// Deleted means gone: after a purge, no file of a node or of a later backup has
-// text that was deleted, or replaced by an edit.
+// Tests that after a purge, no file on a node or in a later backup contains deleted or edited-out text.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readdirSync, rmSync, statfsSync } from "node:fs";
@@ -16,12 +15,13 @@ import { adminToken } from "../lib/token.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-/// The halves are equal, so a compressed file does not have the word's bytes.
+/// Returns a unique marker word. Its two halves are equal, so the word does not appear verbatim in
+/// a compressed file.
 const newWord = () => randomBytes(12).toString("hex").repeat(2);
 
 const openService = (node, token) => Client.open(node, { user: "shop", token });
 
-/// Writes three words that `remove` removes in three ways, and two that stay.
+/// Writes five marker words. `remove` deletes three of them, each in a different way, and two must remain.
 class Story {
   deleted = newWord();
   replaced = newWord();
@@ -40,7 +40,7 @@ class Story {
     this.second = await client.send("a:stays", this.replaced);
     await client.send("a:stays", this.kept[0]);
     await client.send("a:goes", this.dropped);
-    // An open message keeps its text in rows of its own.
+    // A message that is still streaming stores its text in separate rows.
     await client.send("a:goes", this.dropped.repeat(20), { stream: true });
   }
 
@@ -73,7 +73,7 @@ async function purge(node, code = 0) {
 
 const tableFiles = node => readdirSync(join(node.data, "db")).filter(name => name.endsWith(".sst"));
 
-/// Calls `body` with a new node and a service's session there.
+/// Calls `body` with a new node and a connection that has the role service.
 async function withNode(args, body) {
   const node = await Node.start({ args });
   try {
@@ -104,7 +104,7 @@ test("a purge takes removed text out of a node and of its next backups", t =>
 
     assert.match(await purge(node), /^node 0: purged\ncomplete: /);
     await backUp();
-    await backUp(); // an expired backup stays for one more
+    await backUp(); // an expired backup is pruned one backup later
     await node.kill();
     for (const dir of [node.data, place]) for (const story of [old, fresh]) await story.isGoneFrom(dir);
     await node.up();
@@ -171,7 +171,7 @@ test("a purge works below --min-free", () =>
     await story.isGoneFrom(node.data);
   }));
 
-test("--purge-interval needs a unit, and a time that can be kept", async () => {
+test("--purge-interval needs a unit and a feasible duration", async () => {
   for (const time of ["10", "1s", "d", "-1d", "366d"]) {
     const { code, stderr } = await run([`--purge-interval=${time}`]);
     assert.equal(code, 2, time);
@@ -227,7 +227,8 @@ test("three nodes", async t => {
     const conv = "a:large";
     const word = newWord();
     const client = await connect(cluster.nodes[0]);
-    // The job takes 32 steps of 50 ms. The gauge, which changes once a second, could miss fewer.
+    // Make the deletion job take 32 steps of 50 ms. The gauge is updated once a second, and could
+    // miss a shorter job.
     await fill(client, conv, 500, word);
     const { text } = await adminAt(cluster.nodes[0], "explain", conv, "1");
     const leader = cluster.nodes.find(node => text.includes(`node ${node.number} leads`));
@@ -266,7 +267,8 @@ test("a purge takes out a draft that was replaced, or whose group was deleted", 
     const conv = "a:drafts";
     await client.ask("conv.put", { conv, members: ["ann"] });
     const words = [newWord(), newWord(), newWord()];
-    // The first purge after a start takes whole shards, so only later ones prove anything.
+    // The first purge after startup rewrites whole shards, so only later purges test the tracking
+    // of deleted data.
     for (const text of words) {
       await client.ask("conv.draft", { as: "ann", conv, draft: { text } });
       await purge(node);

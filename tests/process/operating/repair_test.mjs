@@ -1,5 +1,5 @@
-// Damages the store of a single node. The node must say what to do, and
-// `--repair` must keep everything that is intact.
+// Corrupts the database of a single node. The node must log recovery instructions, and `--repair`
+// must keep all intact data.
 import assert from "node:assert/strict";
 import { closeSync, openSync, readFileSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -84,7 +84,7 @@ test("an intact store stays unchanged, after a kill and after a stop", () =>
       assert.deepEqual(files(), before);
       await node.up();
       const client = await Client.open(node, ann);
-      await client.ask("sync", { cursor }); // a new cluster would reject it
+      await client.ask("sync", { cursor }); // a new cluster would reject the cursor
       await client.ask("msg.delete", { conv, seq: sent[round].seq });
       client.terminate();
       await node.stop();
@@ -93,7 +93,8 @@ test("an intact store stays unchanged, after a kill and after a stop", () =>
 
 test("a few damaged bytes lose no message", () =>
   withMessages(async (node, ann, conv, sent) => {
-    // Inside one copy. At its end, the bytes could reach into the other one.
+    // The write-ahead log has two copies of each message. Corrupt the middle of one copy, because
+    // damage at its end could extend into the other.
     damage(node, 4, readFileSync(walOf(node)).indexOf("x".repeat(50), walSize(node) >> 1));
     assert.match(await repair(node), /No loss was found|log cannot be read/);
     const found = await history(node, ann, conv);
@@ -117,7 +118,8 @@ test("a large gap loses the messages in it and keeps the others", () =>
     assert(found.every(one => one.body || one.deleted));
     const client = await Client.open(node, ann); // the conversation can continue
     assert.equal((await client.send(conv, "after")).seq, count + 1);
-    // The log is beyond the cursor again, but the client may have what was lost.
+    // The log has grown past the cursor again, but the cursor must stay expired, because the client
+    // may hold lost messages.
     await assert.rejects(client.ask("sync", { cursor }), { code: "cursor_expired" });
     assert.equal(`${await download(node, ann.token, file)}`, "a file");
     await upload(node, ann.token, "another file", { conv });
@@ -144,12 +146,12 @@ test("after a loss, a member's name stays taken, and a shared folder can be take
   assert.equal((await node.post("/api/v1/register", { user: "bob", password, activation })).status, 201);
   await album.untilOff(node, /another cluster/);
   await succeeds(adminAt(node, "files", "move", "--take-over", folder));
-  await album.untilOff(node, /^$/); // no reason: the node has checked the store again
+  await album.untilOff(node, /^$/); // uploads are enabled again
   await album.add(node);
   await album.check(node);
 });
 
-test("a loss that leaves no trace ends old cursors, and the used setup link stays used", async t => {
+test("an undetectable loss expires old cursors, and the used setup link stays used", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const album = await Album.begin(node);
@@ -167,7 +169,7 @@ test("a loss that leaves no trace ends old cursors, and the used setup link stay
   assert.equal((await node.post("/api/v1/register", { user: "eve", password, setup })).status, 403);
 });
 
-test("a setup link ends if only its reservation has survived", async t => {
+test("a setup link is invalidated if only its reservation has survived", async t => {
   const node = await Node.start();
   t.after(() => node.remove());
   const request = { user: "root", password, setup: await setupCode(node) };
@@ -181,14 +183,14 @@ test("a setup link ends if only its reservation has survived", async t => {
   assert.equal((await node.post("/api/v1/register", request)).status, 403);
 });
 
-test("a node that has lost its identity still knows that it was alone", () =>
+test("a node that has lost its identity is still recognised as a single node", () =>
   withMessages(async (node, ann, conv) => {
     damage(node, 16384, 0);
     await repair(node);
     assert.equal((await history(node, ann, conv)).filter(one => one.body).length, count);
   }));
 
-test("a repaired node shares the shards that nobody has written to", async () => {
+test("a repaired node replicates shards that were never written to", async () => {
   const repaired = new Cluster();
   const single = await Cluster.start(1);
   try {

@@ -1,4 +1,4 @@
-// Follows docs/guides/secrets.md on three nodes, while two people talk.
+// Follows docs/guides/secrets.md on three nodes, while two users talk.
 import assert from "node:assert/strict";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -27,7 +27,8 @@ async function follow(line) {
   return text;
 }
 
-/// Ann writes until `act` has ended, and once more. Bob and the webhook must get it all.
+/// Sends messages as Ann while `act` runs, and one more afterwards. Bob and the webhook must
+/// receive all of them.
 async function whileTalking(act) {
   let hasEnded = false;
   const talk = async () => {
@@ -85,7 +86,7 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test("both keys of a service work until the old one is retired", () =>
+test("both API keys of a service work until the old one is retired", () =>
   whileTalking(async () => {
     const old = await Client.open(first, { user: "billing", token: key });
     const [token] = (await follow("key rotate billing")).split("\n");
@@ -106,7 +107,7 @@ test("a webhook's receiver can use either secret until the old one is retired", 
   assert.equal(crm.signatures.length, 1);
 });
 
-test("a planned new key of tokens logs nobody out", async () => {
+test("a planned signing key rotation logs nobody out", async () => {
   const old = keyOf(first);
   await whileTalking(() => follow("token-key rotate"));
   for (const node of cluster.nodes) assert.notDeepEqual(keyOf(node), old);
@@ -115,7 +116,7 @@ test("a planned new key of tokens logs nobody out", async () => {
   assert.equal((await fetch(address)).status, 200);
 });
 
-test("after a leak the old keys end, also on a node that was down, and all else works", async () => {
+test("after a leak the old keys are retired, also on a node that was down, and all else works", async () => {
   const vapid = (await call(first, "", "GET", "push/key")).body.key;
   const forged = { operator: adminToken(first), user: mint(first, "ann") };
   const thief = await Client.open(first, forged.user);

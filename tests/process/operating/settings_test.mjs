@@ -1,4 +1,4 @@
-// The settings of the whole server: one set for all nodes, changed while they run.
+// Tests server settings, which are shared by all nodes and can be changed at runtime.
 import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,8 +12,9 @@ import { Node, binary, password, run, tempDir } from "../lib/node.mjs";
 import { adminToken, claims, sign } from "../lib/token.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-/// A new option belongs here only if nodes may differ in it, and no client gains or
-/// loses anything by choosing its node. The cluster stores `files` in a way of its own.
+/// The per-node options, which are not cluster-wide settings. Add an option here only if nodes may
+/// differ in it without a client gaining or losing anything by its choice of node. `files` is
+/// listed because the cluster stores it separately.
 const machineOptions = RegExp(
   `^(${[
     "help|version|(check-)?config|repair|trust-clock|log-level|data|files|min-free|block-cache-mib|.*-threads|backup-.*",
@@ -45,7 +46,7 @@ const listed = async node => JSON.parse(await set(node, "--json")).settings;
 const hasProblem = (node, pattern) =>
   until(`status to say ${pattern}`, async () => pattern.test((await adminAt(node, "status")).text), { pause: 200 });
 
-/// Waits until the node's log says that it obeys this value.
+/// Waits until the node logs that it has applied this value.
 const obeys = (node, name, value) =>
   until(`${name} to be ${value}`, () =>
     node.said
@@ -70,7 +71,8 @@ async function countMessages(client, convs) {
 const emptied = (client, convs) =>
   until("retention", async () => (await countMessages(client, convs)) === 0, { pause: 500 });
 
-/// Younger groups with 10 s of their own show that retention has had its chance.
+/// Checks that the messages in `convs` are not deleted. First waits for newer groups with a 10 s
+/// retention period to be emptied, which proves that the retention job has run.
 async function keepsMessages(client, convs) {
   await emptied(client, await newGroups(client, convs.length, { keep_messages_s: 10 }));
   assert.equal(await countMessages(client, convs), convs.length);
@@ -91,13 +93,13 @@ describe("a cluster whose third node has other options", () => {
   });
   after(() => cluster.remove());
 
-  test("obeys its founder, and says which option it ignores", async () => {
+  test("uses the first node's settings, and logs which option it ignores", async () => {
     await keepsMessages(ann, convs);
     assert.match(third.said, /msg=option_ignored name=keep-messages option="10s" setting="forever"/);
     await hasProblem(first, RegExp(`^WARNING[^]*node ${third.number} ignores its --keep-messages`));
   });
 
-  test("changes the rights of an open session on another node", async () => {
+  test("changes the permissions of an open connection on another node", async () => {
     const edit = cid => ({ conv: convs[0], seq: 1, cid, body: { text: "hello" } });
     assert.equal(await ann.refusal("msg.edit", edit("a")), "forbidden");
     await set(first, "deny", "none");
@@ -150,7 +152,7 @@ describe("a cluster whose third node has other options", () => {
     assert.deepEqual(await wordsIn(third.data, [secret, "secret=FILE"]), ["secret=FILE"]);
   });
 
-  test("lets nobody register at a node that has missed the closing", async () => {
+  test("rejects registration on a node that missed the change to closed registration", async () => {
     await set(third, "registration", "open");
     await third.kill();
     await until("the change", async () => (await adminAt(first, "settings", "registration", "closed")).code === 0);
@@ -165,7 +167,7 @@ describe("a cluster whose third node has other options", () => {
     await cluster.leadersPlaced();
   });
 
-  test("has each option that is not about a machine, and brings it to every node", async () => {
+  test("has a setting for each option that is not per-node, and replicates it to every node", async () => {
     const settings = await listed(first);
     const options = (await run(["--help"])).stdout.match(/(?<=^ {2}(-h,)?--)[a-z-]+/gm);
     assert.deepEqual(

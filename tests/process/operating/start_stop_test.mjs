@@ -1,5 +1,5 @@
-// The node refuses to start if it cannot work, and says why in one line. It
-// stops without errors, whatever it is doing.
+// Tests that a node which cannot work refuses to start with a one-line reason, and that a node
+// shuts down cleanly in any state.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -12,8 +12,7 @@ import { fetch } from "../lib/contract/contract_http.mjs";
 import { addColumnFamily } from "../lib/faults/newer_schema.mjs";
 import { Node, freePort, promptMs, run, tempDir } from "../lib/node.mjs";
 
-/// Checks that a program refused with exit code 2 and one line of text. Returns
-/// this line.
+/// Checks that the process exited with code 2 and one line of output, and returns that line.
 function refusal({ code, stdout, stderr }) {
   const lines = stderr.trim().split("\n");
   assert.equal(code, 2, stderr);
@@ -70,7 +69,8 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
   });
 
   test("in a folder that it may not write to", async t => {
-    // Root may write everywhere, except where the kernel allows no new files.
+    // File permissions do not stop root, so root needs a directory in which the kernel allows no
+    // new files.
     const args = await flags(t);
     const own = args[1];
     chmodSync(own, 0o555);
@@ -80,7 +80,7 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
     assert.deepEqual(readdirSync(own), []);
   });
 
-  test("if the data folder is a file", async t => {
+  test("if the data directory is a file", async t => {
     const dir = tempDir();
     const file = join(dir, "file");
     writeFileSync(file, "mine");
@@ -162,7 +162,7 @@ test("a node reads a configuration file", async t => {
   assert.doesNotMatch(node.said, /msg=listening/);
 });
 
-test("the secret can be read only by its owner, and survives a restart", async () => {
+test("the signing key can be read only by its owner, and survives a restart", async () => {
   const node = await Node.start();
   try {
     const key = join(node.data, "token.key");
@@ -180,7 +180,7 @@ test("a node stops without errors while accounts are created", async () => {
   const node = await Node.start();
   try {
     const lost = Array.from({ length: 40 }, (_, i) => node.register(`user-${i}`).catch(() => null));
-    await Promise.race(lost); // one has been created, so others are being created
+    await Promise.race(lost); // one registration is done, so the others are in flight
     await node.stop();
     await Promise.all(lost);
   } finally {
@@ -211,7 +211,7 @@ test("a node stops without errors while lists and pages are read", async () => {
     for (let round = 0; round < 4; round++) {
       const clients = await Promise.all(Array.from({ length: 12 }, () => Client.open(node, ann)));
       for (const client of clients) for (const read of reads) client.raw(JSON.stringify(read));
-      // One read has its answer, so others are still being worked on.
+      // Once one read has completed, the others are in flight.
       await clients[0].when("an answer", () => clients[0].events.some(e => e.re >= 1000));
       await node.stop(); // checks the exit code
       await node.up();
@@ -232,11 +232,11 @@ for (const signal of ["SIGTERM", "SIGINT"])
     });
     after(() => node?.remove());
 
-    test("says goodbye to clients, keeps their messages and exits with 0 in time", async () => {
+    test("notifies clients, keeps their messages and exits with 0 in time", async () => {
       const [a] = clients;
       const { conv } = await a.ask("conv.create", { kind: "direct", members: ["bob"] });
       await a.send(conv, "before the end");
-      const silent = await Client.connect(node); // has not said hello
+      const silent = await Client.connect(node); // has not sent hello
       const took = await node.stop(signal);
       assert(took < promptMs, `it took ${took} ms`);
       for (const client of clients) {

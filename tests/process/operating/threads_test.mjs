@@ -34,7 +34,7 @@ test("each thread is named after its work", async t => {
   // A new thread needs a moment to name itself.
   await until("all threads have their names", () => {
     const names = threadNames(node.pid);
-    // One is CAF's own, for an actor that prints and that we never use.
+    // One unnamed thread is allowed: CAF's printer actor, which Caucus does not use.
     const unnamed = names.filter(name => name === "caf.thread");
     return wanted.every(name => names.includes(name)) && unnamed.length <= 1;
   });

@@ -1,4 +1,4 @@
-// `caucus admin backup verify` finds damage, and leaves no trace.
+// Tests that `caucus admin backup verify` detects corruption and has no side effects.
 import assert from "node:assert/strict";
 import { execFile, execFileSync } from "node:child_process";
 import { once } from "node:events";
@@ -21,7 +21,7 @@ import { Node, binary, tempDir } from "../lib/node.mjs";
 
 const place = tempDir();
 const [backup, scratch] = [join(place, "backup"), join(place, "scratch")];
-const lacking = join(place, "lacking"); // made after the node had lost its upload
+const lacking = join(place, "lacking"); // a backup taken after the node lost an uploaded file
 const old = join(place, "rc.1", "backup");
 const copy = join(old, "node-0");
 const checksums = join(copy, "SHA256SUMS");
@@ -36,7 +36,8 @@ async function verify(from = old, ...args) {
   return run;
 }
 
-/// Returns the result of `run`, during which `file` has these bytes, or is missing.
+/// Calls `run` while `file` is replaced by `bytes`, or is missing if `bytes` is null. Returns the
+/// result of `run`.
 async function withDamage(file, bytes, run = verify) {
   const kept = join(place, basename(file));
   renameSync(file, kept);
@@ -84,7 +85,7 @@ test("an object that is missing or has a flipped bit is found", async () => {
   for (const kind of ["/backups/", "/shard-", "/erasures/"]) assert(objects.join().includes(kind), kind);
   for (const file of objects) {
     const flipped = readFileSync(file).map((byte, i) => (i === 5 ? byte ^ 1 : byte));
-    // Without its manifest, a backup was never made.
+    // A missing manifest is not corruption: it means that the backup was never completed.
     for (const damaged of file.includes("/backups/") ? [flipped] : [null, flipped]) {
       const { code, text } = await withDamage(file, damaged, () => verify(backup));
       assert.equal(code, 1, `${file}: ${text}`);
@@ -103,7 +104,7 @@ test("a damaged upload does not stop a restore", async () => {
   );
 });
 
-test("a restore can give up a damaged shard", async () => {
+test("a restore can skip a damaged shard", async () => {
   const rows = filesIn(backup).find(file => readFileSync(file).includes("Album"));
   assert.match(
     await succeeds(
@@ -121,7 +122,7 @@ test("a backup that never had an attached file fails", async () => {
   assert.match(text, /uploaded files that are missing or damaged: 1/);
 });
 
-test("a list of erasures that a restore would refuse is found", async () => {
+test("a list of erasures that a restore would reject is found", async () => {
   const list = join(place, "erasures.jsonl");
   writeFileSync(list, '{"user":"ann","messages":"erase","ts":1}\n{"user":"bo');
   const { code, text } = await verify(backup, "--erasures", list);
@@ -143,7 +144,7 @@ test("a damaged table or upload is found", async () => {
   }
 });
 
-test("a restore refuses a MANIFEST that was cut short", async () => {
+test("a restore rejects a MANIFEST that was cut short", async () => {
   const manifest = filesIn(old).find(file => file.includes("MANIFEST"));
   const { code, text } = await withDamage(manifest, readFileSync(manifest).subarray(0, -1), () =>
     caucus("admin", "restore", "--from", old, "--data", join(place, "data")),
@@ -182,7 +183,7 @@ test("no list or folder of a backup may be a symbolic link or a pipe", async () 
 const current = join(copy, "db", "CURRENT");
 test("an interrupted run removes its temporary folder", () =>
   withDamage(current, null, async () => {
-    execFileSync("truncate", ["--size=1T", current]); // takes no room, but long to read
+    execFileSync("truncate", ["--size=1T", current]); // a sparse file that takes long to read
     const run = execFile(join(dirname(binary), "caucus"), [...verifyArgs, old]);
     await once(run.stderr, "data");
     const during = readdirSync(scratch);

@@ -1,8 +1,8 @@
-// What people must be told, written down without the node's rows and indexes.
+// A reference model of which notifications each user must receive, independent of the server's storage.
 
 export class Model {
-  /// {conv, seq, from, text, mentions, all, replyTo, threadOnly, isOpen, isDeleted, news}.
-  /// `news` maps each member to what the message is for them.
+  /// {conv, seq, from, text, mentions, all, replyTo, threadOnly, isOpen, isDeleted, news}. `news`
+  /// maps each member to their unread and notification state for the message.
   messages = [];
   #levels = new Map();
 
@@ -27,7 +27,7 @@ export class Model {
     this.renew(message, message.seq);
   }
 
-  /// The entry `cause` makes the message unread for these people.
+  /// The entry `cause` makes the message unread for these users.
   renew(message, cause, users = this.members.get(message.conv)) {
     for (const user of users) {
       const isDue = !message.isOpen && this.#isWorthPush(message, user);
@@ -57,14 +57,16 @@ export class Model {
     for (const message of this.within(conv)) message.news.get(user).isDue &&= this.#isWorthPush(message, user);
   }
 
-  /// Without `root`, reads the room.
+  /// Marks messages up to `seq` as read: in the thread `root`, or in the main conversation if
+  /// `root` is undefined.
   read(user, conv, seq, root) {
     for (const message of this.within(conv))
       if (root ? message.threadOnly && message.root === root : !message.threadOnly)
         message.news.get(user).isDue &&= message.news.get(user).cause > seq;
   }
 
-  /// The unread messages that neither a push of their own nor a later one has told.
+  /// Returns the unread messages that are covered neither by their own push notification nor by a
+  /// later one.
   untold(user, pushes) {
     const causeOf = message => message.news.get(user).cause;
     return this.messages.filter(

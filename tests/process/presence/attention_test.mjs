@@ -1,6 +1,6 @@
-// Random days of people with several devices, levels and threads, while a node dies. Nothing that is
-// meant for somebody stays both unread and untold, and nothing that is muted is told.
-// CAUCUS_TEST_HOURS makes the run longer.
+// Simulates random activity by users with several devices, notification levels and threads, while a
+// node dies. Every message that should notify a user must be either read or pushed, and no muted
+// message may be pushed. CAUCUS_TEST_HOURS makes the run longer.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { attentionOf } from "../../../clients/javascript/client/attention.js";
@@ -17,7 +17,8 @@ const hours = Number(process.env.CAUCUS_TEST_HOURS ?? 5);
 const users = ["ann", "bob", "cat", "dan", "eve", "fay"];
 const random = new Random();
 const model = new Model(new Map(), new Map([["bob", "fay"]]));
-/// user -> {sessions, active, isBusy, heldFrom}. From the index `heldFrom` on, messages must wait.
+/// user -> {sessions, active, isBusy, heldFrom}. Notifications for messages from the index
+/// `heldFrom` on must be deferred.
 const people = new Map();
 let cluster, node, receiver;
 
@@ -133,7 +134,8 @@ const actions = {
   },
 };
 
-/// Checks before the change, while it is still certain what had to wait.
+/// Changes the user's presence. Checks the notifications first, while it is still certain which
+/// ones had to be deferred.
 async function changePresence(user, { active, isBusy }) {
   checkNothingWrongIsTold(user);
   const person = people.get(user);
@@ -171,7 +173,7 @@ async function checkAllIsTold() {
   users.forEach(checkNothingWrongIsTold);
 }
 
-test("what is meant for somebody is read or told, and nothing else is told", async t => {
+test("every message that should notify a user is read or pushed, and no other message is pushed", async t => {
   t.diagnostic(`CAUCUS_TEST_SEED=${random.seed}`);
   const choices = [...Object.keys(actions), "send", "send", "reply", "reply", "read"];
   for (let hour = 0; hour < hours; ++hour) {
@@ -184,7 +186,7 @@ test("what is meant for somebody is read or told, and nothing else is told", asy
       const [conv, members] = random.pick([...model.members]);
       await actions[random.pick(choices)](random.pick(members), conv);
     }
-    // The node would close a silent stream by itself.
+    // Close the open streams, because the node would time out an idle stream.
     for (const conv of model.members.keys()) await actions.close(null, conv);
     if (hour === Math.floor(hours / 2)) await cluster.nodes[2].kill();
     await checkAllIsTold();
@@ -194,7 +196,7 @@ test("what is meant for somebody is read or told, and nothing else is told", asy
   t.diagnostic(`${model.messages.length} messages, ${receiver.got.length} pushes`);
 });
 
-test("the JavaScript client finds the same reasons", async () => {
+test("the JavaScript SDK computes the same notification reasons", async () => {
   for (const [conv, members] of model.members) {
     const { messages } = await ask(members[0], "msg.history", { conv, limit: 100 });
     for (const message of messages.filter(({ seq }) => model.find(conv, seq)))

@@ -1,4 +1,4 @@
-// Blocks, in a cluster whose three nodes each have one of the people.
+// Tests blocking in a three-node cluster, with each user connected to a different node.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -29,7 +29,7 @@ function threePeople() {
 const direct = ({ user }) => ({ kind: "direct", members: [user] });
 const group = (...people) => ({ kind: "group", members: people.map(({ user }) => user) });
 
-/// The statuses of a person that a client has heard, alone or in batches.
+/// Returns the presence statuses of a user that `client` has received, in single or batched events.
 const heard = (client, { user }) =>
   client.events
     .flatMap(event => event.presence ?? event)
@@ -66,7 +66,7 @@ test("a block closes the direct conversation for both, until it ends", async () 
   await bob.send(conv, "sorry");
 });
 
-test("a blocked person can start nothing with the blocker", async () => {
+test("a blocked user cannot initiate contact with the blocker", async () => {
   const [ann, bob, cat] = await threePeople();
   const empty = await cat.ask("conv.create", direct(ann));
   for (const { user } of [bob, cat]) await ann.ask("block.add", { user });
@@ -125,7 +125,7 @@ test("no path shows presence across a block, in either direction", async () => {
   await both((viewer, other) => viewer.when("the status", () => heard(viewer, other).includes("busy")));
 });
 
-test("a block survives the death of all nodes right after its answer", async () => {
+test("a block survives the death of all nodes right after it is acknowledged", async () => {
   const [ann, bob] = await threePeople();
   const { conv } = await bob.ask("conv.create", direct(ann));
   await ann.ask("block.add", { user: bob.user });

@@ -1,5 +1,5 @@
-// Contacts and watched users: who gets an event when somebody comes or goes. On
-// one node, also after a crash, and on three nodes while leaders change.
+// Tests presence events for contacts and for users subscribed to with `presence.watch`: on one
+// node, also after a crash, and on three nodes during leader changes.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -20,15 +20,15 @@ const told = (client, user, since = 0) =>
 const hears = (client, user, status, since = 0) =>
   client.when(`${client.user} to hear that ${user} is ${status}`, () => told(client, user, since).includes(status));
 
-/// Changes the status of `one`, and waits until `one` gets the event itself. By
-/// then, every session on this node has got it.
+/// Changes the status of the client `one`, and waits until that client receives its own presence
+/// event. By then, every connection on this node has received the event.
 async function choose(one, status) {
   const since = one.events.length;
   await one.ask("presence.set", { status });
   await hears(one, one.user, status, since);
 }
 
-/// The same as `told`, after all events that were on their way have arrived.
+/// Like `told`, but first waits for all in-flight events.
 async function toldSoFar(client, user, since) {
   await client.ask("presence.unwatch", { users: ["nobody"] });
   return told(client, user, since);
@@ -59,7 +59,7 @@ describe("on one node", () => {
     await choose(bob, "invisible");
     await hears(ann, "bob", "offline");
     assert.equal((await ann.ask("contact.list")).contacts[0].status, "offline");
-    const late = await open("ann"); // a new session must not see an invisible user either
+    const late = await open("ann"); // a new connection must not see an invisible user either
     assert.deepEqual(await toldSoFar(late, "bob"), []);
     await choose(bob, "online");
     await hears(late, "bob", "online");
@@ -91,7 +91,7 @@ describe("on one node", () => {
     await bob.close();
   });
 
-  test("a session gets the status of the users whom it watches", async () => {
+  test("a connection gets the status of the users whom it watches", async () => {
     const bob = await open("bob");
     const watch = (...names) => eve.ask("presence.watch", { users: names });
     const { presence } = await watch("bob", "cat", "nobody");
@@ -112,7 +112,7 @@ describe("on one node", () => {
     await choose(cat, "busy");
     await hears(eve, "cat", "busy", since);
     assert.deepEqual(await toldSoFar(eve, "bob", since), ["away"]);
-    await watch("eve"); // events have one's own true status, this answer has what others see
+    await watch("eve"); // events show a user's own real status, but this response shows what others see
     await choose(eve, "invisible");
     await choose(eve, "online");
     assert.deepEqual(told(eve, "eve", since), ["invisible", "online"]);
@@ -122,7 +122,7 @@ describe("on one node", () => {
     await Promise.all([bob, cat].map(client => client.close()));
   });
 
-  test("invalid users and too many watched users are refused", async () => {
+  test("invalid users and too many watched users are rejected", async () => {
     for (const op of ["contact.add", "contact.remove"]) {
       assert.equal(await ann.refusal(op, { user: "nobody" }), "user_not_found");
       assert.equal(await ann.refusal(op, { user: "ann" }), "bad_request");
@@ -133,7 +133,7 @@ describe("on one node", () => {
     const many = Array.from({ length: ann.session.limits.watches }, (_, i) => `user${i}`);
     await ann.ask("presence.watch", { users: many });
     assert.equal(await ann.refusal("presence.watch", { users: ["bob"] }), "too_large");
-    // They are watched already and do not count twice.
+    // Users who are already watched do not count twice towards the limit.
     await ann.ask("presence.watch", { users: many.slice(0, 3) });
     await ann.ask("presence.unwatch");
     await ann.ask("presence.watch", { users: ["bob"] });
@@ -159,8 +159,7 @@ describe("on one node", () => {
     await until(
       "the watchers that the crash left",
       async () => {
-        // A different status each time, because a status outlives its session
-        // for a moment.
+        // Use a different status each time, because a status briefly outlives its connection.
         status = status === "busy" ? "away" : "busy";
         const since = ann.events.length;
         const clients = await parallel(acked, 8, open);
@@ -182,7 +181,7 @@ describe("on one node", () => {
 });
 
 describe("on three nodes", () => {
-  // Each user is in a different shard, so every node leads the shards of some.
+  // Each user is in a different shard, so that every node is the leader for some users.
   const everyone = oneOfEachShard("user").slice(0, 24);
   const friends = everyone.slice(0, 12);
   let cluster, first, home, victim, ann, clients;
@@ -233,8 +232,8 @@ describe("on three nodes", () => {
       everyone.slice(friends.length).toSorted(),
     );
     assert(presence.every(row => row.status === "online"));
-    // Each answer has the current status. The outbox worker reports it again once the
-    // contact's shard knows of the new contact, and events follow from then on.
+    // Each response has the contact's current status. The outbox worker sends the status again once
+    // the contact's shard has recorded the new contact, and presence events follow from then on.
     await parallel(friends, 4, user => hears(ann, user, "online"));
     await everyoneIsHeard("busy");
   });

@@ -33,8 +33,8 @@ describe("on one node", () => {
   let node, bob, group;
   const open = (name, hello) => Client.open(node, mint(node, name), hello);
 
-  /// Bob asks for Ann's status in every way. All earlier events arrive before
-  /// the last answer.
+  /// Queries Ann's status as Bob in every possible way. All earlier events arrive before the last
+  /// response.
   async function nobodyIsSeen(lastSeen) {
     const rows = [
       ...(await bob.ask("contact.list")).contacts,
@@ -117,7 +117,7 @@ test("a change of leaders makes no user visible", async t => {
   const users = await parallel(names, 8, name => Client.open(home, mint(first, name), { status: "invisible" }));
 
   await victim.kill();
-  // An answer from each user's shard shows that its new leader has taken over.
+  // A response from each user's shard shows that its new leader has taken over.
   await parallel(users, 8, client => ask(client, "presence.set", { status: "invisible" }));
   await victim.up();
   await cluster.settled();

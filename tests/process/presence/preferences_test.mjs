@@ -1,5 +1,5 @@
-// Notification levels, mentions and unread marks, and how pushes follow levels
-// and blocks.
+// Tests notification levels, mentions and "mark as unread", and that push notifications respect
+// levels and blocks.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -27,7 +27,7 @@ after(async () => {
 
 const newGroup = async (members = ["bob"]) => (await ann.ask("conv.create", { kind: "group", members })).conv;
 
-/// Runs a command of Ann, and checks her event and her row afterwards.
+/// Runs a command as Ann, and checks the resulting event and her conversation row.
 async function changes(op, fields, expected) {
   ann.events = [];
   await ann.ask(op, fields);
@@ -39,7 +39,7 @@ async function changes(op, fields, expected) {
       assert.deepEqual(row[name], expected[name], `${name} after ${op}`);
 }
 
-test("a folder and a draft are private, make a conversation important, and end with a leave", async () => {
+test("a folder and a draft are private, make a conversation important, and are cleared on leaving", async () => {
   const { conv } = await bob.ask("conv.create", { kind: "group", members: ["ann"] });
   const find = async (op, fields) => (await ann.ask(op, fields)).conversations.find(row => row.conv === conv);
   const findImportant = () => find("conv.list", { order: "recent", important: true });
@@ -58,7 +58,7 @@ test("a folder and a draft are private, make a conversation important, and end w
   await changes("conv.draft", { conv }, { unread: 0 });
 });
 
-test("a level with an end returns to the last one without", async () => {
+test("a temporary notification level reverts to the last permanent one", async () => {
   const conv = await newGroup();
   const until = Date.now() + 60_000;
   for (const [fields, notify] of [

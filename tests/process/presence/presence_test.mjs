@@ -1,6 +1,5 @@
-// Presence while nodes come and go. A user with a session must never be
-// reported as offline because the leader of the shard changes. A user without a
-// session must be.
+// Tests presence while nodes fail and restart. A leader change must never make a connected user
+// appear offline, and a disconnected user must be reported as offline.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -9,14 +8,14 @@ import { oneOfEachShard } from "../lib/shards.mjs";
 import { mint } from "../lib/token.mjs";
 import { parallel, rest, until } from "../lib/wait.mjs";
 
-// After a node's death, nobody is reported as offline later than this: the
-// timeout of a link, the delays of presence, and a margin.
+// The maximum time from a node's death until its users are reported as offline: the cluster link
+// timeout, the presence delays, and a margin.
 const offlineMs = 10000;
 
-// One user in each shard, so that every node leads the shards of some.
+// One user in each shard, so that every node is the leader for some users.
 const everyone = oneOfEachShard("user");
-// Users with a session at the node that dies. The first ones have no other
-// session; the second ones have another one elsewhere.
+// Users who are connected to the node that dies. `onlyThere` have no other connection; `thereToo`
+// are also connected to another node.
 const onlyThere = everyone.slice(0, 24);
 const thereToo = everyone.slice(24, 44);
 
@@ -31,7 +30,7 @@ before(async () => {
   [home, victim] = others;
   const names = ["watcher", ...everyone];
   await Promise.all([
-    cluster.settled(), // takes a while, and so do the registrations
+    cluster.settled(), // slow, so run it in parallel with the registrations
     parallel(names, 2, name => first.register(name)),
   ]);
   [watcher, ...users] = await parallel(names, 8, name =>
@@ -41,8 +40,7 @@ before(async () => {
     const { conv } = await watcher.ask("conv.create", { kind: "direct", members: [name] });
     await watcher.send(conv, "hello"); // from now on both users see the conversation
   });
-  // Presence goes to the users in one's list of conversations, which is updated
-  // a little later.
+  // Presence is sent to the partners in a user's conversation list, which is updated asynchronously.
   await parallel(users, 8, client =>
     until("the conversation in a list", async () => (await client.ask("conv.list")).conversations.length > 0),
   );
@@ -55,8 +53,8 @@ after(async () => {
 
 const isOf = (user, status) => e => e.ev === "presence" && e.user === user && e.status === status;
 
-/// The users who were reported as offline, without the first `since` events.
-/// It does not count if a new leader repeats that.
+/// Returns the users who were reported as offline after the first `since` events. A new leader's
+/// repeat of an offline status is ignored.
 function offline(since) {
   const known = new Map();
   return watcher.events
@@ -88,9 +86,9 @@ async function everyoneIsHeard(status, clients = users) {
     await watcher.when(`${user} ${status}`, () => watcher.events.slice(since).some(isOf(user, status)));
 }
 
-/// Waits until the victim leads some groups. Returns how many.
-/// After a restart this takes limits::leader_settle, which is longer than a new
-/// leader waits for the nodes to report their sessions.
+/// Waits until the node that will be killed leads some Raft groups, and returns how many. After a
+/// restart this takes limits::leader_settle, which is longer than a new leader waits for nodes to
+/// report their connections.
 async function leads() {
   const { nodes } = await cluster.balanced();
   return nodes.find(one => one.node === victim.number).leaders;
@@ -118,7 +116,7 @@ test("new leaders repeat the latest statuses, and report nobody as offline", asy
   assert.deepEqual(offline(since), []);
 });
 
-test("after kill -9 of a node, only users without another session are offline", async () => {
+test("after kill -9 of a node, only users without another connection are offline", async () => {
   const since = watcher.events.length;
   const leaders = await leads();
   const there = await openAtVictim([...onlyThere, ...thereToo]);
@@ -139,7 +137,7 @@ test("after kill -9 of a node, only users without another session are offline", 
     `kill -9 of a leader of ${leaders} groups: the ${times.length} ` +
       `who were only there are offline after ${Math.min(...times)} to ${Math.max(...times)} ms`,
   );
-  // New leaders may still report somebody by mistake.
+  // Wait for the full period in which a new leader could wrongly report a user as offline.
   await rest(Math.max(0, offlineMs - (performance.now() - begin)));
   await everyoneIsHeard("online");
   assert.deepEqual(offline(since).toSorted(), onlyThere.toSorted());

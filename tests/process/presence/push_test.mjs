@@ -1,6 +1,6 @@
-// Push notifications for users who are away: by webhook and Web Push, once for
-// many messages, and even if the service fails or the node crashes.
-// attention_test.mjs tests who gets one.
+// Tests push notifications for offline users: delivery by webhook and Web Push, batching, and
+// retries after a push service failure or a node crash. attention_test.mjs tests which users are
+// notified.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { call } from "../lib/back_end.mjs";
@@ -37,8 +37,7 @@ const gone = (who, conv, user) =>
     return members.find(one => one.user === user).status === "offline";
   });
 
-/// Creates a user who registers a device, has a conversation with ann, and
-/// leaves.
+/// Creates a user who registers a device, has a conversation with ann, and disconnects.
 async function away(device) {
   const user = `u${++people}`;
   await node.register(user);
@@ -65,7 +64,7 @@ test("many messages are one notification, and later ones are another", async () 
     from: "ann",
     unread: 20,
   });
-  // There is at most one in a second (limits::push_delay).
+  // The node sends at most one notification per second (limits::push_delay).
   const seconds = (performance.now() - begin) / 1000;
   assert(receiver.taken("many").length <= Math.max(2, seconds), JSON.stringify(receiver.got));
   await ann.send(conv, "one more");
@@ -176,7 +175,7 @@ test("a push has the beginning of the text, unless its user or the operator hide
   assert.equal((await receiver.hears("no text", ({ seq }) => seq === 3, "text")).text, undefined);
 });
 
-test("a test reaches the device of a user who is active and busy", async () => {
+test("a test notification reaches the device of a user who is active and busy", async () => {
   await node.register("tester");
   const tester = await open("tester", { active: true });
   await tester.ask("presence.set", { status: "busy" });
@@ -188,8 +187,8 @@ test("a test reaches the device of a user who is active and busy", async () => {
 
 test("a notification is sent after a restart if the node is killed first", async () => {
   const { conv } = await away(receiver.webhook("crash"));
-  // The node sends a notification a second after the message at the earliest.
-  // If the machine stalled for so long, there is another message and a kill.
+  // The node sends a notification no sooner than one second after the message. If the machine
+  // stalled that long before the kill, repeat with another message.
   let unread = 0;
   let wasSent;
   do {
@@ -226,7 +225,7 @@ test("pushes work before an upgrade from rc.1 is finished", async t => {
   await until("its end", async () => (await waiting()) === 0);
 });
 
-test("phones are refused if the operator has not configured their service", async () => {
+test("phones are rejected if the operator has not configured their service", async () => {
   for (const kind of ["fcm", "apns"])
     await assert.rejects(ann.ask("push.register", { device: "phone", kind, token: "ab".repeat(32) }), {
       code: "forbidden",
@@ -262,7 +261,7 @@ test("without --push-private, no push goes to this machine", async () => {
   }
 });
 
-test("all nodes of a cluster have the same key, and notifications arrive", async () => {
+test("all nodes of a cluster have the same VAPID key, and notifications arrive", async () => {
   const cluster = new Cluster();
   try {
     for (const begins of [true, false, false]) await cluster.launch({ begins, args });

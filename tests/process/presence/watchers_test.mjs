@@ -1,4 +1,4 @@
-// In a group, presence and typing go only to the sessions that have it open.
+// Tests that a group's presence and typing events go only to connections that have the group open.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -15,7 +15,7 @@ before(async () => {
 });
 after(() => node?.remove());
 
-/// Returns a new group and a session of each member. Ann and Bob watch it.
+/// Returns a new group and a connection for each member. Ann and Bob subscribe to the group's presence.
 async function openGroup() {
   const [ann, bob, cat] = await parallel(names, 3, name => Client.open(node, mint(node, name)));
   const { conv } = await ann.ask("conv.create", { kind: "group", members: names });
@@ -25,7 +25,7 @@ async function openGroup() {
 
 const isTyping = ({ ev }) => ev === "typing";
 
-test("typing goes to the other watchers, and ends with its session", async () => {
+test("typing goes to the other watchers, and ends with its connection", async () => {
   const { conv, ann, bob, cat } = await openGroup();
   await ann.ask("typing", { conv, on: true });
   await bob.send(conv, "later");

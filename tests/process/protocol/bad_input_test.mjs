@@ -97,7 +97,7 @@ test("half an emoji arrives as U+FFFD over JSON, CBOR and HTTP", async () => {
 });
 
 describe("before hello", () => {
-  test("every op is refused", async () => {
+  test("every op is rejected", async () => {
     const c = await Client.connect(node);
     assert.equal(await c.refusal("conv.list"), "hello_required");
     assert.equal(await c.refusal("msg.send", { conv, cid: "c", body: {} }), "hello_required");
@@ -106,7 +106,7 @@ describe("before hello", () => {
     c.terminate();
   });
 
-  test("a bad token is refused and the connection closed", async t => {
+  test("a bad token is rejected and the connection closed", async t => {
     const [head, body] = ann.token.split(".");
     const key = keyOf(node);
     const good = claims("ann", 3600);
@@ -131,7 +131,7 @@ describe("before hello", () => {
       });
   });
 
-  test("an expired token is refused and the connection closed", async () => {
+  test("an expired token is rejected and the connection closed", async () => {
     const good = await Client.connect(node);
     await good.ask("hello", { token: sign(claims("ann", 60), keyOf(node)) });
     good.terminate();
@@ -178,12 +178,13 @@ describe("the connection is closed", () => {
 
 describe("a flood", () => {
   test("of commands gets errors that ask for a retry later", async () => {
-    // Not Ann: the flood uses up its user's quota, and Ann must be served afterwards.
+    // Flood as Eve, because the flood exhausts the user's rate limit, and Ann must still be served
+    // afterwards.
     const c = await Client.open(node, eve);
     const { conv } = await c.ask("conv.create", { kind: "direct", members: ["eve"] });
     const list = JSON.stringify(Array.from({ length: 64 }, (_, i) => ({ op: "typing", rid: i + 1, conv, on: true })));
     const refused = () => c.events.filter(e => e.err);
-    // A slow node needs more of them at once.
+    // A slow node needs a larger burst to reach the rate limit.
     await until(
       "a refusal",
       () => {

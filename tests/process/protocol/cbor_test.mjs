@@ -47,7 +47,7 @@ describe("a client with CBOR and one with JSON", () => {
     assert.deepEqual(page, await b.ask("msg.history", { conv }));
   });
 
-  test("get the same answer to a retry with the same `cid`", async () => {
+  test("get the same response to a retry with the same `cid`", async () => {
     const sent = { conv, cid: "again", body: { n: [1.5, "x"] } };
     assert.deepEqual(await a.ask("msg.send", sent), await a.ask("msg.send", sent));
   });
@@ -64,7 +64,7 @@ describe("a client with CBOR and one with JSON", () => {
   });
 });
 
-describe("a session with CBOR", () => {
+describe("a connection with CBOR", () => {
   test("can resume", async () => {
     const c = await open(ann);
     const { conversations } = await c.ask("sync", { since: { [conv]: 1 } });
@@ -79,14 +79,14 @@ describe("a session with CBOR", () => {
     await c.close();
   });
 
-  test("learns why a command is refused", async () => {
+  test("learns why a command is rejected", async () => {
     const c = await open(ann);
     for (const x of [NaN, Buffer.from("bytes")])
       assert.equal(await c.refusal("msg.send", { conv, cid: "c", body: { x } }), "bad_request");
     await c.close();
   });
 
-  test("learns why a frame is refused, and is closed after many bad ones", async () => {
+  test("learns why a frame is rejected, and is closed after many bad ones", async () => {
     const c = await open(ann);
     const frames = [
       Buffer.alloc(65536, 0x7f),

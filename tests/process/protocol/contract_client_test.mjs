@@ -46,7 +46,7 @@ function isBroken({ code, stdout, stderr }, pattern) {
   assert.match(stderr, pattern);
 }
 
-test("a valid answer is accepted", async () => {
+test("a valid response is accepted", async () => {
   const { code, stdout, stderr } = await told({ re: 1, ok: { conversations: [] } }, "conv.list");
   assert.equal(code, 0, stderr);
   assert.equal(stdout, "well\n");
@@ -59,21 +59,21 @@ test("an event with a field of the wrong type is reported", async () => {
   );
 });
 
-test("an answer with an unknown field is reported", async () => {
+test("a response with an unknown field is reported", async () => {
   isBroken(
     await told({ re: 1, ok: { conversations: [], total: 0 } }, "conv.list"),
     /reply\.conv\.list: \/ok .*"total"/,
   );
 });
 
-test("an answer without a required field is reported", async () => {
+test("a response without a required field is reported", async () => {
   isBroken(
     await told({ re: 1, ok: { conv: "g:1", seq: 1, id: "7" } }, "msg.send", { conv: "g:1", cid: "c", body: {} }),
     /reply\.msg\.send: \/ok .*'ts'/,
   );
 });
 
-test("an answer to a command that the schema forbids is reported", async () => {
+test("a response to a command that the schema forbids is reported", async () => {
   isBroken(
     await told({ re: 1, ok: {} }, "typing", { conv: "g:1", on: 1 }),
     /taken, but wrong: command\.typing: \/on must be boolean/,

@@ -15,7 +15,7 @@ test("asyncapi.yaml has the close codes of the node", () => {
 });
 
 describe("docs/reference/openapi.yaml", () => {
-  test("accepts valid answers and reports invalid ones", () => {
+  test("accepts valid responses and reports invalid ones", () => {
     const fault = (method, path, status, json, { body, ...headers } = {}) =>
       httpFault(method, path, body, {
         status,

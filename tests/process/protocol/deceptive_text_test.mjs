@@ -1,4 +1,5 @@
-// Input that looks like one thing to one reader, and like another to the next.
+// Tests ambiguous input, such as duplicate JSON keys and invisible characters, which different
+// parsers or users could interpret differently.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
@@ -20,7 +21,7 @@ before(async () => {
 });
 after(() => node?.remove());
 
-/// Sends the command with `json` in place of "@", and returns the whole answer.
+/// Sends the command with `json` in place of "@", and returns the whole response.
 async function askRaw(command, json) {
   const reply = await fetch(`${node.http}/api/v1/commands`, {
     method: "POST",
@@ -68,7 +69,7 @@ const newest = async () => (await shop.ask("msg.history", { conv, limit: 1 })).m
 const titleAfter = async (op, fields) =>
   (await shop.ask("conv.info", { conv: (await shop.ask(op, fields)).conv })).title;
 
-/// Each stores a label, and returns it as others get it.
+/// Each function stores a label, and returns the label as other users receive it.
 const labels = {
   "conv.create": title => titleAfter("conv.create", { kind: "group", members: [], title }),
   "conv.update": title => titleAfter("conv.update", { conv, title }),
@@ -91,7 +92,7 @@ const labels = {
   },
 };
 
-test("labels lose invisible characters or are refused, but keep the joiners that they need", async () => {
+test("labels lose invisible characters or are rejected, but keep the joiners that they need", async () => {
   for (const [op, store] of Object.entries(labels)) {
     for (const sign of "\u202e\u009b\u2028\u2800\u200b\u2066\u3164\ufff9\u{e0041}") {
       const stored = await outcome(store(`${sign}👍${sign}`));

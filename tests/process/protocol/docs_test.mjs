@@ -1,5 +1,5 @@
-// Checks the documents: links lead somewhere, the reference has every option
-// and metric, and examples run exactly as printed.
+// Checks the documents: links resolve, the reference has every option and metric, and examples run
+// exactly as printed.
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,7 +1,6 @@
-// Sends 25,000 hostile frames and a thousand hostile HTTP bodies over many
-// connections. They are random changes of valid ones. The node must survive,
-// its memory must not grow, and two users who chat at the same time must get
-// their messages in order and in time.
+// Fuzzes the node with 25,000 mutated frames and 1,000 mutated HTTP bodies over many connections.
+// The node must survive without memory growth, and two users who chat meanwhile must receive their
+// messages in order and on time.
 import assert from "node:assert/strict";
 import { connect } from "node:net";
 import { after, before, test } from "node:test";
@@ -21,13 +20,13 @@ const BUDGET = 75000; // ms; a slow machine sends fewer frames in this time
 const BODIES = 1000;
 const WORKERS = 16;
 const ATTACKERS = 24; // users
-const CHUNK = 24; // frames between two commands whose answers are awaited
+const CHUNK = 24; // frames between two commands whose responses are awaited
 // Some commands are still valid after a mutation, and their data is stored.
 // This limit covers that data and the memory of the sanitizer. 12,000 leaks of
 // 2,600 bytes, one for each frame between the two measurements, would exceed it.
 const GROWN_MAX = 30 << 20;
-// ms, for 99 % of the messages on a busy machine, and for each one: it may also
-// stall for some seconds
+// Latency limits in ms on a busy machine: for the 99th percentile, and for the maximum, because the
+// machine may stall for seconds.
 const LATENCY_MAX = 5000;
 const STALL_MAX = 15000;
 const sentinel = 900000000;
@@ -99,7 +98,7 @@ class Attack {
         const { token } = random.pick(accounts);
         const hello = JSON.stringify({ op: "hello", rid: 0, token });
         socket.write(wsFrame(random.chance(0.95) ? Buffer.from(hello) : mutated(random, [hello])));
-      } // otherwise everything comes before hello
+      } // otherwise all frames are sent unauthenticated
       const end = 2 + random.below(12);
       for (let i = 0; i < end && socket.closed === null; ++i) await this.#chunk(random, socket, sentinel + i);
     } finally {
@@ -108,8 +107,8 @@ class Attack {
     if (socket.closed !== null) this.#count(socket.closed);
   }
 
-  /// Sends frames, and then a valid command. If that is answered, the node has
-  /// handled all frames before it.
+  /// Sends mutated frames, then a valid command, whose response proves that the node has handled
+  /// the earlier frames.
   async #chunk(random, socket, rid) {
     const frames = Array.from({ length: CHUNK }, () =>
       random.chance(0.002) ? badFraming(random) : wsFrame(mutated(random, good)),
@@ -163,7 +162,7 @@ test("the node survives hostile frames", async () => {
       .filter(([n]) => n >= from * attack.handled && n <= to * attack.handled)
       .map(([, bytes]) => bytes)
       .sort((x, y) => x - y);
-  const early = middle(0.4, 0.5); // until then caches fill
+  const early = middle(0.4, 0.5); // skips the warm-up, in which caches fill
   const late = middle(0.9, 1);
   const [was, is] = [early, late].map(x => x[x.length >> 1] / 1048576);
   console.log(

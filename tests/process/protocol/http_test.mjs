@@ -62,7 +62,7 @@ describe("accounts", () => {
     assert.equal((await login({ user: "kept", password })).status, 200);
   });
 
-  test("with invalid names, passwords or bodies are refused", async t => {
+  test("with invalid names, passwords or bodies are rejected", async t => {
     const rows = {
       "a capital": { user: "Ann", password },
       "a space": { user: "a b", password },
@@ -81,7 +81,7 @@ describe("accounts", () => {
       await t.test(what, async () => refused(await register(body), 400, "bad_request"));
   });
 
-  test("with too large a body are refused", async () => {
+  test("with too large a body are rejected", async () => {
     const { status } = await register(JSON.stringify({ user: "big", password, x: "y".repeat(140000) }));
     assert.equal(status, 413);
   });
@@ -112,7 +112,7 @@ describe("probes", () => {
     await a.close();
   });
 
-  test("unknown pages and methods are refused", async () => {
+  test("unknown pages and methods are rejected", async () => {
     assert.equal((await get("/no/such/page")).status, 404);
     assert.equal((await get("/../../etc/passwd")).status, 404);
     const method = await get("/api/v1/login");
@@ -126,22 +126,22 @@ describe("probes", () => {
 });
 
 describe("an upgrade", () => {
-  test("from the page of another site is refused", async () => {
+  test("from another origin is rejected", async () => {
     await assert.rejects(Client.connect(node, { headers: { origin: "http://evil.example" } }), /403/);
   });
 
-  test("from the node's own page is accepted", async () => {
+  test("from the node's own origin is accepted", async () => {
     const c = await Client.connect(node, { headers: { origin: node.http } });
     await c.close();
   });
 });
 
-test("a refused origin leaves a line in the log, also for a frame", async t => {
+test("a rejected origin leaves a line in the log, also for a frame", async t => {
   for (const [path, headers] of [
     ["/healthz", { origin: "https://shop.example" }],
     ["/embed.html", { referer: "https://shop.example/orders/1" }],
   ]) {
-    // A node that has logged a refusal holds the next line back.
+    // Use a fresh node, because a node rate-limits this log line after the first rejection.
     const own = await Node.start();
     t.after(() => own.remove());
     get(own.http + path, { headers }, answer => answer.resume());

@@ -1,5 +1,5 @@
-// Runs a client that was written from the documents alone (./stranger, in
-// Python without packages). If it works, docs/ says enough to write a client.
+// Runs the client in ../third_party, which was written in dependency-free Python from the
+// documentation alone. If the client works, the documentation is sufficient to write one.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -38,5 +38,5 @@ async function play(name, t) {
 test("two users talk, in a direct conversation and in a group", t => play("talk", t));
 test("edits, deletes and reactions reach clients that are online or return", t => play("change", t));
 test("a client resumes by hello and by sync, without a gap", t => play("resume", t));
-test("a slow reader gets heads and fetches what it missed", t => play("slow", t));
-test("HTTP is enough: login, send, history, a waiting sync, logout", t => play("http", t));
+test("a slow reader gets a `heads` event and fetches what it missed", t => play("slow", t));
+test("HTTP is enough: login, send, history, a long-polling sync, logout", t => play("http", t));

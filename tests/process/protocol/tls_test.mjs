@@ -26,7 +26,7 @@ describe("a client port with TLS", () => {
     for (const dir of [certs, next]) rmSync(dir, { recursive: true, force: true });
   });
 
-  test("serves the page, HTTP and WebSocket", async () => {
+  test("serves the web client, HTTP and WebSocket", async () => {
     assert.match(node.said, new RegExp(`msg=listening url=${node.http}/`));
     const page = await node.get("/");
     assert.equal(page.status, 200);
@@ -72,12 +72,12 @@ describe("a client port with TLS", () => {
     assert(Number(/^caucus_tls_failed_total (\d+)/m.exec(body)[1]) >= 1);
   });
 
-  test("uses a new certificate after SIGHUP, and keeps its sessions", async () => {
+  test("uses a new certificate after SIGHUP, and keeps its connections", async () => {
     const a = await Client.open(node, ann);
     assert.equal((await node.handshake()).name, "first");
     const { ca } = makeCertificate(next, "second");
     copyFileSync(join(next, "second.pem"), join(certs, "first.pem"));
-    // The new certificate without its key: the node must keep the old one.
+    // The new certificate's key is not installed yet, so the node must keep the old certificate.
     process.kill(node.pid, "SIGHUP");
     await until("the mistake to be said", () => /msg=certificate_kept/.test(node.said));
     assert.equal((await node.handshake()).name, "first");

@@ -154,7 +154,8 @@ describe("the examples in tests/vectors", () => {
           const less = fault(key, () => {
             delete node[key];
           });
-          // A join into a large group is a change without an entry.
+          // These fields are optional, because joining a large group is a change that creates no
+          // log entry.
           const isOfEntry = had.changed === true && ["seq", "id", "ts"].includes(key);
           if (!optional.has(key) && !optionalIn[op]?.includes(key) && !isOfEntry) refused(less);
           else if (!less.found) ++lacking;

@@ -1,7 +1,7 @@
-// Three laws for all commands of caucus-redis, with the worst data that its
-// limits allow: an answer is bounded, a command costs what it causes, and
-// commands take effect in their order. `tests/apps/caucus-redis/turns_test.cpp` tests the
-// turns of users and addresses.
+// Tests three invariants for all commands of caucus-redis, with worst-case data: responses are
+// bounded, the rate-limit cost reflects the work done, and commands take effect in order.
+// `tests/apps/caucus-redis/turns_test.cpp` tests round-robin scheduling between users and IP
+// addresses.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -13,21 +13,21 @@ import { RawSocket, wsFrame } from "../lib/raw_socket.mjs";
 import { Redis, startSimple } from "../lib/redis.mjs";
 import { parallel } from "../lib/wait.mjs";
 
-/// A page has 256 KiB of messages, and each of its 100 rows has more fields.
+/// A page has up to 256 KiB of messages, plus the other fields of its 100 rows.
 const answerBytesMax = 512 * 1024;
 const unitsPerSecond = 200;
-/// The longest names.
+/// Usernames of the maximum length.
 const [eve, ...crowd] = Array.from({ length: 5000 }, (_, i) => `${i}`.padStart(64, "u"));
 const body = { text: "x".repeat(16000), more: 1 }; // Redis stores its text twice
 
 let redis;
-let free; // a process without limits of work
+let free; // a process without rate limits
 let account, client; // Eve, who is in 900 rooms
 let conv; // has 5000 members and 100 long messages
 
 const group = (members = []) => ({ kind: "group", title: '"'.repeat(256), members, cid: randomUUID() });
 
-/// The worst request for each command. A new command needs an entry.
+/// The most expensive request for each command. A new command needs an entry.
 const worst = {
   hello: () => ({ token: account.token }),
   "conv.create": () => group(crowd.slice(0, 900)), // a full frame
@@ -78,7 +78,7 @@ async function withProcess(options, check) {
   }
 }
 
-/// Sends the commands in one frame. Returns the answers in the same order.
+/// Sends the commands in one frame. Returns the responses in the same order.
 async function sendFrame(node, commands) {
   const socket = await RawSocket.open(node);
   socket.write(wsFrame(Buffer.from(JSON.stringify(commands.map(([op, fields], rid) => ({ op, rid, ...fields }))))));
@@ -88,11 +88,11 @@ async function sendFrame(node, commands) {
   return answers().sort((a, b) => a.re - b.re);
 }
 
-test("the laws know all commands", () => {
+test("the invariant tests cover all commands", () => {
   assert.deepEqual(Object.keys(worst).sort(), [...client.session.commands].sort());
 });
 
-test("an answer is bounded, and pages lose nothing", async () => {
+test("a response is bounded, and pages lose nothing", async () => {
   for (const [op, fields] of Object.entries(worst)) {
     const answer = op === "hello" ? client.session : await client.ask(op, fields());
     assert(JSON.stringify(answer).length <= answerBytesMax, op);
@@ -110,20 +110,19 @@ test("an answer is bounded, and pages lose nothing", async () => {
   assert.deepEqual([oldest.messages[0].seq, oldest.more], [1, true]);
 });
 
-/// What Redis itself has counted: its calls, and the bytes that it has received
-/// and sent.
+/// Returns Redis's own counters: commands processed, and bytes received and sent.
 async function workOfRedis() {
   const info = await redis.cli("INFO", "stats");
   const count = name => Number(new RegExp(`total_${name}:(\\d+)`).exec(info)[1]);
   return { calls: count("commands_processed"), bytes: count("net_input_bytes") + count("net_output_bytes") };
 }
 
-/// Repeats a command as Eve until she has to wait. Returns the units that she has
-/// paid, which the wait shows.
+/// Repeats a command as Eve until she is throttled. Returns the rate-limit cost that she was
+/// charged, derived from the retry delay.
 async function exhaust(node, own, op) {
   const began = Date.now();
   const ask = () => (op === "hello" ? Client.open(node, account) : own.ask(op, worst[op]()));
-  // One at a time, these would not reach the limit on a slow machine.
+  // Send cheap commands in batches, or a slow machine would never reach the rate limit.
   const together = ["conv.info", "mark.read"].includes(op) ? 200 : 1;
   let paidUntil = 0;
   while (paidUntil === 0)
@@ -140,20 +139,20 @@ async function exhaust(node, own, op) {
   return (unitsPerSecond * (bucketMs + paidUntil - began)) / 1000;
 }
 
-test("a command costs what it causes", async () => {
+test("a command is charged for the work that it causes", async () => {
   for (const op of Object.keys(worst))
     await withProcess({ args: ["--user-commands-per-second", `${unitsPerSecond}`] }, async node => {
       const own = await Client.open(node, account);
       const before = await workOfRedis();
       const paid = await exhaust(node, own, op);
       const { calls, bytes } = await workOfRedis();
-      // A price is rounded down, and Redis also counts scripts and events.
+      // Allow a margin: costs are rounded down, and Redis also counts scripts and events.
       assert(calls - before.calls <= 20 * paid, `${op}: calls`);
       assert(bytes - before.bytes <= 12 * 1024 * paid, `${op}: bytes`);
     });
 });
 
-test("a connection has four pages under way", async () => {
+test("a connection has at most four paginated reads in flight", async () => {
   const pages = ["conv.list", "conv.members", "msg.history", "sync"];
   const [, ...answers] = await sendFrame(
     free,
@@ -176,7 +175,7 @@ test("a user has limits of bytes and of connections", () =>
     assert.equal(await own.refusal("conv.create", group(crowd.slice(0, 50))), "quota_exceeded");
   }));
 
-test("strangers cannot use up the rooms of a user", async () => {
+test("unrelated users cannot use up a user's room quota", async () => {
   const [victim, ...strangers] = await parallel(await free.accounts("victim", "s1", "s2", "s3", "s4", "s5"), 6, one =>
     Client.open(free, one),
   );
@@ -193,7 +192,7 @@ test("abandoned logins are not hashed", () =>
   withProcess({ realHashes: true }, async node => {
     const lookUps = async () => Number(/cmdstat_hget:calls=(\d+)/.exec(await redis.cli("INFO", "commandstats"))[1]);
     await node.register("lena");
-    const before = await lookUps(); // one comes before each hash
+    const before = await lookUps(); // each password hash is preceded by one lookup
     const text = JSON.stringify({ user: "lena", password });
     await parallel(Array(200).fill(), 200, () =>
       once(

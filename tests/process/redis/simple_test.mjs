@@ -1,4 +1,4 @@
-// caucus-redis: two processes share one Redis, which is also killed.
+// Tests two caucus-redis processes that share one Redis, including while Redis is killed.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
@@ -14,7 +14,7 @@ import { longMs, until, within } from "../lib/wait.mjs";
 
 let redis, here, there; // two processes
 let ann, bob, eve;
-let a, b, e; // Ann and Eve are here, Bob is there
+let a, b, e; // Ann and Eve connect to `here`, Bob to `there`
 const conv = "d:ann:bob";
 
 before(async () => {
@@ -32,8 +32,8 @@ after(async () => {
 
 const create = (client, ...members) => client.ask("conv.create", { kind: "direct", members });
 
-describe("two people on two processes", () => {
-  test("hear which commands exist, and get unknown_op for others", async () => {
+describe("two users on two processes", () => {
+  test("learn which commands exist, and get unknown_op for others", async () => {
     assert(a.session.commands.includes("msg.send"));
     assert(!a.session.commands.includes("msg.edit"));
     assert.equal(await a.refusal("msg.edit", { conv, seq: 1, body: {} }), "unknown_op");
@@ -72,7 +72,7 @@ describe("two people on two processes", () => {
     assert.equal(more, false);
   });
 
-  test("get the first answer for a retry", async () => {
+  test("get the original response for a retry", async () => {
     const again = await a.ask("msg.send", { conv, cid: "c1", body: { text: "more", n: [1, { deep: null }] } });
     assert.equal(again.seq, 2);
     assert.equal((await a.ask("conv.info", { conv })).head, 4);
@@ -88,7 +88,7 @@ describe("two people on two processes", () => {
     assert(left > 0 && left <= 300, `${left}`);
   });
 
-  test("see each other come, change and go", async () => {
+  test("see each other connect, change status and disconnect", async () => {
     const sees = status =>
       a.event(`Bob is ${status}`, one => one.ev === "presence" && one.user === "bob" && one.status === status);
     await b.ask("presence.set", { status: "away" });
@@ -120,7 +120,7 @@ describe("two people on two processes", () => {
     assert.equal(await unread(b), 4);
     assert.equal(await unread(a), 0);
     await b.ask("mark.read", { conv, seq: 3 });
-    await b.ask("mark.read", { conv, seq: 2 }); // marks only rise
+    await b.ask("mark.read", { conv, seq: 2 }); // a read position never moves back
     assert.equal(await unread(b), 1);
   });
 });
@@ -161,12 +161,12 @@ describe("a group", () => {
     assert.equal(more, true);
   });
 
-  test("needs people who exist", async () => {
+  test("needs users who exist", async () => {
     assert.equal(await a.refusal("conv.create", { kind: "direct", members: ["nobody"] }), "user_not_found");
   });
 });
 
-describe("strangers and garbage", () => {
+describe("non-members and invalid input", () => {
   test("Eve learns and changes nothing", async () => {
     for (const [op, fields] of [
       ["msg.send", { cid: "x", body: {} }],
@@ -221,7 +221,7 @@ describe("strangers and garbage", () => {
     await a.send("a:123", "still here");
   });
 
-  test("a wrong password or token opens nothing", async () => {
+  test("a wrong password or token is rejected", async () => {
     const { status } = await here.post("/api/v1/login", { user: "ann", password: "wrong horse" });
     assert.equal(status, 401);
     const c = await Client.connect(here);
@@ -231,7 +231,8 @@ describe("strangers and garbage", () => {
   });
 });
 
-/// The client of the web page. `texts`: what it has heard of `conv`, in order.
+/// Connects with the JavaScript SDK, as the web client does. `texts` has the messages received in
+/// `conv`, in order.
 async function page(node, user) {
   const base = baseOf(node.ws);
   const { token } = await login(base, { user, password });
@@ -247,7 +248,7 @@ async function page(node, user) {
   return { client, texts };
 }
 
-test("Redis is killed, and clients lose nothing that was confirmed", async () => {
+test("Redis is killed, and clients lose nothing that was acknowledged", async () => {
   assert.match(await (await fetch(here.http)).text(), /<title>Caucus/);
   const sender = await page(here, "ann");
   const reader = await page(there, "bob");
@@ -276,7 +277,7 @@ test("Redis is killed, and clients lose nothing that was confirmed", async () =>
 test("a process follows a failover of Redis", async () => {
   const [old, next] = await Promise.all([Redis.start(), Redis.start()]);
   let primary = old;
-  // Like a name in DNS: only new connections lead to the new primary.
+  // A TCP proxy that acts like a DNS name: only new connections reach the new primary.
   const name = createServer(near => {
     const far = connect(primary.port, "127.0.0.1");
     near.on("error", () => far.destroy()).pipe(far);
@@ -291,13 +292,13 @@ test("a process follows a failover of Redis", async () => {
     const { conv: notes } = await create(client);
     await until("the copy", async () => (await next.cli("EXISTS", `chat:room:${notes}:members`)) === "1");
     await next.cli("REPLICAOF", "NO", "ONE");
-    await old.cli("REPLICAOF", "127.0.0.1", "1"); // it hears nothing any more
+    await old.cli("REPLICAOF", "127.0.0.1", "1"); // the old primary becomes an isolated replica
     await until("/readyz to fail", async () => !(await node.isReady()));
     client.events.length = 0;
     primary = next;
     await node.ready();
     await client.event("resync", ({ ev }) => ev === "resync");
-    // The connection that listens for messages may be the second to follow.
+    // The Pub/Sub connection may reconnect later than the command connection.
     await until("a message from the new primary", async () => {
       await client.send(notes, "after the failover");
       return client.events.some(({ ev }) => ev === "message");
@@ -344,7 +345,7 @@ test("SIGHUP does not end a process", async () => {
   assert.equal((await a.ask("conv.info", { conv })).conv, conv);
 });
 
-test("a stop sends clients away, and others see them leave", async () => {
+test("a shutdown disconnects clients, and others see them go offline", async () => {
   a.events.length = 0;
   await there.stop();
   assert.equal((await b.end()).code, 4000);

@@ -1,9 +1,10 @@
-// Finds the changes between two versions of the contract that could break a
-// client. In doubt it reports one: it does not see that a rewritten schema still
-// means the same. Tools such as oasdiff read only one of our two formats.
+// Finds breaking changes between two versions of the API contract. The check is conservative: it
+// also reports a schema that was rewritten with the same meaning. Tools such as oasdiff do not read
+// both OpenAPI and AsyncAPI.
 import { isDeepStrictEqual } from "node:util";
 
-/// Only our own tests read `x-caucus`, so a release does not promise a route's price.
+/// Keys that the comparison ignores. They include `x-caucus`, which only our tests read, so a
+/// route's rate-limit cost may change between releases.
 const prose = new Set([
   "description",
   "summary",
@@ -26,7 +27,7 @@ const restricts = new RegExp(
 );
 /// The keys of these objects are names, not keywords.
 const maps = new Set(["properties", "paths", "channels", "messages", "mapping"]);
-/// The messages that clients and back ends send to a node.
+/// The messages that clients and backends send to a node.
 const inputs = /^command\.|^check\.answer$/;
 
 /// Replaces each $ref by its target.
@@ -41,7 +42,7 @@ function resolve(files, file, node) {
   return { ...resolve(files, name || file, target), ...own };
 }
 
-/// The parts of a contract that clients and back ends rely on.
+/// The parts of a contract that clients and backends rely on.
 function surface(files) {
   return {
     channels: resolve(files, "asyncapi.yaml", files["asyncapi.yaml"].channels),
@@ -54,7 +55,8 @@ function surface(files) {
 const agrees = (...args) => compare(...args).next().done;
 const requiredNames = value => [value || []].flat(); // a list, or a flag
 
-/// `isInput`: the client sends this value, so rules for it may only get looser.
+/// Compares one schema keyword. If `isInput` is true, clients send the value, so its constraints
+/// may only be relaxed.
 function* compareKeyword(key, was, is, path, isInput) {
   if (key === "required") {
     const [all, part] = (isInput ? [was, is] : [is, was]).map(requiredNames);

@@ -1,6 +1,6 @@
-// An exchange is an HTTP request with what a release has answered:
-// { token?, method, path, body?, status, answer }. No contract is checked here,
-// because the requests belong to other versions.
+// Replays exchanges. An exchange is an HTTP request with the response that a release gave: {
+// token?, method, path, body?, status, answer }. Exchanges are not validated against the current
+// contract, because they come from other versions.
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { Late, until } from "../lib/wait.mjs";
@@ -23,16 +23,15 @@ export async function send(node, { token, method, path, body }) {
   return { status: reply.status, answer: await (isJson ? reply.json() : reply.text()) };
 }
 
-/// `value` without the fields that `known` lacks, which is all that an older
-/// client sees of it.
+/// Returns `value` with only the fields that `known` has, which is what an older client sees.
 export function knownPart(value, known) {
   if (Object(value) !== value || Object(known) !== known) return value;
   if (Array.isArray(value)) return value.map((item, i) => knownPart(item, known[i]));
   return Object.fromEntries(Object.keys(known).map(name => [name, knownPart(value[name], known[name])]));
 }
 
-/// Waits until the node answers as the release did. A node that has just started
-/// may still build its search index, or finish interrupted work.
+/// Waits until the node responds as the release did. A node that has just started may still build
+/// its search index, or finish interrupted work.
 export async function replay(node, exchange) {
   const expected = { status: exchange.status, answer: exchange.answer };
   let found;

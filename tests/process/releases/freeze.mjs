@@ -19,8 +19,9 @@ import { Story, storyArgs as args } from "./story.mjs";
 const release = process.argv[2];
 const formats = readText("tests/formats.txt");
 
-/// Stops the node again and again, until `isDone` accepts the kinds of rows that it lacks.
-/// The node runs for much less than a slow sync in between, so no row passes unseen.
+/// Repeatedly pauses the node and inspects its database, until `isDone` accepts the list of missing
+/// row kinds. Between pauses, the node runs for much less time than one slowed fsync, so no
+/// short-lived row is missed.
 function watchRows(node, what, isDone) {
   return until(
     what,
@@ -34,7 +35,8 @@ function watchRows(node, what, isDone) {
   );
 }
 
-/// The feed stores its bounds only after days, or if it was switched off.
+/// Enables the event feed once its bounds row exists. The node writes that row only after days, or
+/// while the feed is disabled.
 async function switchFeedOn(node) {
   await watchRows(node, "the feed's bounds", missing => !missing.includes("data_table feed_bounds"));
   await node.kill();
@@ -42,14 +44,16 @@ async function switchFeedOn(node) {
   await node.up();
 }
 
-/// Copies the data folder, as a crash would leave it, whenever it has a kind of row that no
-/// copy has yet. Maps the name of each copy to the exchanges that show its work done.
+/// Takes a crash-consistent copy of the data directory whenever it contains a row kind that no
+/// earlier copy has. Returns, for each copy, the requests and responses that prove its interrupted
+/// work has completed.
 async function catchWork(node, story) {
   await watchRows(node, "an empty outbox", missing => missing.includes("data_table outbox"));
   let wanted = kindsOfRows(formats)
     .map(({ kind }) => kind)
     .filter(isTransient);
-  // The commands get their ids from the horizon of this message, without a slow sync.
+  // This message advances the id high-water mark, so the following commands get ids without waiting
+  // for a slow fsync.
   await story.sendMessage();
   disks.slow("disk", 2000);
   const afterWork = story.startWork();
@@ -71,7 +75,7 @@ async function catchWork(node, story) {
   return crashes;
 }
 
-/// Kills the node, and packs these folders from beside its data.
+/// Kills the node, and archives `folders`, which are siblings of its data directory.
 async function writeArchive(name, node, folders, session) {
   await node.kill();
   const parent = dirname(node.data);
@@ -110,7 +114,7 @@ async function freezeRows(node) {
   await writeArchive("data.tar.xz", node, ["backup", ...Object.keys(crashes)], { exchanges, crashes });
 }
 
-/// Without a purge, the logs keep the whole story.
+/// Writes the test data without a purge, so that the Raft logs keep every entry.
 async function freezeLogs(node) {
   const story = new Story(node);
   const exchanges = await story.tell({ purges: false });

@@ -1,5 +1,6 @@
-// What released_data_test does only for 1.0.0-rc.1. That candidate promised clients
-// nothing, so a few answers have changed. No later release may get such a file.
+// Special cases in released_data_test.mjs for 1.0.0-rc.1. The release candidate made no API
+// compatibility promise, so a few responses have changed. No later release may have such
+// exceptions.
 import assert from "node:assert/strict";
 import { wordsIn } from "../lib/files.mjs";
 import { until } from "../lib/wait.mjs";
@@ -12,11 +13,11 @@ export const restoredClusterVersion = 3;
 
 const tokenOfAnn = exchanges => exchanges.find(({ body }) => body?.op === "conv.pins").token;
 
-/// rc.1 did not know the right `mention_all`, which the members of its small groups have now.
+/// rc.1 lacked the permission `mention_all`, which members of its small groups now have.
 const withNewRight = (name, value) =>
   name === "rights" && value.at?.(-1) === "cancel" ? [...value, "mention_all"] : value;
 
-/// In rc.1 the muted Dan joined by himself. Now Ann must add him.
+/// In rc.1, the timed-out user Dan could join by himself. Now Ann must add him.
 const withoutMutedJoin = exchanges =>
   exchanges.map(exchange =>
     exchange.body?.op !== "conv.join"
@@ -29,8 +30,9 @@ export function parseSession(text) {
   return { ...session, exchanges: withoutMutedJoin(exchanges), crashes: { data: afterWork } };
 }
 
-/// rc.1 stored hook tokens and invite codes in the clear. Returns the node of `start`
-/// once they have left its folder, so that the exchanges meet the hidden ones.
+/// rc.1 stored incoming webhook tokens and invite codes in plaintext. Returns the node from `start`
+/// once the plaintext is gone from its data directory, so that the replayed requests use the
+/// migrated secrets.
 export async function hideSecrets(folder, { operator, exchanges }, start) {
   const secrets = [
     exchanges.find(({ body }) => body?.op === "invite.accept").body.code,
@@ -49,7 +51,8 @@ export async function hideSecrets(folder, { operator, exchanges }, start) {
   return node;
 }
 
-/// A token of rc.1 gets a row of its own, beside the one for all earlier logins.
+/// Checks that an rc.1 token gets its own session record, in addition to the shared record for all
+/// earlier sessions.
 export async function expectEarlierLogins(node, exchanges) {
   const { answer } = await send(node, { token: tokenOfAnn(exchanges), method: "GET", path: "/api/v1/logins" });
   assert(answer.logins[0].current);

@@ -1,5 +1,5 @@
-// Today's contract keeps everything that the contract of a release has promised.
-// A release candidate promises clients nothing.
+// Tests that the current API contract is backward compatible with that of every release. Release
+// candidates are exempt.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parsed } from "../lib/contract/contract_files.mjs";
@@ -13,11 +13,11 @@ const contractIn = async folder => ({
 const current = await contractIn("docs/reference");
 
 for (const { version } of releases.filter(one => !isCandidate(one.version)))
-  test(`clients and back ends of ${version} go on working`, async () => {
+  test(`clients and backends of ${version} go on working`, async () => {
     assert.deepEqual(breakingChanges(await contractIn(`tests/releases/${version}`), current), []);
   });
 
-/// The report after `change` has edited a copy of today's contract.
+/// Applies `change` to a copy of the current contract, and returns the breaking changes found.
 function reportAfter(change) {
   const files = structuredClone(current);
   const {
@@ -39,7 +39,7 @@ test("the comparison allows additions and higher limits", () => {
       paths["/api/v1/new"] = { get: {} };
       paths["/api/v1/login"].post["x-caucus"].price = "another";
       more.ErrorCode.enum.push("busy");
-      more.Failure.allOf.at(-1).if.properties.code.enum.push("busy"); // it has `retry`
+      more.Failure.allOf.at(-1).if.properties.code.enum.push("busy"); // a new error code with `retry`
       more.MessageCheck.properties.language = { type: "string" };
       more.CheckAnswer.properties.action.enum.push("hold");
       more.PushNotification.oneOf.push({ type: "object" });
@@ -48,7 +48,7 @@ test("the comparison allows additions and higher limits", () => {
   );
 });
 
-test("the comparison finds each kind of break", () => {
+test("the comparison finds each kind of breaking change", () => {
   const report = reportAfter(({ MsgSendCommand, MsgSendReply, ConvCreateCommand, client, paths }) => {
     delete client.messages["event.typing"];
     delete ConvCreateCommand.properties.title;
@@ -76,7 +76,7 @@ test("the comparison finds each kind of break", () => {
     assert(report.includes(line), `${line}:\n${report}`);
 });
 
-test("the comparison finds a break in the requests to webhooks, checks and devices", () => {
+test("the comparison finds breaking changes in requests to webhooks, moderation webhooks and devices", () => {
   const report = reportAfter(schemas => {
     delete schemas.ConvJoinedEvent.properties.members;
     schemas.WebhookHeaders.properties["webhook-signature"].pattern = "^v2,";
@@ -96,7 +96,7 @@ test("the comparison finds a break in the requests to webhooks, checks and devic
     assert.match(report, line);
 });
 
-test("the comparison finds another way to log in, and an answer of a new type", () => {
+test("the comparison finds a changed authentication scheme, and a new response type", () => {
   const report = reportAfter(({ api, ...schemas }) => {
     api.security = [{ session: [] }];
     api.components.securitySchemes.session.scheme = "basic";

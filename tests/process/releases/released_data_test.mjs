@@ -1,5 +1,6 @@
-// This build opens the data folder and the backup of every release, and answers
-// that release's requests as it did. It also reads and writes that release's export.
+// Tests that this build opens the data directory and the backup of every release, and gives the
+// same responses to that release's recorded requests. Also tests that the build reads and writes
+// each release's export format.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -24,7 +25,7 @@ after(() => {
   rmSync(work, { recursive: true });
 });
 
-/// Returns the archive's session.json, and `path` to name its files.
+/// Unpacks an archive. Returns its session.json, and a function `path` that locates its files.
 function unpack({ version, dir }, archive) {
   const folder = mkdtempSync(join(work, "release-"));
   execFileSync("tar", ["-C", folder, "-xf", join(dir, archive)]);
@@ -33,7 +34,7 @@ function unpack({ version, dir }, archive) {
   return { ...parse(readFileSync(path("session.json"))), version, path };
 }
 
-/// The node's clock goes back to the release, so that nothing has expired.
+/// Sets the node's clock to the time at which the archive was written, so that nothing has expired.
 const wrapOf = ({ nowMs }) => [...clocks.wrap("release", nowMs - Date.now()), ...withProvider];
 
 async function start(t, session, folder) {
@@ -73,7 +74,7 @@ for (const release of releases) {
     );
   });
 
-  test(`the backup of ${version} is restored, with every kind of row that lasts`, async t => {
+  test(`the backup of ${version} is restored, with every kind of persistent row`, async t => {
     for (const words of [
       ["backup", "verify"],
       ["restore", "--data", path("restored")],
@@ -86,7 +87,7 @@ for (const release of releases) {
         kind => !isTransient(kind) && !/^node_table|^data_table (control|node|placement)$/.test(kind),
       ),
       [],
-    ); // it is a new cluster
+    ); // a restore creates a new cluster
     copyFileSync(path(`${crashes[0]}/token.key`), path("restored/token.key"));
     const startNode = () => start(t, session, "restored");
     await expectAnswers(
@@ -114,9 +115,9 @@ for (const release of releases) {
     await expectAnswers(await start(t, logs, "data"), logs);
   });
 
-  if (version === rc1.version) continue; // it has kept no export
+  if (version === rc1.version) continue; // rc.1's archives have no export
 
-  test(`exports of the data of ${version} have all that its own had`, async t => {
+  test(`exports of the data of ${version} contain everything that the release exported`, async t => {
     const logs = unpack(release, "logs.tar.xz");
     const folder = mkdtempSync(join(work, "exports-"));
     await writeExports(await start(t, logs, "data"), logs.key, folder);
@@ -132,7 +133,7 @@ for (const release of releases) {
     const folder = mkdtempSync(join(work, "exports-"));
     await writeExports(target.node, target.key, folder);
     const released = readExport(logs.path("export"));
-    for (const row of Object.values(released).flat()) if (row.stream === "open") row.stream = "failed"; // its writer does not come along
+    for (const row of Object.values(released).flat()) if (row.stream === "open") row.stream = "failed"; // an import marks unfinished streams as failed
     expectExport(join(folder, "export"), released);
   });
 }

@@ -11,5 +11,5 @@ export const releases = readdirSync(folder)
   .map(version => ({ version, dir: folder + version }));
 assert(releases.length > 0);
 
-/// A release candidate binds later versions only to what it has stored.
+/// For a release candidate, later versions must stay compatible only with its stored data.
 export const isCandidate = version => version.includes("-rc.");

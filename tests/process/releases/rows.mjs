@@ -1,5 +1,5 @@
-// Says which kinds of rows a data folder lacks. It reads the bytes with RocksDB's
-// own tool, as docs/reference/storage_format.md describes them.
+// Reports which row kinds are missing from a data directory. Reads the rows with RocksDB's ldb
+// tool, and decodes them according to docs/reference/storage_format.md.
 import { execFileSync } from "node:child_process";
 
 /// Only a cluster that began with rc.1 has this job.
@@ -11,7 +11,7 @@ const ldb = (data, family, ...words) =>
     maxBuffer: 1 << 28,
   });
 
-/// Leaves a folder whose node has applied no entry of its logs.
+/// Deletes the state machine's data, so that the node replays its Raft logs from the start.
 export const dropTables = data => ldb(data, "data", "deleterange", "0x00", "0xFF");
 
 /// Returns [key, value] for each row of a column family.
@@ -53,6 +53,7 @@ export function missingRows(data, formats) {
     .map(({ kind }) => kind);
 }
 
-/// Rows of work in progress live for milliseconds. Only a crash catches them.
+/// Whether rows of this kind record in-flight work. Such rows exist for milliseconds, so only a
+/// crash preserves them.
 export const isTransient = kind =>
   /^(outbox_row .*|job_row .*|data_table (outbox|unpushed|job|released_file|sweep))$/.test(kind);

@@ -1,5 +1,5 @@
-// The smallest OpenID Connect provider that a node accepts. It also plays a device
-// and a check, because those need a lasting address too.
+// A minimal OpenID Connect provider. It also acts as a push endpoint and a moderation webhook,
+// because those need a stable URL too.
 import assert from "node:assert/strict";
 import { generateKeyPairSync, sign } from "node:crypto";
 import { once } from "node:events";
@@ -8,7 +8,7 @@ import { preload } from "../lib/faults/preload.mjs";
 import { part } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
-// Stored identities depend on the issuer, so its address must never change.
+// Stored identities depend on the issuer, so the issuer URL must never change.
 const port = 10093;
 const issuer = `http://127.0.0.1:${port}`;
 export const signOnArgs = ["--oidc", `issuer=${issuer},client_id=chat`];
@@ -27,8 +27,8 @@ const pages = {
   "/check": { action: "replace", body: { text: "Checked" } },
 };
 
-/// Runs on a free port until the process ends. Returns the last part of a node's
-/// `wrap`, which sends the node's requests for the issuer to that port.
+/// Starts the provider on a free port, until the process exits. Returns a command prefix, to be
+/// placed last in a node's `wrap`, that redirects the node's requests for the issuer to that port.
 export async function startProvider() {
   const server = createServer(({ url }, response) =>
     response.setHeader("connection", "close").end(JSON.stringify(pages[url])),
@@ -45,8 +45,7 @@ export async function startProvider() {
   ];
 }
 
-/// Logs the provider's only person in. Returns { user, token }. `nowMs` is the
-/// time of the node's clock.
+/// Logs the provider's only user in. Returns { user, token }. `nowMs` is the time of the node's clock.
 export async function signOn(node, nowMs) {
   const attempt = { redirect_uri: `${node.http}/`, verifier: "v".repeat(43) };
   const url = await until(

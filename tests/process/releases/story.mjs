@@ -1,6 +1,6 @@
-// What people and a back end do in the test data of a release. A new kind of row
-// needs a step here that writes it, and an exchange that depends on it. A new field
-// of the export needs a step that sets it.
+// The user and backend actions that generate a release's test data. For a new row kind, add a step
+// that writes the row, and a recorded request that depends on it. For a new export field, add a
+// step that sets the field.
 import assert from "node:assert/strict";
 import { enroll } from "../lib/authenticator.mjs";
 import { addKey, backEnd } from "../lib/back_end.mjs";
@@ -24,7 +24,8 @@ const actions = [
 ];
 const range = count => [...Array(count).keys()];
 
-/// The options that the node needs. A small daily quota is stored after a few messages.
+/// The node's arguments. The daily quota is small, so that its usage is persisted after only a few
+/// messages.
 export const storyArgs = [
   ...signOnArgs,
   "--push-private",
@@ -40,9 +41,9 @@ export const storyArgs = [
 export class Story {
   #node;
   #tokens = {};
-  /// Requests whose whole answers are recorded.
+  /// Requests whose whole responses are recorded.
   #reads = [];
-  /// Exchanges that change something, with the part of the answer that matters.
+  /// Requests that modify data, each with the relevant part of its response.
   #writes = [];
   #pushedSeq;
 
@@ -50,7 +51,7 @@ export class Story {
     this.#node = node;
   }
 
-  /// The key of the back end.
+  /// The backend's API key.
   get key() {
     return this.#tokens.shop;
   }
@@ -84,7 +85,7 @@ export class Story {
     while (users.length > 0) await this.#ask("shop", "conv.add", { conv: group, members: users.splice(0, 100) });
   }
 
-  /// Returns the seq of a message that the user's device has taken.
+  /// Registers a device for the user, and returns the seq of a message that was pushed to the device.
   async #pushTo(user, group) {
     await this.#ask(user, "push.register", { ...device, url: deviceUrl, clears: true });
     await this.#ask("shop", "conv.put", { conv: group, members: [user] });
@@ -98,7 +99,8 @@ export class Story {
     return seq;
   }
 
-  /// Writes all rows that last. Returns the exchanges that depend on them.
+  /// Writes every persistent row kind. Returns the recorded requests and responses that depend on
+  /// those rows.
   async tell({ purges }) {
     await this.#openAccounts();
     await this.#removeThings();
@@ -161,7 +163,7 @@ export class Story {
     this.#writes.push({ method: "GET", path: "/api/v1/register", status: 200, answer: { server_name: "Story" } });
   }
 
-  /// Comes early, because a purge empties the Raft logs.
+  /// Runs the deletions. This step comes early, because a purge empties the Raft logs.
   async #removeThings() {
     const node = this.#node;
     const stolen = await addKey(node, "stolen");
@@ -221,7 +223,7 @@ export class Story {
     });
     const first = { conv, cid: "first", body: { text: "Lunch?" }, mentions: ["bob"] };
     const { seq } = await this.#ask("ann", "msg.send", first);
-    this.#read("ann", "msg.send", first); // a retry gets the first answer
+    this.#read("ann", "msg.send", first); // a retry gets the original response
     await this.#ask("ann", "msg.edit", { conv, seq, cid: "edit", body: { text: "Lunch at noon?" } });
     await this.#ask("cat", "msg.react", { conv, seq, reaction: "👍" });
     await this.#ask("ann", "msg.pin", { conv, seq });
@@ -342,8 +344,8 @@ export class Story {
     for (const user of ["ann", "bob", "cat", "dan"]) this.#read(user, "conv.list");
   }
 
-  /// Makes a conversation that is too large to delete in one step, and people
-  /// whom `tell` does not mention.
+  /// Creates a conversation that is too large to delete in one step, and extra users that `tell()`
+  /// does not use.
   async prepareWork() {
     for (const { user, token } of await this.#node.accounts("gus", "hal", "ivy", "jon", "max"))
       this.#tokens[user] = token;
@@ -373,9 +375,9 @@ export class Story {
     return this.#ask("shop", "msg.send", { conv: "a:liked", cid: "2", body: {} });
   }
 
-  /// Starts each kind of work that goes on after its command. It does not wait,
-  /// because the node is about to be killed. Returns a list of exchanges that show
-  /// the work done. It grows as the node confirms the commands.
+  /// Starts every kind of background work, without waiting, because the node is about to be killed.
+  /// Returns a list of requests and responses that prove the work has completed. The list grows as
+  /// the node acknowledges the commands.
   startWork() {
     const afterWork = [];
     const expect =
@@ -398,7 +400,7 @@ export class Story {
       this.#ask("ivy", "block.add", { user: "hal" }),
       this.#ask("max", "mark.read", { conv: "a:unread", seq: this.#pushedSeq }),
       this.#node.post("/api/v1/register", { user: "ned", password }),
-      this.#operate("purge"), // it waits behind the jobs of the deletion
+      this.#operate("purge"), // queued behind the deletion jobs
     ]);
     return afterWork;
   }

@@ -1,7 +1,6 @@
-// Frames go only where somebody listens. One of four nodes is a bystander: all
-// users and conversations are in shards of which it has no replica. It must
-// receive none of their frames, until a session or a feed reader there wants
-// them.
+// Tests that events are routed only to nodes with subscribers. One of four nodes, the bystander,
+// has no replica of any shard that the test uses. It must receive no events until a connection or a
+// feed reader on it subscribes.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, backEnd, call } from "../lib/back_end.mjs";
@@ -20,14 +19,14 @@ const TEXT = "nothing for bystanders";
 
 let tap, cluster, bystander, others, key, service;
 let probes; // an empty group in each shard that the bystander lacks
-let ann, bob; // sessions on two of the other nodes
+let ann, bob; // connections on two of the other nodes
 let guest; // a member of both groups, who is offline unless a test connects it
 let direct, small, large;
 let names = 0;
 
 const isForeign = id => probes.some(conv => shardOf(conv) === shardOf(id));
 
-/// Returns a new id in a shard that the bystander lacks.
+/// Returns a new id in a shard that has no replica on the bystander node.
 function foreignId(prefix, fits = () => true) {
   for (;;) {
     const id = `${prefix}${++names}`;
@@ -51,8 +50,8 @@ const open = (node, user) => Client.open(node, mint(node, user));
 const readAtBystander = conv => backEnd(bystander, key)("GET", `conversations/${conv}/messages`);
 const framesReceived = async () => (await bystander.counters("link_frames_received"))[0];
 
-/// The node with the higher number dials. So all links of the first node pass
-/// through a proxy in front of it.
+/// Starts the cluster with a recording proxy in front of the first node. The node with the higher
+/// number always dials, so all cluster links of the first node pass through the proxy.
 async function startCluster() {
   tap = await Wiretap.start();
   cluster = new Cluster();
@@ -65,7 +64,8 @@ async function startCluster() {
   await cluster.leadersPlaced();
 }
 
-/// A node that has read a history in its own tables has a replica of the shard.
+/// Finds the shards without a replica on the bystander node. A node serves a history read locally
+/// only if it has a replica.
 async function findProbes() {
   const convs = new Set(oneOfEachShard("a:probe"));
   await parallel([...convs], 8, conv => service("PUT", `conversations/${conv}`, {}));
@@ -100,7 +100,7 @@ before(async () => {
   large = await createGroup([...members, ...offline]);
   ({ conv: direct } = await ann.ask("conv.create", { kind: "direct", members: [bob.user] }));
   await ann.send(direct, TEXT);
-  // Presence goes to the people in a user's list, which is written a little later.
+  // Presence is sent to the partners in a user's conversation list, which is updated asynchronously.
   await until("all conversations in Ann's list", async () => (await ann.ask("conv.list")).conversations.length === 3);
 });
 after(async () => {
@@ -149,19 +149,19 @@ async function chat() {
   for (const conv of [direct, small, large]) {
     let seq;
     await hear(bob, { ev: "message", conv }, async () => ({ seq } = await ann.send(conv, TEXT)));
-    if (conv === large) continue; // has no events for marks, and few for typing
+    if (conv === large) continue; // large groups send no receipt events and few typing events
     await hear(ann, { ev: "mark", conv, read: seq }, () => bob.ask("mark.read", { conv, seq }));
     if (conv === small) await bob.ask("presence.watch", { conv });
     await hear(bob, { ev: "typing", conv }, () => ann.ask("typing", { conv, on: true }));
   }
   await changeStatus(bob);
   await revokeSession();
-  // Links keep their order, so these answers arrive behind the leaders' frames.
+  // Cluster links preserve order, so these responses arrive after any events from the leaders.
   await parallel(probes, 4, readAtBystander);
 }
 
-/// Waits for a whole `chat` of which the bystander receives nothing. It may take
-/// several, because frames go to all nodes for a moment after an election.
+/// Repeats `chat` until the bystander node receives nothing during a whole run. This may take
+/// several runs, because events are briefly broadcast to all nodes after an election.
 async function expectSilence() {
   let seen;
   await until(
@@ -175,7 +175,7 @@ async function expectSilence() {
     },
     { ms: 30000 },
   );
-  // Only the counter shows revocations, which have no text.
+  // Check the counter too, because revocations contain no text that the proxy could match.
   await until(
     () => `a bystander that counts no frame, but it counted ${seen}`,
     async () => {
@@ -188,15 +188,15 @@ async function expectSilence() {
   );
 }
 
-test("a bystander receives no message, mark, typing, presence or revocation", expectSilence);
+test("a bystander receives no message, receipt, typing, presence or revocation", expectSilence);
 
-test("a message that is sent right after the answer to hello arrives as a frame", async () => {
-  // New users, because a node may go on listening for one who has just left.
+test("a message that is sent right after the response to hello arrives as a frame", async () => {
+  // Use new users, because a node may stay subscribed to a user who has just disconnected.
   for (let i = 0; i < 10; ++i) {
     const user = await createUser("newcomer");
     const conv = i % 2 ? await createGroup([ann.user, user]) : large;
     if (conv === large) await service("PUT", `conversations/${conv}/members/${user}`);
-    // A session finds its large groups in the user's list.
+    // A new connection subscribes to the large groups in the user's conversation list.
     await until(
       "the group in the user's list",
       async () => (await backEnd(others[0], mint(bystander, user).token)("GET", "sync")).conversations.length === 1,
@@ -211,14 +211,14 @@ test("a message that is sent right after the answer to hello arrives as a frame"
   }
 });
 
-test("a session on the node hears of a user whom it watches", async () => {
+test("a connection on the node receives the presence of a watched user", async () => {
   const stranger = await open(bystander, await createUser("stranger"));
   await stranger.ask("presence.watch", { users: [ann.user] });
   await changeStatus(stranger);
   await stranger.close();
 });
 
-test("a session on the node hears of a large group that it watches", async () => {
+test("a connection on the node receives the events of a watched large group", async () => {
   const user = await createUser("member");
   await service("PUT", `conversations/${large}/members/${user}`);
   const member = await open(bystander, user);
@@ -228,14 +228,14 @@ test("a session on the node hears of a large group that it watches", async () =>
   await member.close();
 });
 
-test("a revocation ends a session on the node", async () => {
+test("a revocation closes a connection on the node", async () => {
   const account = mint(bystander, await createUser("visitor"));
   const visitor = await Client.open(bystander, account);
   await backEnd(others[0], account.token)("POST", "logout", { everywhere: true });
   assert.equal((await visitor.end()).code, 4101);
 });
 
-test("after its last session has left, the node receives nothing again", async () => {
+test("after its last connection has closed, the node receives nothing again", async () => {
   const client = await open(bystander, guest);
   await hear(client, { ev: "message", conv: small }, () => ann.send(small, TEXT));
   await client.close();
@@ -243,15 +243,16 @@ test("after its last session has left, the node receives nothing again", async (
   assert((await framesReceived()) > 0, "the counter misses frames");
 });
 
-/// Waits at the bystander for an event of this type. Repeats `action` until the
-/// answer comes, because nothing shows when the request has begun to wait.
+/// Long-polls the feed on the bystander node for an event of this type. Repeats `action` until the
+/// response arrives, because the test cannot detect when the poll has started.
 async function awaitInFeed(type, action) {
   const {
     body: { next },
   } = await readEvents(bystander, key);
   let reply;
   const reading = readEvents(bystander, key, { after: next, types: type, wait_s: 30 }).then(page => (reply = page));
-  // The wait would also end with the event after 30 s, so the limit is lower.
+  // The timeout must be below 30 s, after which the long poll would return the event even without a
+  // wake-up.
   await until(
     `${type} in the feed`,
     async () => {
@@ -263,7 +264,7 @@ async function awaitInFeed(type, action) {
   assert.equal(reply.body.events?.[0]?.ev, type, JSON.stringify(reply));
 }
 
-test("a feed reader that waits on the node hears of stored and live events", async () => {
+test("a feed reader that waits on the node receives stored and live events", async () => {
   // The first try does nothing, so that the request finds no stored event.
   let tries = 0;
   await awaitInFeed("message", () => tries++ > 0 && ann.send(direct, TEXT));

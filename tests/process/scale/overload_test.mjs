@@ -1,8 +1,8 @@
-// Overload hurts only those who cause it. Heavy senders write as fast as the
-// node answers, and each message reaches so many sessions that no machine keeps
-// up. A quiet pair on the same node must hardly notice.
+// Tests that overload affects only the clients that cause it. Heavy senders write as fast as the
+// node responds, with a fan-out that no machine can keep up with. Two low-traffic users on the same
+// node must be almost unaffected.
 //
-// This file runs alone, because it takes all cores and limits a time.
+// This file runs alone, because it uses all cores and asserts a latency limit.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
@@ -17,14 +17,14 @@ import { mint } from "../lib/token.mjs";
 import { Chatters } from "../lib/traffic/chatters.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
-const LISTENERS = 2000; // sessions that only read
-const HEAVY_SESSIONS = 8; // of the sender whose refusals are checked
+const LISTENERS = 2000; // connections that only read
+const HEAVY_SESSIONS = 8; // connections of the sender whose rejections are checked
 const FRAME_COMMANDS = 64; // the most that the protocol allows
 const LOAD_MS = 4000;
-const QUIET_MS = 1000; // for a message of the quiet pair
-const GROWTH = 64 << 20; // of memory in the second half of the load
+const QUIET_MS = 1000; // latency limit for the two low-traffic users
+const GROWTH = 64 << 20; // allowed memory growth in the second half of the run
 
-// Without these limits, only overload can cause `rate_limited`.
+// Disable the per-client limits, so that only overload can cause `rate_limited`.
 const args = ["--connections-per-user", "0", "--commands-per-second", "0", "--user-commands-per-second", "0"];
 
 const pairs = { users: 32, senders: ["--scenario", "send", "--connections", "32", "--window", "2048"] };
@@ -37,7 +37,7 @@ let single, startingCluster;
 let runs = 0;
 
 before(async () => {
-  // Mostly waits, so the tests of one node run in the meantime.
+  // Cluster startup is mostly idle time, so the single-node tests run meanwhile.
   startingCluster = Cluster.start(2, { args });
   startingCluster.catch(() => {}); // its test reports the error
   single = await Node.start({ args });
@@ -68,12 +68,12 @@ function startLoad(node, ...options) {
   return load;
 }
 
-/// One of the heavy senders. Unlike `caucus load`, it shows its errors, and how
-/// long its confirmed messages wait for their delivery.
+/// A heavy sender that, unlike `caucus load`, records its errors and the delay between
+/// acknowledgement and delivery.
 class HeavySender {
   refusals = [];
   #longest = 0;
-  #waiting = []; // [{ seq, confirmed }]: messages whose frame has not arrived
+  #waiting = []; // [{ seq, confirmed }]: messages whose event has not arrived
 
   /// `sessions` write to `conv`, and `listener` reads. All belong to one user.
   constructor(sessions, listener, conv) {
@@ -87,8 +87,8 @@ class HeavySender {
     return Math.round(Math.max(this.#longest, performance.now() - oldest));
   }
 
-  /// Under overload, the node reads one frame of a busy socket in each turn. So
-  /// small frames would only wait in TCP: a refusal takes full ones, on many sockets.
+  /// Under overload, the node reads busy sockets round-robin, one frame at a time. Small frames
+  /// would only queue in TCP, so provoking a rejection needs full frames on many sockets.
   async #send(session) {
     for (;;) {
       session.events.length = 0;
@@ -135,8 +135,8 @@ class HeavySender {
   }
 }
 
-/// Heavy senders at the node `from` write to listeners at the node `to`, where
-/// the quiet pair is too. Returns what was measured.
+/// Runs heavy senders on the node `from` against listeners on the node `to`, where the two
+/// low-traffic users are also connected. Returns the measurements.
 async function overload(from, to, { users, senders }) {
   const prefix = `run${++runs}`;
   const accounts = ["--users", `${users}`, "--user-prefix", prefix];

@@ -55,8 +55,8 @@ function errorFault(code, op) {
 /// Returns what is wrong with a client's command, or null.
 export const commandFault = command => messageFault(`command.${command?.op}`, command);
 
-/// Returns what is wrong with an answer or event of the node, or null. `op` is
-/// the command that it answers. If undefined, the answer to any command fits.
+/// Returns the contract violation in a server response or event, or null. `op` is the command that
+/// the response belongs to. If `op` is undefined, any command's response schema may match.
 export function serverFault(item, op) {
   if (item === null || typeof item !== "object") return `neither answer nor event: ${JSON.stringify(item)}`;
   if (item.ev !== undefined) return messageFault(`event.${item.ev}`, item);
@@ -76,9 +76,8 @@ export class Broken extends Error {}
 
 const reported = [];
 
-/// Creates the error for the client that saw the violation. Also makes the
-/// process fail at its end, because nobody may be waiting for that client any
-/// more.
+/// Creates the error for a contract violation. Also makes the test process fail on exit, in case no
+/// test is still waiting on the affected client.
 export function broken(fault) {
   if (reported.length === 0)
     process.on("exit", () => {
@@ -89,8 +88,8 @@ export function broken(fault) {
   return new Broken(fault);
 }
 
-/// Throws if a request of the node to a webhook, a check or a device violates its
-/// message, such as `check.request`. Web Push has no such `headers`.
+/// Throws if the node's request to a webhook, a moderation webhook or a push endpoint violates the
+/// schema `name`, such as `check.request`. Omit `headers` for Web Push.
 export function checkOutbound(name, content, headers) {
   const fault = messageFault(name, content) ?? (headers && asyncapi.fault(messages[name].headers.$ref, headers));
   if (fault) throw broken(fault);

@@ -14,15 +14,14 @@ const root = new URL("../../../../", import.meta.url);
 /// Returns a file of the repository as text.
 export const readText = path => readFileSync(new URL(path, root), "utf8");
 
-/// Names the cache of a file of the repository. A change to the file, or to this
-/// code, starts a new one.
+/// Returns the cache key for a repository file. The key changes when that file or this module changes.
 const cacheOf = path =>
   createHash("sha256")
     .update(readFileSync(new URL(path, root)))
     .update(readFileSync(new URL(import.meta.url)))
     .digest("hex");
 
-/// Loads a module from the cache. If it is missing, `makeText` returns its text.
+/// Loads a module from the cache. On a cache miss, `makeText` generates the module's source.
 function loadCached(name, makeText) {
   const file = fileURLToPath(new URL("../../node_modules/.cache/", import.meta.url)) + name;
   if (!existsSync(file)) {
@@ -37,7 +36,7 @@ function loadCached(name, makeText) {
 export const parsed = path =>
   loadCached(`${cacheOf(path)}/doc.json`, () => JSON.stringify(require("yaml").parse(readText(path))));
 
-/// Returns a function that makes the text of a module from a schema of `doc`.
+/// Returns a function that compiles a schema in `doc` to the source of a validator module.
 function makeCompiler(doc) {
   const Ajv = require("ajv/dist/2020.js");
   const ajv = new Ajv({
@@ -49,7 +48,7 @@ function makeCompiler(doc) {
     inlineRefs: false,
     code: { optimize: false, source: true },
   });
-  // Tells Ajv that these keys are not misspelt keywords of a schema.
+  // Declare the non-schema keys, which Ajv would otherwise reject as unknown keywords.
   ajv.addVocabulary([
     "asyncapi",
     "openapi",
@@ -71,8 +70,8 @@ function makeCompiler(doc) {
   };
 }
 
-/// Forbids unknown fields, so that a test finds a field that is missing in the
-/// file. The files themselves allow them: later versions may have more.
+/// Forbids unknown fields in all schemas, so that tests detect undocumented fields. The published
+/// schemas allow unknown fields for forward compatibility.
 function strict(doc) {
   for (const [node, path] of nodes(doc))
     if (node.type === "object" && node.properties && !path.endsWith("Request")) node.additionalProperties ??= false;
@@ -122,7 +121,7 @@ class Contract {
   }
 }
 
-/// Describes the innermost error. The outer ones only repeat that it exists.
+/// Describes the innermost validation error. The outer errors add no information.
 function words(errors, value) {
   const found = errors.reduce((best, one) => (one.instancePath.length > best.instancePath.length ? one : best));
   const { instancePath, message, params } = found;

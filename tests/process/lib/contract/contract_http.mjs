@@ -1,4 +1,4 @@
-// Checks HTTP requests and answers against docs/reference/openapi.yaml.
+// Checks HTTP requests and responses against docs/reference/openapi.yaml.
 import assert from "node:assert/strict";
 import { Agent, request } from "node:http";
 import { openapi } from "./contract_files.mjs";
@@ -13,7 +13,7 @@ const pointer = (...keys) => `#/${keys.map(key => key.replaceAll("~", "~0").repl
 
 const problem = "#/components/responses/Problem";
 
-/// The pointer to an object of the file: its $ref, or else the given path.
+/// Returns the JSON pointer for an OpenAPI object: its $ref if it has one, or else the given path.
 const place = (node, ...keys) => node.$ref ?? pointer(...keys);
 
 function headerFault(headers, told) {
@@ -46,15 +46,15 @@ function requestFault(asked, where, body) {
   return openapi.fault(`${where}/content/application~1json/schema`, JSON.parse(body));
 }
 
-/// Returns what is wrong with a request or its answer, or null. The last
-/// argument is the answer: { status, headers, text }.
+/// Returns the contract violation in a request or its response, or null. The last argument is the
+/// response.
 export function httpFault(method, path, body, { status, headers, text }) {
   const route = routes.find(({ fits }) => fits.test(path));
   const verb = method.toLowerCase();
   const operation = route?.methods[verb];
   if (!operation) {
     const isApi = path.startsWith("/api/");
-    if (!route && !isApi) return null; // a file of the web page
+    if (!route && !isApi) return null; // a static file of the web client
     const right = route ? 405 : 404;
     if (status !== right || (route && !headers.get("allow")))
       return `${method} answered ${status} and not ${right}, 405 with Allow`;
@@ -75,7 +75,7 @@ export function httpFault(method, path, body, { status, headers, text }) {
 
 const agent = new Agent({ keepAlive: true, timeout: 4000 }); // closes only idle connections
 
-/// Sends a request without any check. Returns { status, headers, text }.
+/// Sends a request without contract validation. Returns { status, headers, text }.
 export function exchange(url, { method, body, headers, signal } = {}) {
   const bytes = body && Buffer.from(body); // with a string, Node would send the headers as UTF-8
   const content = bytes && { "content-type": "text/plain", "content-length": bytes.length };
@@ -99,9 +99,8 @@ export function exchange(url, { method, body, headers, signal } = {}) {
   );
 }
 
-/// Like the global `fetch`, for requests and answers that are text, with a third
-/// of its CPU time. Throws if the answer, or a request that the node accepted,
-/// violates docs/reference/openapi.yaml.
+/// Like the global `fetch`, but only for text bodies, and with a third of the CPU time. Throws if
+/// the response, or a request that the node accepted, violates docs/reference/openapi.yaml.
 export async function fetch(url, { method = "GET", body, ...options } = {}) {
   const reply = await exchange(url, { method, body, ...options });
   const path = new URL(url).pathname;

@@ -1,4 +1,5 @@
-// Counts what one message causes, marks included, with the real client.
+// Measures the traffic and Raft log entries that one message causes, including receipts, with the
+// real SDK.
 import { randomUUID } from "node:crypto";
 import WebSocket from "ws";
 import { CaucusClient } from "../../../../clients/javascript/caucus.js";
@@ -35,7 +36,7 @@ function recordingSocket(packets) {
   };
 }
 
-/// The entries of all logs of the node, once that number stands still.
+/// Returns the total number of entries in the node's Raft logs, once it stops changing.
 async function settledEntries(node) {
   let count;
   await until(
@@ -46,13 +47,12 @@ async function settledEntries(node) {
       return count === before;
     },
     { pause: 600 },
-  ); // longer than a client holds a delivered mark
+  ); // longer than the SDK delays a delivery receipt
   return count;
 }
 
-/// Sends 100 bytes to a group of `people` who are online. After their clients
-/// have confirmed it, `readers` of them read it within `spreadMs`. `bytes` has
-/// both directions.
+/// Sends 100 bytes to a group of `people` online users. After delivery, `readers` of them read the
+/// message within `spreadMs`. The returned `bytes` counts both directions.
 export async function countMessageMarks(node, { people, readers, spreadMs }) {
   const { conv, members } = await createGroup(node, people);
   const packets = [];

@@ -1,4 +1,4 @@
-// Counts the presence events that logins cause, with the real client.
+// Counts the presence events that logins cause, with the real SDK.
 import { randomUUID } from "node:crypto";
 import WebSocket from "ws";
 import { CaucusClient } from "../../../../clients/javascript/caucus.js";
@@ -27,7 +27,7 @@ async function createGroups(service, users, { groupsEach, groupSize }) {
   return layers;
 }
 
-/// Comes online and opens the group, as the page does.
+/// Connects and opens the group, as the web client does.
 async function logIn({ client, group, online }, counts) {
   const take = rows => rows.forEach(({ user, status }) => status === "online" && online.add(user));
   for (const name of ["presence", "presence.batch"])
@@ -42,9 +42,9 @@ async function logIn({ client, group, online }, counts) {
   take((await client.members(group.conv, { limit: 100 })).members);
 }
 
-/// `people` come online, and each opens one of their groups. `groupSize` is at
-/// most 100, and divides `people`. Returns the {events, bytes} of presence for
-/// each login, until everybody sees their whole group online.
+/// Connects `people` users, each of whom opens one group. `groupSize` must be at most 100 and
+/// divide `people`. Returns the presence traffic per login as {events, bytes}, measured until all
+/// users see their whole group online.
 export async function countLoginPresence(node, { people, groupsEach, groupSize }) {
   const name = `p${randomUUID().slice(0, 8)}`;
   const token = await addKey(node, name);

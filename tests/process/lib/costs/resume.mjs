@@ -1,4 +1,4 @@
-// Counts what the first screen and a reconnect cost, with the real client and page.
+// Measures the traffic of the first screen and of a reconnect, with the real SDK and web client logic.
 import { randomUUID } from "node:crypto";
 import WebSocket from "ws";
 import { CaucusServer } from "../../../../clients/javascript/server.js";
@@ -7,9 +7,9 @@ import { mint } from "../token.mjs";
 import { HeadlessPage } from "../traffic/headless_page.mjs";
 import { parallel, until } from "../wait.mjs";
 
-/// Longer than the client waits before a mark or a further `sync`.
+/// Longer than the SDK delays a receipt or a follow-up `sync`.
 const quietMs = 1200;
-/// The newest conversations are direct ones, for which the page shows names and presence.
+/// The newest conversations are direct ones, for which the web client shows names and presence.
 const partnerCount = 40;
 const body = { text: "x".repeat(100) };
 
@@ -43,7 +43,7 @@ class Meter {
     }
   }
 
-  /// Connects the page until it falls silent. Returns { bytes, ops }.
+  /// Connects the web client and waits until its traffic stops. Returns { bytes, ops }.
   async visit(page) {
     const counts = (this.#counts = { bytes: 0, ops: [] });
     page.connect();
@@ -75,8 +75,8 @@ async function fillInbox(server, user, count) {
   return groups.at(-1);
 }
 
-/// Returns { firstScreen, reconnect, afterMessage }, each with { bytes, ops }. A group
-/// is open. `afterMessage` is a reconnect that finds a message in the oldest one.
+/// Returns { firstScreen, reconnect, afterMessage }, each with { bytes, ops }, measured with a
+/// group open. `afterMessage` is a reconnect after a new message in the oldest conversation.
 export async function countReconnect(node, { conversations }) {
   const user = `r${randomUUID().slice(0, 6)}`;
   const server = new CaucusServer({ url: node.http, key: await addKey(node, `${user}-key`) });
@@ -86,7 +86,8 @@ export async function countReconnect(node, { conversations }) {
   try {
     page.open(open);
     const firstScreen = await meter.visit(page);
-    // The page has confirmed 100 messages. This stands in for the checkpoint after that.
+    // The web client has sent delivery receipts for 100 messages. This extra connection replaces
+    // the cursor checkpoint that would follow them.
     await meter.visit(page);
     const reconnect = await meter.visit(page);
     await server.send(`a:${user}-0`, body, { from: `${user}-0` });

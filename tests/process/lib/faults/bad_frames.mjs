@@ -1,5 +1,5 @@
-// Frames that a broken or hostile client could send, each with the error code
-// that the node must answer. `conv` is a conversation of the sender.
+// Frames that a broken or hostile client could send, each with the error code that the node must
+// return. `conv` is a conversation of the sender.
 
 const s = (count, letter = "x") => letter.repeat(count);
 const deep = count => `${s(count, "[")}${s(count, "]")}`;

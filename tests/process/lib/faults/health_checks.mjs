@@ -6,8 +6,8 @@ import { adminToken, mint } from "../token.mjs";
 import { parallel, rest, until } from "../wait.mjs";
 
 const outageMs = 15000;
-/// A status that is not critical is wrong if sends still fail this much later.
-/// On a busy machine, a send may take seconds after its shard has recovered.
+/// A non-critical status counts as wrong only if sends still fail this long afterwards. On a busy
+/// machine, a send may take seconds after its shard has recovered.
 const recoveryMs = 10000;
 const requestMs = 10000;
 const sendPauseMs = 250;
@@ -39,8 +39,8 @@ export class HealthChecks {
   #failure;
   #watching;
 
-  /// `convs` has one conversation of `user` in each shard. Sends to them in turn
-  /// until `end`.
+  /// `convs` has one conversation of `user` in each shard. Sends to them round-robin until `end` is
+  /// called.
   constructor(cluster, user, convs) {
     Object.assign(this, { cluster, user, convs });
     this.#watching = this.#watch().catch(error => {
@@ -117,7 +117,7 @@ export class HealthChecks {
     return true;
   }
 
-  /// Returns a line of figures.
+  /// Stops the checks and returns a one-line summary.
   async end() {
     this.#isOver = true;
     await this.#watching;

@@ -1,4 +1,4 @@
-// Makes hostile frames out of valid ones.
+// Mutates valid frames into malformed frames, for fuzzing.
 
 /// Marks a value that `write` puts into the JSON as it is, without quotes. So a
 /// frame can hold numbers and nesting that JSON.stringify would never write.

@@ -1,10 +1,9 @@
-// Creates network namespaces on one bridge. Tests can cut nodes off from each
-// other, while clients in this process still reach each node. Needs root
-// rights.
+// Creates network namespaces on one bridge. Tests can cut nodes off from each other, while clients
+// in this process still reach each node. Needs root privileges.
 import { spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 
-// A MAC address that nobody has: packets to it are lost silently.
+// An unused MAC address, so that packets sent to it are silently dropped.
 const nowhere = "02:00:00:00:00:01";
 
 function ip(...args) {
@@ -63,7 +62,7 @@ export class Network {
     return `${this.#net}.${i + 1}`;
   }
 
-  /// The command that runs another command in namespace `i`.
+  /// Returns the command prefix that runs a process in namespace `i`.
   wrap(i) {
     return ["ip", "netns", "exec", this.#spaces[i]];
   }
@@ -97,7 +96,7 @@ export class Network {
     this.#cuts.add(`${from} ${to}`);
   }
 
-  /// Removes all cuts.
+  /// Removes all partitions.
   heal() {
     for (const cut of this.#cuts) {
       const [from, to] = cut.split(" ").map(Number);
@@ -106,7 +105,7 @@ export class Network {
     this.#cuts.clear();
   }
 
-  /// Removes everything. No process may run in the namespaces any more.
+  /// Removes the namespaces and the bridge. All processes in the namespaces must have exited.
   remove() {
     for (const space of this.#spaces) spawnSync("ip", ["netns", "del", space]);
     spawnSync("ip", ["link", "del", this.#name]);

@@ -1,6 +1,6 @@
-// Makes a data folder look as if a newer Caucus had written it: adds a column
-// family to RocksDB's MANIFEST, which is a log of records (RocksDB wiki,
-// "Write Ahead Log File Format"): masked CRC-32C, length, type 1, payload.
+// Makes a data directory look as if a newer Caucus had written it: adds a column family to
+// RocksDB's MANIFEST, which is a log of records (RocksDB wiki, "Write Ahead Log File Format"):
+// masked CRC-32C, length, type 1, payload.
 import { appendFileSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 
@@ -26,7 +26,7 @@ function record(payload) {
   return Buffer.concat([head, typed]);
 }
 
-/// `dir` contains RocksDB's CURRENT file. No process may have the store open.
+/// `dir` contains RocksDB's CURRENT file. No process may have the database open.
 export function addColumnFamily(dir, name) {
   const current = readFileSync(join(dir, "CURRENT"), "utf8").trim();
   const manifest = join(dir, current);

@@ -1,4 +1,4 @@
-// Makes the disks of single nodes slow or frozen while the nodes run.
+// Makes the disks of individual nodes slow or frozen while the nodes run.
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { tempDir } from "../node.mjs";
@@ -11,7 +11,7 @@ export class SlowDisks {
     return join(this.#dir, name);
   }
 
-  /// The command that runs a node whose disk has this name.
+  /// Returns the command prefix that runs a node on the simulated disk `name`.
   wrap(name) {
     return [
       "env",

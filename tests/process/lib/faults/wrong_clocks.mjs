@@ -1,4 +1,4 @@
-// Sets the wall clocks of single nodes while the nodes run.
+// Sets the wall clocks of individual nodes while the nodes run.
 import { closeSync, existsSync, openSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { tempDir } from "../node.mjs";
@@ -7,13 +7,13 @@ import { preload } from "./preload.mjs";
 export class WrongClocks {
   #dir = tempDir();
 
-  /// The command that runs a node whose clock has this name and is `ms` ahead.
+  /// Returns the command prefix that runs a node with the simulated clock `name`, set `ms` ahead.
   wrap(name, ms = 0) {
     this.set(name, ms);
     return ["env", `LD_PRELOAD=${preload("wrong_clock")}`, `WRONG_CLOCK=${join(this.#dir, name)}`];
   }
 
-  /// Changes the file in place, because the node has mapped it into its memory.
+  /// Sets the clock offset. Writes the file in place, because the node has memory-mapped it.
   set(name, ms) {
     const path = join(this.#dir, name);
     const file = openSync(path, existsSync(path) ? "r+" : "w");

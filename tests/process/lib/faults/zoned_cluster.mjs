@@ -1,5 +1,5 @@
-// The cluster of ./dev soak: six nodes in three zones, and the faults that it must
-// get over without an operator.
+// The cluster of ./dev soak: six nodes in three zones, and the faults that it must recover from
+// without an operator.
 import { rmSync } from "node:fs";
 import { Cluster, moveMs } from "../cluster.mjs";
 import { secretArgs } from "../cluster_secret.mjs";
@@ -37,8 +37,8 @@ export class ZonedCluster extends Cluster {
     for (const node of this.nodes) node.tokenKey = keyOf(node);
   }
 
-  /// Waits until the failure model allows the next fault: any zone may fail, no
-  /// former node is left, and every node is ready. Returns the status.
+  /// Waits until the cluster can tolerate the next fault: it would survive the loss of any zone, no
+  /// replaced node is still listed, and every node is ready. Returns the status.
   async whole() {
     await this.ready();
     let status, readiness;
@@ -60,7 +60,7 @@ export class ZonedCluster extends Cluster {
     );
   }
 
-  /// Waits until the other nodes have all replicas of `away`.
+  /// Waits until the replicas of the nodes in `away` have been re-replicated to other nodes.
   healedWithout(away) {
     const witness = this.nodes.find(node => !away.includes(node));
     let status;
@@ -107,9 +107,9 @@ async function destroy(node) {
   rmSync(node.data, { recursive: true });
 }
 
-/// Each function takes its random numbers before it waits for anything, so that
-/// a seed always gives the same faults. Returns a description, and a function
-/// that ends the fault. The third argument is the soak's HealthChecks.
+/// Fault injectors. Each returns a description and a function that ends the fault, and receives the
+/// soak test's HealthChecks as its third argument. Each draws its random numbers before its first
+/// await, so that a seed always gives the same faults.
 export const machineFaults = {
   async kill({ nodes }, random) {
     const node = random.pick(nodes);
@@ -164,7 +164,7 @@ export const machineFaults = {
     await each(victims, destroy);
     return [`the disk of ${victims.map(name).join(" and ")} is wiped`, () => each(victims, victim => victim.up())];
   },
-  /// The new machine has another address for the nodes, and the old one for clients.
+  /// Replaces a machine. The new machine has a new cluster address but the same client address.
   async replace(cluster, random) {
     const node = random.pick(cluster.nodes);
     const isLate = random.chance(0.5);
@@ -180,7 +180,7 @@ export const machineFaults = {
   },
 };
 
-/// The same for a cluster that has a `network`.
+/// Like `machineFaults`, but these faults need a cluster with a `network`.
 export const networkFaults = {
   async cut(cluster, random) {
     const node = random.pick(cluster.nodes);

@@ -1,5 +1,5 @@
-// Makes a conversation larger than the log that its shard keeps. A node that
-// lacks the oldest entries must then copy the shard's tables.
+// Writes more data to a conversation than its shard's Raft log retains. A replica that lacks the
+// oldest log entries then needs a snapshot.
 import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { Client } from "../client.mjs";
@@ -9,7 +9,7 @@ import { shardOf } from "../shards.mjs";
 import { parallel, until } from "../wait.mjs";
 
 const blobBytes = 16000; // a body may have 16 KiB, including the JSON around the blob
-const width = 2; // messages in flight: each becomes an entry of its own in the log
+const width = 2; // few messages in flight, so that each becomes a separate Raft log entry
 
 /// Keeps only a hash of each body, because all bodies would take too much
 /// memory.
@@ -44,7 +44,7 @@ export class Bulk {
   }
 
   async #send(client, cid) {
-    // Not `text`, which every node would put into its search index.
+    // Avoid the field `text`, which every node would add to its search index.
     const body = { blob: randomBytes((blobBytes * 3) / 4).toString("base64") };
     const record = this.history.invoked(this.account.user, this.conv, cid, digest(body));
     // The node may ask for a retry if the disk stalls.
@@ -59,9 +59,8 @@ export class Bulk {
     client.events.length = 0; // the sender also gets its own messages as events
   }
 
-  /// Checks that each of these nodes stores every message, once and in one
-  /// order. Nobody may write to the shard meanwhile: followers would then pass
-  /// history requests on to the leader.
+  /// Checks that each of these nodes stores every message, once and in one order. The shard must be
+  /// idle, or followers would forward the history requests to the leader.
   async prove(nodes) {
     check(this.history, await Promise.all(nodes.map(node => this.#final(node))));
   }

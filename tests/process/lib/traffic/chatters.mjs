@@ -1,5 +1,4 @@
-// Two users who chat while a test disturbs their node, and the time that each
-// of their messages takes.
+// Two users who chat during a test, and measure the latency of each message.
 import assert from "node:assert/strict";
 import { Client } from "../client.mjs";
 import { rest } from "../wait.mjs";
@@ -7,7 +6,7 @@ import { rest } from "../wait.mjs";
 export class Chatters {
   #over = false;
   #running;
-  /// For each message, the ms from sending it until the other user's event.
+  /// The latency of each message in ms, from sending to the recipient's event.
   times = [];
 
   static async begin(node, one, other, pause = 20) {

@@ -1,5 +1,5 @@
-// A WebSocket proxy that records what clients and a node say to each other. It
-// passes on one command at a time, so that the answers always have the same order.
+// A WebSocket proxy that records the commands that clients send. It forwards one command at a time,
+// so that the order of responses is deterministic.
 import { once } from "node:events";
 import WebSocket, { WebSocketServer } from "ws";
 import { freePort } from "../node.mjs";
@@ -11,7 +11,7 @@ export class ClientTap {
   sessions = [];
   #server;
 
-  /// Clients connect to `ws`.
+  /// Starts the proxy. Clients connect to the URL in its `ws` property.
   static async start(node) {
     const tap = new ClientTap();
     const port = await freePort();
@@ -53,12 +53,12 @@ export class ClientTap {
     }
   }
 
-  /// Whether the clients have handled all answers, and have asked for nothing more.
+  /// Returns whether the clients have handled all responses and sent no further commands.
   async isQuiet() {
     const count = () => this.sessions.flatMap(({ commands }) => commands).length;
     const before = count();
     if (this.sessions.some(({ isClosed, unanswered }) => !isClosed && unanswered.size > 0)) return false;
-    // The first pong may overtake the commands that an answer has caused.
+    // Ping twice, because the first pong may arrive before the commands that a response triggered.
     for (let round = 0; round < 2; ++round)
       await Promise.all(
         [...this.#server.clients].map(

@@ -1,5 +1,5 @@
-// Many users of an external issuer. A node creates such a user at the first
-// request, without the password hash that a registration would cost.
+// Creates many users cheaply through an external JWT issuer. The node creates such a user on the
+// first request, without the password hashing of a registration.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
@@ -27,8 +27,8 @@ export class Crowd {
     return { user, token };
   }
 
-  /// Makes the node create these users. The answers are not checked against the
-  /// contract, which would cost CPU.
+  /// Makes the node create these users. The responses are not checked against the contract, which
+  /// would cost CPU.
   async create(node, users) {
     await parallel(users, 50, async user => {
       const headers = { authorization: `Bearer ${this.account(user).token}` };

@@ -1,6 +1,6 @@
-// People with two devices each, which run the real JavaScript client and the state of
-// the page. They write, read, change levels and members, and go to sleep. `check`
-// compares each device's picture with what the node has stored.
+// Simulated users with two devices each, which run the real JavaScript SDK and the web client's
+// state logic. The devices send, read, change notification levels and members, and go offline.
+// `check` compares each device's state with the server's.
 import assert from "node:assert/strict";
 import WebSocket from "ws";
 import { CaucusClient, CaucusError } from "../../../../clients/javascript/caucus.js";
@@ -11,15 +11,17 @@ import { parallel, until } from "../wait.mjs";
 
 const users = ["owner", "device-ann", "device-bob"];
 const busyCount = 6;
-/// The owner and Ann also share these, so their first page lacks some.
+/// The number of idle conversations that the owner and Ann share, which is more than fits on the
+/// first page of their lists.
 const quietCount = 110;
 const comparedLines = 50;
-/// Shorter than the wait for a checkpoint, which would mend a wrong picture.
+/// The time limit for convergence. It is shorter than the SDK's checkpoint interval, because a
+/// checkpoint would repair incorrect state and hide the bug.
 const agreeMs = 25000;
 
 const newestOwn = ({ log }, me) => log.lines.findLast(line => line.from === me && line.body);
 
-/// Each gets { client, store, conversation, conv, random }.
+/// The random actions. Each receives { client, store, conversation, conv, random }.
 const actions = [
   ({ store, conv, random }) => store.send(`text ${random.below(1e6)}`, undefined, { conv }),
   ({ client, conv }) => client.send(conv, { text: "look" }, users),
@@ -39,7 +41,8 @@ const actions = [
 
 const lineOf = ({ seq, id, body, deleted, reactions }) => ({ seq, id, body, deleted, reactions });
 
-/// Takes a row of the node, or a Conversation with these fields added.
+/// Extracts the fields to compare, from a server's conversation row or from an SDK Conversation
+/// with these fields added.
 function summaryOf({ title, role, members, head, read, delivered, unread, unread_from, notify, last }) {
   return {
     title,
@@ -81,10 +84,10 @@ async function compareConversation(conversation, row, witness) {
   );
 }
 
-/// The members of the open conversation, and the ticks at the user's newest message.
+/// Compares the members of the open conversation, and the receipts for the user's latest message.
 async function compareMembers(store, witness) {
   const { conv } = store.current;
-  // The node sends no ticks for the messages of an earlier membership.
+  // The node sends no receipts for messages from before the user rejoined.
   const joined =
     store.current.log.lines.findLast(({ ev, members }) => ev === "conv.member_added" && members.includes(store.me))
       ?.seq ?? 0;
@@ -110,7 +113,7 @@ export class Devices {
   #timer = null;
   #acted = 0;
 
-  /// `cluster` needs only `nodes`. Nobody acts before `start`.
+  /// Creates the devices, which stay idle until `start`. Only the `nodes` property of `cluster` is used.
   static async begin(cluster, random) {
     const devices = new Devices();
     devices.#cluster = cluster;
@@ -148,7 +151,7 @@ export class Devices {
   start(pauseMs = 50) {
     this.#timer = setInterval(() => {
       const action = this.#act(this.#random.pick(this.#devices), this.#random)
-        // A refusal or an unknown outcome is fine: the picture must be right anyway.
+        // A rejection or an unknown outcome is acceptable: the device's state must converge anyway.
         .catch(error => error instanceof CaucusError || this.#problems.push(error))
         .finally(() => this.#running.delete(action));
       this.#running.add(action);
@@ -164,7 +167,7 @@ export class Devices {
     ++this.#acted;
   }
 
-  /// Stops the actions, wakes all devices, and waits until each has the right picture.
+  /// Stops the actions, reconnects all devices, and waits until each device matches the server.
   async check() {
     clearInterval(this.#timer);
     await until("all devices to be online and done", () => {
@@ -191,13 +194,15 @@ export class Devices {
     );
   }
 
-  /// Asks on a connection of its own, so that the device learns nothing from it.
+  /// Compares a device with the server over a separate connection, so that the comparison does not
+  /// update the device.
   async #compare({ user, client, store }) {
     const [node] = this.#cluster.nodes;
     const witness = await Client.open(node, mint(node, user));
     try {
       const rows = await listAll(witness);
-      // All messages are younger than the device's first page.
+      // Every message was sent after the device loaded its first page, so the device must have each
+      // conversation that has a message.
       for (const { conv, last } of rows.values())
         if (last || client.hasAllConversations || this.#busy.includes(conv))
           assert(client.conversations.has(conv), `it lacks ${conv}`);

@@ -1,6 +1,6 @@
-// A client that loses its connection again and again and resumes at another
-// node, by the rules of docs/reference/protocol.md. It checks that it hears
-// nothing twice on one connection, nothing out of order, and misses nothing.
+// A client that repeatedly loses its connection and resumes on another node, following
+// docs/reference/protocol.md. It checks that no entry is missed, out of order, or delivered twice
+// on one connection.
 import assert from "node:assert/strict";
 import { Client, Gone, Refused } from "../client.mjs";
 import { rest, until } from "../wait.mjs";
@@ -9,7 +9,7 @@ import { rest, until } from "../wait.mjs";
 export const signature = ({ ev = "message", seq, id, ts, from, cid, target, reaction, on, members }) =>
   JSON.stringify([ev, seq, id, ts, from, cid, target, reaction, on, members]);
 
-/// The entries that a client knows of one conversation, by seq.
+/// The entries that a client has received in one conversation, by seq.
 export class Entries {
   #bySeq = new Map();
   contiguous = 0; // no entry is missing up to this seq
@@ -31,11 +31,11 @@ export class Entries {
 export class Follower {
   #logs = new Map(); // conv -> Entries
   #heads = new Map(); // conv -> the newest seq that the node has mentioned
-  /// The conversations that came in a page or an entry. `sync` may be a moment
-  /// late about a new one. Then `conv.added` follows, maybe behind an entry, so
-  /// that a hole before this entry is no fault.
+  /// The conversations that have appeared in a sync page or an entry. `sync` may briefly omit a new
+  /// conversation. `conv.added` then follows, possibly after an entry, so a gap before that entry
+  /// is not a bug.
   #found = new Set();
-  #unsent = null; // the message that has no answer yet: { conv, cid, body }
+  #unsent = null; // the unacknowledged message: { conv, cid, body }
   #sent = 0;
 
   /// Counts of events, for the test's report.
@@ -45,8 +45,8 @@ export class Follower {
   /// This client's acknowledged messages: [{ conv, cid, seq }].
   acks = [];
 
-  /// `acked` is shared by all followers: conv -> the highest seq that was
-  /// acknowledged to any of them. `convs` are this user's conversations.
+  /// `acked` is shared by all Follower instances: conv -> the highest seq that was acknowledged to
+  /// any of them. `convs` are this user's conversations.
   constructor(account, nodes, random, acked, convs) {
     Object.assign(this, { account, nodes, random, acked, convs });
   }
@@ -56,8 +56,8 @@ export class Follower {
     return this.#logs.get(conv);
   }
 
-  /// Opens one connection and drops it after `stay` ms, whatever the client is
-  /// doing. With `word`, closes it properly instead.
+  /// Opens one connection and drops it after `stay` ms, whatever the client is doing. If `word` is
+  /// true, sends a close frame instead.
   async visit({ node, stay, resume, word }) {
     ++this.counts.connections;
     const known = new Map(this.acked);
@@ -79,9 +79,9 @@ export class Follower {
     }
   }
 
-  /// The first message of a direct conversation may be acknowledged before this
-  /// client connects, and still be missing from its sync. Then the node must
-  /// soon tell of the conversation by itself.
+  /// The first message of a direct conversation may be acknowledged before this client connects,
+  /// and still be missing from its sync. The node must then announce the conversation soon, without
+  /// being asked.
   async #lag(known, life) {
     ++this.counts.late;
     const soon = until(
@@ -91,8 +91,8 @@ export class Follower {
     await Promise.race([soon, life]);
   }
 
-  /// Sends no messages. Stays connected until it knows all of `heads`, which it
-  /// may learn only from the node.
+  /// Stays connected, without sending messages, until the client has all entries up to the seqs in
+  /// `heads`. The client fetches only what the node announces.
   async catchUp(node, heads) {
     const client = await Client.connect(node);
     const life = this.#live(client, "sync", false);
@@ -128,11 +128,11 @@ export class Follower {
     const begin = performance.now();
     const hello = { token: this.account.token, device: "test" };
     const greeted = client.ask("hello", hello);
-    // The `sync` may follow the `hello` without waiting for its answer.
+    // `sync` may be pipelined after `hello`.
     const early = resume === "hello" ? this.#sync(client) : null;
     early?.catch(() => {}); // awaited below, unless the `hello` fails
     client.session = await greeted;
-    const heard = new Map(); // conv -> the last seq heard on this connection
+    const heard = new Map(); // conv -> the last seq received on this connection
     const say = talks ? this.#say(client) : null;
     say?.catch(() => {}); // awaited below, unless the socket closes first
     await (early ?? this.#sync(client));
@@ -192,7 +192,7 @@ export class Follower {
       this.#found.add(conv);
       for (const entry of messages) this.log(conv).add(entry);
       this.#told(conv, head);
-      // A row leaves out edits and reactions, which `#fill` then reads.
+      // A sync row omits edits and reactions, which `#fill` fetches afterwards.
       assert(
         !complete || (to_seq === head && from_seq <= this.log(conv).contiguous + 1),
         `${conv}: complete, but covers ${from_seq} to ${to_seq} of ${head}`,
@@ -216,7 +216,7 @@ export class Follower {
     }
   }
 
-  /// Sends one message. A message without an answer is sent again first.
+  /// Sends one message. An unacknowledged earlier message is retried first.
   async #say(client) {
     if (this.#unsent) ++this.counts.retries;
     this.#unsent ??= {

@@ -1,5 +1,5 @@
-// The real JavaScript client and the real state of the page, without a browser.
-// The methods do what the views in web/ do.
+// Runs the real JavaScript SDK and the web client's state logic without a browser. The methods
+// imitate the views in web/.
 import WebSocket from "ws";
 import { CaucusClient } from "../../../../clients/javascript/caucus.js";
 import { Store } from "../../../../web/state/store.js";
@@ -13,7 +13,7 @@ class FocusedStore extends Store {
 export class HeadlessPage {
   #options;
 
-  /// `options` are for the client.
+  /// `options` are passed to CaucusClient.
   constructor(url, token, options) {
     this.#options = { url, token, WebSocket, roams: false, ...options };
     this.#load();
@@ -25,7 +25,7 @@ export class HeadlessPage {
     this.store.on("change", () => this.#draw());
     this.look();
     // biome-ignore lint/correctness/noUnusedVariables: ??= reads it
-    let settings; // a test is shorter than their life in alerts.js
+    let settings; // cached: alerts.js keeps them longer than a test runs
     this.store.on("messages", ({ conversation, messages }) => {
       if (
         this.client.state === "online" &&
@@ -36,7 +36,8 @@ export class HeadlessPage {
     });
   }
 
-  /// Looks up the people that the sidebar, the header and the timeline show, and reads.
+  /// Imitates a render: looks up the users shown in the sidebar, header and timeline, and marks
+  /// messages as read.
   #draw() {
     const { store } = this;
     store.profiles.bareNameOf(store.me);
@@ -81,7 +82,7 @@ export class HeadlessPage {
     this.store.send(text);
   }
 
-  /// Forgets everything but the address, which names the open conversation.
+  /// Imitates closing the tab: discards all state except the URL, which identifies the open conversation.
   close() {
     const { openConv } = this.store;
     this.disconnect();

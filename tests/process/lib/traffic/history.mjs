@@ -1,6 +1,5 @@
-// Records what clients did and saw, and checks that the cluster kept its
-// promises. Does not use nodes or sockets: history_test.mjs tests it with
-// faulty histories.
+// Records what clients sent and received, and checks the history against the cluster's consistency
+// guarantees. Uses no nodes or sockets, so that history_test.mjs can test it with faulty histories.
 import assert from "node:assert/strict";
 import { checkChanges } from "./history_changes.mjs";
 
@@ -15,7 +14,7 @@ export class History {
   /// One record per connection, with its events in the order of arrival: [{
   /// name, user, events }].
   sessions = [];
-  /// Acknowledged read marks: [{ conv, user, read }].
+  /// Acknowledged read positions: [{ conv, user, read }].
   marks = [];
   #made = new Map();
 
@@ -41,7 +40,7 @@ export class History {
     record.acks.push(ack);
   }
 
-  /// `events` is the session's live array, which grows while the session runs.
+  /// Registers a connection. `events` is the connection's own array, which keeps growing.
   session(name, user, events) {
     this.sessions.push({ name, user, events });
   }
@@ -91,7 +90,7 @@ export class History {
     return first;
   }
 
-  /// The longest of these times.
+  /// Returns the maximum of `recoveries(when)`.
   recovery(when) {
     return Math.max(...this.recoveries(when).values());
   }
@@ -193,7 +192,7 @@ function checkAcks(found, name, { acks }, places) {
 function checkHeard(found, history, { name, events }, final) {
   const last = new Map();
   for (const event of events) {
-    if (event.seq === undefined) continue; // not an entry of a log
+    if (event.seq === undefined) continue; // not a conversation entry
     const { conv, seq } = event;
     const heard = event.ev === "message" ? { ...event, ev: undefined } : event;
     const kept = final.convs.get(conv)?.messages[seq - 1];

@@ -1,6 +1,6 @@
-// Checks changes to messages: each acknowledged change is in the log exactly
-// once, and every message looks as its changes made it. Does not use nodes or
-// sockets: history_test.mjs tests it with faulty histories.
+// Checks edits, deletions and reactions: each acknowledged change is in the log exactly once, and
+// every message reflects its changes. Uses no nodes or sockets, so that history_test.mjs can test
+// it with faulty histories.
 
 const nameOf = (user, { ev, target, reaction }) => [user, ev, target, reaction].join(" ");
 
@@ -51,7 +51,7 @@ function checkAcks(found, conv, name, acks, kept) {
       found.push(`${conv}: ${name}: acknowledged as seq ${seq} id ${id}, kept as seq ${entry.seq} id ${entry.id}`);
 }
 
-/// Checks that a message looks as its changes made it.
+/// Checks that a message's final state reflects its changes.
 function checkState(found, conv, message, kept, mine, sent) {
   const of = ev => [...kept].filter(([, entry]) => entry.ev === ev && entry.target === message.seq);
   const [edit] = of("message.edited");

@@ -1,5 +1,6 @@
-// The life of one large group on three nodes: it fills, talks, loses its leader
-// by kill -9, and is deleted. A test runs it small, and a benchmark large.
+// Runs the life cycle of a large group on three nodes: members are added, messages are sent, the
+// leader is killed, and the group is deleted. A test runs this at a small size, and a benchmark at
+// a large size.
 import assert from "node:assert/strict";
 import { addKey } from "../back_end.mjs";
 import { Cluster, moveMs } from "../cluster.mjs";
@@ -14,7 +15,7 @@ const SIX = oneOfEachShard("a:six").find(conv => shardOf(conv) === shardOf(LARGE
 const PAIR = "a:pair";
 const ADDED = 100; // limits::people_change_max
 const COUNTED = 200; // messages whose bytes are counted
-const MESSAGES = 10; // to everybody, before the kill and across it
+const MESSAGES = 10; // sent to all members, both before and during the failover
 const UNLIMITED = [
   "commands-per-second",
   "user-commands-per-second",
@@ -87,7 +88,8 @@ class Run {
     return parallel(users, 100, user => this.open(user, { conv, after: head }));
   }
 
-  /// The first message counts too, so nothing may be sent once for each member.
+  /// Measures the cluster link traffic of messages. The first message is included, to catch any
+  /// one-time cost per member.
   async countBytes(conv) {
     const six = await this.listen(this.names.slice(0, 6), conv);
     const before = linkBytes(this.cluster);
@@ -115,7 +117,8 @@ class Run {
     for (const { cids } of crowd) assert.deepEqual(cids, sent);
   }
 
-  /// The pair shares this process with the crowd, so its wait is an upper bound.
+  /// Measures the latency of two other users while the large group is active. They share this
+  /// process with the group's clients, so the result is an upper bound.
   async talkBesidePair(crowd) {
     const [ann, bob] = [await this.open("ann"), await this.open("bob", { conv: PAIR })];
     this.figures.quiet_pair_max_ms = 0;
@@ -129,7 +132,7 @@ class Run {
     }
   }
 
-  /// Only a leader counts a message.
+  /// Finds the leader through the `messages_stored` counter, which only the leader increments.
   async findLeader(sender) {
     const count = () => parallel(this.cluster.nodes, 3, async node => (await node.counters("messages_stored"))[0]);
     const before = await count();
@@ -144,8 +147,8 @@ class Run {
       if (i === 0) await leader.kill();
     });
     await this.expectAll(crowd);
-    // Those who have come back must have subscribed again.
-    // A listener that got all messages before the kill may still be reconnecting.
+    // Clients that reconnected must have resubscribed. First wait for them all, because a listener
+    // that received every message before the kill may still be reconnecting.
     await Promise.all(crowd.map(listener => listener.ask("conv.info", { conv: LARGE })));
     const seq = await this.send(crowd[0], LARGE);
     const missing = () => crowd.filter(({ liveSeq }) => liveSeq !== seq);
@@ -164,8 +167,8 @@ class Run {
   }
 }
 
-/// Returns the figures. Throws if somebody misses a message, or if the large
-/// group costs more than twice the bytes of a group of six.
+/// Returns the measurements. Throws if a member misses a message, or if the large group causes more
+/// than twice the cluster traffic of a group of six.
 export async function runLargeGroup(members, online) {
   const cluster = await Cluster.start(3, { args: UNLIMITED });
   const run = new Run(cluster, members);

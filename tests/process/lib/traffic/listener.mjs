@@ -31,7 +31,7 @@ export class Listener {
     return listener;
   }
 
-  /// Tries again as long as the node allows it, also on another connection.
+  /// Sends a command, and retries after retryable errors, also across reconnects.
   async ask(op, fields) {
     for (const end = Date.now() + longMs; ; await rest(RETRY_MS)) {
       await this.#ready;
@@ -107,7 +107,7 @@ export class Listener {
     if (!conv || this.#wanted++ > 0) return;
     for (; this.#wanted > 0; --this.#wanted) {
       this.#wanted = 1;
-      // After a final error, `cids` shows what is missing.
+      // Ignore a permanent error: the test notices the missing messages in `cids`.
       const page = await this.ask("msg.history", { conv, after: this.#seq }).catch(() => null);
       page?.messages.forEach(entry => this.#add(entry));
       if (page?.more) ++this.#wanted;

@@ -1,12 +1,12 @@
-// A client that follows its conversations through restarts and gaps. It uses
-// only the rules of docs/reference/protocol.md. So if an entry is missing at
-// the end, a node did not tell the client about it.
+// A client that follows its conversations through restarts and gaps. It uses only the rules of
+// docs/reference/protocol.md. So if an entry is missing at the end, a node failed to announce that
+// entry.
 import { Gone, Refused } from "../client.mjs";
 import { Log } from "../log.mjs";
 import { Roamer } from "./roamer.mjs";
 import { Late, until } from "../wait.mjs";
 
-const markEvery = 20; // messages
+const markEvery = 20; // messages between read receipts
 
 export class Reader {
   #logs = new Map();
@@ -27,8 +27,8 @@ export class Reader {
     return this.#logs.get(conv);
   }
 
-  /// Waits until the client knows every conversation up to its head, without
-  /// any help. `heads`: Map(conv -> seq).
+  /// Waits until the client has caught up with every conversation on its own. `heads` maps each
+  /// conversation to its latest seq.
   async knows(heads) {
     const lacking = () =>
       [...heads]
@@ -85,7 +85,7 @@ export class Reader {
     } else if (event.ev === "heads") {
       for (const [conv, seq] of Object.entries(event.heads)) this.#head(conv, seq);
     }
-    // `sync` may have been too early for a new conversation.
+    // An earlier `sync` may have missed a new conversation.
     return event.ev === "resync" || event.ev === "conv.added";
   }
 
@@ -104,11 +104,11 @@ export class Reader {
       }
       if (!(after = page.next)) break;
     }
-    for (const conv of this.#logs.keys()) // for typing, which may be lost anyway
+    for (const conv of this.#logs.keys()) // for typing events, which are best-effort
       client.ask("presence.watch", { conv }).catch(() => {});
   }
 
-  /// Fetches the entries that are missing up to the head.
+  /// Fetches the entries that are missing up to the latest seq.
   async #fill(client, conv) {
     const log = this.log(conv);
     while (log.contiguous < (this.#heads.get(conv) ?? 0)) {

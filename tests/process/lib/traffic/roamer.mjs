@@ -1,4 +1,4 @@
-// A client that continues at another node when its node is gone, as
+// A client that fails over to another node when its node is gone, as
 // docs/reference/protocol/sync.md ("Resuming") demands.
 import { Client, Gone, Refused } from "../client.mjs";
 import { Late, rest } from "../wait.mjs";
@@ -13,16 +13,15 @@ export class Roamer {
   #over = false;
   #told = null; // the newest goaway that the client has not followed yet
 
-  /// All errors that nodes answered, even if a retry succeeded: [{ op, code }].
+  /// All errors that nodes returned, even if a retry succeeded: [{ op, code }].
   refusals = [];
   /// [{ at, node, url, delay_ms }]: each goaway, with the node that sent it.
   goaways = [];
   /// The nodes that the client has been connected to, in order.
   visited = [];
 
-  /// `nodes()` returns the nodes to try, beginning with number `first`. If a
-  /// command gets no answer within `patience` ms, the client gives up the
-  /// connection.
+  /// `nodes()` returns the nodes to try, beginning with number `first`. If a command gets no
+  /// response within `patience` ms, the client drops the connection.
   constructor(account, nodes, { first = 0, patience = 5000 } = {}) {
     this.account = account;
     this.#nodes = nodes;
@@ -48,7 +47,7 @@ export class Roamer {
         return this.#client;
       } catch (error) {
         if (error instanceof Refused && !error.retry) throw error;
-        // On a machine that is slow all the time, no attempt would ever succeed.
+        // Increase the timeout, or no attempt would ever succeed on a consistently slow machine.
         if (error instanceof Late) this.patience = Math.min(2 * this.patience, 20000);
         await rest(20); // the node is down, so try the next one
       }
@@ -56,7 +55,8 @@ export class Roamer {
     throw new Gone("the client is closed");
   }
 
-  /// The node that the last goaway named, after its delay; else the next node.
+  /// Picks the node to connect to: the target of the last `goaway`, after its delay, or else the
+  /// next node in the list.
   async #where() {
     const nodes = this.#nodes();
     const told = this.#told;
@@ -78,9 +78,9 @@ export class Roamer {
       ); // the socket closed without a goaway
   }
 
-  /// Repeats a command until the answer is not "try again". This is safe for
-  /// `msg.send` because of its `cid`, and for the other commands anyway. Calls
-  /// `tried()` before each attempt.
+  /// Retries a command until the response is not a retryable error. This is safe because `msg.send`
+  /// has an idempotency key and the other commands are idempotent. Calls `tried()` before each
+  /// attempt.
   async ask(op, fields, { tried, ms = 60000 } = {}) {
     for (const end = Date.now() + ms; ; ) {
       const client = await this.client();

@@ -1,5 +1,5 @@
-// People who upload, send, search and delete files while nodes fail. Checks that
-// no confirmed file is lost, and that nothing deleted comes back.
+// Simulated users who upload, send, search and delete files while nodes fail. Checks that no
+// acknowledged file is lost, and that no deleted file reappears.
 import assert from "node:assert/strict";
 import { createHash, randomBytes } from "node:crypto";
 import { mint } from "../token.mjs";
@@ -16,7 +16,7 @@ export class Sharers {
   #people;
   #working;
   #over = false;
-  /// [{ person, id, hash, word, seq?, isDeleted? }]. Without `seq`, it was not sent.
+  /// [{ person, id, hash, word, seq?, isDeleted? }]. A file without `seq` was uploaded but never sent.
   #files = [];
 
   static async begin(cluster, random) {
@@ -36,7 +36,7 @@ export class Sharers {
     return sharers;
   }
 
-  /// Of four files, one is never sent, and one is deleted.
+  /// Keeps uploading files. One file in four is never sent, and one in four is deleted.
   async #work(person, random) {
     const { roamer, conv } = person;
     for (let n = 0; !this.#over; ++n, await rest(pauseMs)) {
@@ -52,8 +52,8 @@ export class Sharers {
     }
   }
 
-  /// Tries any node first, and after a failure only ready ones, like a load balancer.
-  /// A node that is cut off takes 30 s to refuse the three requests of one attempt.
+  /// Uploads to any node first, and after a failure only to ready nodes, like a load balancer. A
+  /// partitioned node takes 30 s to reject the three requests of one attempt.
   async #upload(person, random) {
     const bytes = randomBytes(1 + random.below(200_000));
     let problem;
@@ -86,12 +86,12 @@ export class Sharers {
     return messages.length > 0;
   }
 
-  /// Rejects if somebody has failed so far.
+  /// Rejects if any simulated user has failed so far.
   check() {
     return Promise.race([this.#working, null]);
   }
 
-  /// Stops, and reads every file back. Returns a line of figures.
+  /// Stops, and reads every file back. Returns a one-line summary.
   async end() {
     this.#over = true;
     await this.#working;

@@ -1,5 +1,5 @@
-// People who stream messages with the JavaScript package while nodes fail, and read
-// each other's. Checks that what a reader has seen is never lost, doubled or reordered.
+// Simulated users who stream messages to each other with the JavaScript SDK while nodes fail.
+// Checks that text which a reader has seen is never lost, duplicated or reordered.
 import assert from "node:assert/strict";
 import WebSocket from "ws";
 import { CaucusClient } from "../../../../clients/javascript/caucus.js";
@@ -8,7 +8,7 @@ import { rest, until } from "../wait.mjs";
 
 const users = ["streamer0", "streamer1", "streamer2"];
 const pauseMs = 100;
-/// Every message is a beginning of these words.
+/// Every message is a prefix of this word list.
 const words = Array.from({ length: 200 }, (_, i) => `${i}ü🙂 `);
 const fullText = words.join("");
 
@@ -68,20 +68,20 @@ export class Streamers {
   async #write(client, random) {
     while (!this.#over) {
       const count = 1 + random.below(words.length);
-      // An outage may last longer than the package retries.
+      // An outage may outlast the SDK's retries.
       const outcome = await client.stream(this.#conv, speak(count)).catch(error => assert(error.retry, error));
       if (outcome?.status === "done") this.#written.set(outcome.seq, words.slice(0, count).join(""));
       else ++this.#interrupted;
     }
   }
 
-  /// Rejects if somebody has failed so far.
+  /// Rejects if any simulated user has failed so far.
   async check() {
     await Promise.race([this.#working, null]);
     assert.deepEqual(this.#problems, []);
   }
 
-  /// Stops, and checks that everybody has every message. Returns a line of figures.
+  /// Stops, and checks that everybody has every message. Returns a one-line summary.
   async end() {
     this.#over = true;
     await this.#working;

@@ -1,5 +1,4 @@
-// Puts load on a cluster during a test, and checks afterwards that the cluster
-// kept its promises.
+// Puts load on a cluster during a test, and checks afterwards that the consistency guarantees held.
 import assert from "node:assert/strict";
 import { Client } from "../client.mjs";
 import { History, check } from "./history.mjs";
@@ -21,13 +20,13 @@ export class Traffic {
   #over = false;
   #readers = [];
 
-  /// Creates `count` users and groups with all of them. Each group has a
-  /// writer, and each user a reader. User i starts at node i of `nodes()`.
-  /// `bytes` are added to each message. A writer waits `pause` ms after an
-  /// answer before it sends the next message. After `patience` ms without an
-  /// answer it tries another node, because its own one may be frozen. This adds
-  /// to the time in which a conversation cannot be written. Readers wait at least
-  /// 5 s.
+  /// Creates `count` users, and groups that contain all of them. Each group has a writer, and each
+  /// user has a reader. User i starts on node i of `nodes()`. Each message is padded with `bytes`
+  /// bytes.
+  ///
+  /// A writer waits `pause` ms between a response and its next message. After `patience` ms without
+  /// a response, the writer tries another node, because its node may be frozen. This timeout adds
+  /// to the measured unavailability. Readers wait at least 5 s.
   static async begin(
     cluster,
     { users: count = cluster.nodes.length, bytes = 0, pause, patience = 2000, nodes = () => cluster.nodes } = {},
@@ -88,10 +87,10 @@ export class Traffic {
     }
   }
 
-  /// Changes every other message once: edits it, reacts to it or deletes it; or
-  /// sets typing or presence. These commands have no `cid`. A node may read an
-  /// old attempt from its socket long after another attempt was answered. That
-  /// must not undo a newer change, so no message is changed twice.
+  /// Edits, reacts to or deletes every other message, or sets typing or presence. These commands
+  /// are sent without an idempotency key, and a node may read a stale attempt from its socket long
+  /// after a retry succeeded. The stale attempt could undo a newer change, so no message is changed
+  /// twice.
   async #change(conv, i, target, n) {
     const writer = this.writers[i];
     const done = async (op, ev, more) => {
@@ -105,15 +104,14 @@ export class Traffic {
     if (n % 10 === 9) await writer.ask("presence.set", { status: n % 20 === 9 ? "away" : "online" });
   }
 
-  /// Stops the writers and checks every running node. Returns a line of
-  /// figures.
+  /// Stops the writers and checks every running node. Returns a one-line summary.
   async end(cluster) {
     this.#over = true;
     try {
       await within(2 * longMs, "the writers to end", this.writing);
       const heads = await this.#heads(cluster.alive);
       for (const reader of this.#readers) await reader.knows(heads);
-      await this.close(); // so that no mark moves during the checks
+      await this.close(); // so that no read position moves during the checks
       check(this.history, await this.#finals(cluster.alive));
     } finally {
       await this.close();

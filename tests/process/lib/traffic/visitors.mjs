@@ -1,20 +1,20 @@
-// Users whose sessions come and go on all nodes. Each one has a single session
-// at a time and few conversations, so most nodes do not listen for them.
+// Simulated users who connect to and disconnect from all nodes. Each user has one connection at a
+// time and few conversations, so most nodes are not subscribed to that user.
 //
-// A session never looks for a missing message or status by itself. It believes
-// `sync` and its events, and asks again only after `resync`. So whatever it lacks
-// at a check, the cluster has lost silently.
+// A connection never polls for missing messages or presence. It relies on `sync` and on events, and
+// queries again only after `resync`. So anything that is missing at a check was silently lost by
+// the cluster.
 import { Client, Gone } from "../client.mjs";
 import { mint } from "../token.mjs";
 import { Late, parallel, rest, until } from "../wait.mjs";
 
 const COUNT = 15;
-const STAY_MS = 3000; // the longest visit
-const AWAY_MS = 5000; // the longest time between two visits
+const STAY_MS = 3000; // maximum connection lifetime
+const AWAY_MS = 5000; // maximum time between two connections
 
-/// What one session has been told.
+/// The state that one connection has received.
 class Session {
-  #early = new Set(); // "conv seq" of frames behind a gap
+  #early = new Set(); // "conv seq" of the events received after a gap
   #heardAt = new Map(); // user -> the number of the last presence event
   #presenceEvents = 0;
   #mustSync = true;
@@ -44,7 +44,7 @@ class Session {
     return this.#told.get(user)?.at(-1).status ?? "offline";
   }
 
-  /// Describes how the session has come to its status of this user.
+  /// Describes the presence updates that this connection received for `user`, for failure messages.
   trailOf(user) {
     return (
       (this.#told.get(user) ?? []).map(({ status, source, ms }) => `${status} by ${source} at ${ms} ms`).join(", ") ||
@@ -52,14 +52,14 @@ class Session {
     );
   }
 
-  /// Describes the messages of `acked` that the session has not been told of.
+  /// Describes the messages in `acked` that this connection has not received.
   lacks(acked) {
     return [...this.known]
       .filter(([conv, seq]) => seq < acked.get(conv))
       .map(([conv, seq]) => `${this} lacks ${seq + 1} of ${conv}`);
   }
 
-  /// Asks what the protocol demands after `hello` and after `resync`.
+  /// Sends the queries that the protocol requires after `hello` and after `resync`.
   async catchUp() {
     if (this.end) throw this.end;
     const resyncs = this.resyncs;
@@ -84,7 +84,7 @@ class Session {
     } while (after);
   }
 
-  /// An event that has overtaken the answer may be newer, so it stays.
+  /// Queries presence. An event that arrives before the response may be newer, so the event wins.
   async #askPresence(op, fields, list) {
     const asked = this.#presenceEvents;
     for (const { user, status } of (await this.client.ask(op, fields))[list])
@@ -122,13 +122,14 @@ class Session {
 export class Visitors {
   #acked = new Map(); // conv -> the highest seq that was acknowledged
   #visitors; // [{ user, known, watched, sees: Map(user -> why), session }]
-  #paused = false; // nobody comes, goes or changes a status
+  #paused = false; // suspends connects, disconnects and status changes
   #over = false;
   #failure = null;
   #sessions = 0;
 
-  /// Each user talks to two neighbours and in one group, has a contact, and
-  /// watches a stranger. Every third one stays as long as its node does.
+  /// Creates the users. Each user chats with two neighbours and in one group, has one contact, and
+  /// subscribes to the presence of an unrelated user. Every third user stays connected as long as
+  /// the node is up.
   static async begin(cluster, random) {
     const all = Object.assign(new Visitors(), { cluster });
     const users = Array.from({ length: COUNT }, (_, i) => `visitor${i}`);
@@ -165,7 +166,7 @@ export class Visitors {
     await client.close();
   }
 
-  /// A user's list of conversations is written a little later.
+  /// Waits for the user's conversation list, which is updated asynchronously.
   async #awaitList({ user, known }) {
     const client = await this.#open(this.cluster.nodes[0], user);
     await until(
@@ -194,8 +195,8 @@ export class Visitors {
     }
   }
 
-  /// Most sessions leave only when they know everything that was acknowledged
-  /// during their visit. One that never does is still there at the next check.
+  /// Most connections close only after receiving everything that was acknowledged while they were
+  /// open. A connection that missed a message therefore stays open until the next check.
   async #visit(session, random, stays) {
     const end = stays ? Infinity : Date.now() + random.below(STAY_MS);
     const patient = random.chance(0.7);
@@ -221,8 +222,8 @@ export class Visitors {
     this.#acked.set(conv, Math.max(seq, this.#acked.get(conv)));
   }
 
-  /// Call it while there is no fault. Everybody stays as they are, until each
-  /// session knows all of its messages and the status of everyone whom it sees.
+  /// Pauses the users, and waits until each connection has all its messages and the correct
+  /// presence of every user that it follows. Call this only while no fault is active.
   async check() {
     this.#paused = true;
     const observer = await until("the observer's session", () =>
@@ -263,7 +264,7 @@ export class Visitors {
     });
   }
 
-  /// Ends all sessions. Returns how many there have been.
+  /// Closes all connections, and returns how many were opened in total.
   async close() {
     this.#over = true;
     for (const { session } of this.#visitors) session?.client.terminate();

@@ -1,5 +1,5 @@
-// A TCP proxy that records what a node receives on its cluster port. Links
-// without TLS carry frames for clients as plain JSON.
+// A TCP proxy that records what a node receives on its cluster port. Without TLS, cluster links
+// carry client frames as plain JSON.
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { freePort } from "../node.mjs";

@@ -16,6 +16,6 @@ async function load(name, sources, binaries) {
 
 const release = process.env.PREVIOUS_RELEASE ?? assert.fail("run this with ./dev check upgrade");
 
-/// Each has the paths `caucusd` and `caucus`, and the exports of its JavaScript `sdk`.
+/// Each build has the paths of `caucusd` and `caucus`, and its JavaScript SDK module in `sdk`.
 export const previous = await load("previous", release, join(release, "bin"));
 export const current = await load("current", fileURLToPath(new URL("../../../..", import.meta.url)), dirname(binary));

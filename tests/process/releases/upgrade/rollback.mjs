@@ -1,5 +1,6 @@
-// ./dev check upgrade: until `upgrade finish`, this build stores only what the previous
-// release would have stored. It writes every kind of row, and that release takes over.
+// ./dev check upgrade: tests that until `upgrade finish`, this build stores only what the previous
+// release would have stored. This build writes every row kind, and the previous release then opens
+// the data.
 import assert from "node:assert/strict";
 import { copyFileSync, cpSync, rmSync } from "node:fs";
 import { join } from "node:path";

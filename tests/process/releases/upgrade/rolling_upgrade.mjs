@@ -32,7 +32,7 @@ before(async () => {
   await issueAt(nodes[0]);
   const key = await addKey(nodes[0], "shop");
   sdkUsers = await parallel([previous, current], 1, build => SdkUser.start(build, nodes, key));
-  // A client that gave up early would hide a rejection.
+  // Use a long client timeout, because a client that failed over early would hide a rejection.
   traffic = await Traffic.begin(cluster, { pause: 100, patience: longMs });
 });
 after(async () => {
@@ -50,7 +50,7 @@ async function admin(node, ...words) {
   return text;
 }
 
-/// Exit code 3 says that all shards are there, but a leader has just moved.
+/// Takes a backup. Exit code 3 is accepted: the backup has all shards, but a leader has just moved.
 async function backUp(dir) {
   const { code, text } = await adminAt(nodes[0], "backup", "--dir", dir);
   assert(code === 0 || code === 3, text);
@@ -62,7 +62,7 @@ async function issueAt(node) {
   issued.push({ token: (await node.login("ann")).token, cursor });
 }
 
-/// Every node accepts all tokens and cursors that were issued so far, and can search.
+/// Checks that every node accepts all tokens and cursors that were issued so far, and can search.
 async function expectCompatibility() {
   for (const node of nodes) {
     for (const { token, cursor } of issued)
@@ -81,8 +81,8 @@ async function stop(node) {
   await traffic.everyoneWrites();
 }
 
-/// Also waits until the node leads shards, so that each release writes entries
-/// that the other one applies.
+/// Restarts the node with `build`. Waits until the node leads shards, so that each release writes
+/// Raft log entries that the other release applies.
 async function install(node, build) {
   await stop(node);
   node.program = build.caucusd;

@@ -1,4 +1,4 @@
-// A user and a back end that work through one release's SDK during the whole upgrade.
+// A user and a backend that work through one release's SDK during the whole upgrade.
 import assert from "node:assert/strict";
 import WebSocket from "ws";
 import { password } from "../../lib/node.mjs";
@@ -7,14 +7,14 @@ import { rest, until } from "../../lib/wait.mjs";
 const actions = [{ id: "yes", label: "Yes" }];
 
 export class SdkUser {
-  /// The seqs of the back end's messages: acknowledged, received by the user, and read from the feed.
+  /// The seqs of the backend's messages: acknowledged, received by the user, and read from the feed.
   #sent = [];
   #received = [];
   #fed = [];
   #problems = [];
   #isOver = false;
 
-  /// `build` is one of builds.mjs, and `key` an API key named `shop`.
+  /// `build` comes from builds.mjs, and `key` is an API key named `shop`.
   static async start(build, nodes, key) {
     const user = new SdkUser();
     await user.#start(build, nodes, key);
