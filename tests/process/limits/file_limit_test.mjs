@@ -22,7 +22,7 @@ function tables(node) {
   return readdirSync(node.data, { recursive: true }).filter(name => String(name).endsWith(".sst")).length;
 }
 
-/// A TCP connection that sends nothing. `rejected` is true once it has closed.
+/// A TCP connection that sends nothing. `refused` is true once it has closed.
 async function idle(node) {
   const socket = connect(node.port, "127.0.0.1");
   socket.on("error", () => {});
