@@ -1,5 +1,5 @@
-// Backs the cluster up. No node is chosen for this: each one looks at its
-// target, and begins when the newest backup there is too old.
+// Backs up the cluster. There is no elected backup node: every node checks its
+// backup destination, and starts a backup when the latest one is too old.
 #include "actors/backup/backup.hpp"
 
 #include "actors/runtime/actor_clock.hpp"
@@ -28,24 +28,24 @@ namespace {
 
 constexpr std::string_view last_backup_fact = "last_backup_ms";
 
-/// Keeps the tables of all nodes in reach frozen. Its functions block.
+/// Holds a read snapshot on every reachable node. All methods block.
 class frozen_cluster {
 public:
   frozen_cluster(caf::actor_system& system, const actor_registry& actors)
     : self_(system), actors_(actors) {}
 
   ~frozen_cluster() {
-    for (const auto& [node, source] : sources_) // the answer does not matter
+    for (const auto& [node, source] : sources_) // responses are ignored
       self_->request(source, caf::infinite, freeze_store{actors_.node, true});
   }
 
-  /// Asks all nodes at once, so that their shards fit together. Fills
-  /// `horizon_ms` and `behind`, and returns the shards that no node has.
-  /// Another call replaces the frozen tables.
+  /// Takes snapshots on all nodes concurrently, to minimise skew between
+  /// shards. Fills `draft.horizon_ms` and `draft.behind`, and returns the
+  /// shards that no node has. Another call replaces the snapshots.
   std::set<shard_id> freeze(const cluster_map& map, backups::manifest& draft) {
     sources_.clear();
     draft.behind.clear();
-    // This node comes first, and so wins among equal replicas.
+    // List this node first, so that it wins among equally recent replicas.
     add_source(actors_.node, actors_.backup_source);
     for (const auto& row : map.nodes)
       if (const auto link = actors_.links.find(row.node))
@@ -64,7 +64,7 @@ public:
           copies.push_back(copy.groups);
           draft.horizon_ms = std::max(draft.horizon_ms, copy.horizon_ms);
         },
-        // Other nodes have its shards, or `behind` names them.
+        // The failed node's shards are read elsewhere, or listed in `behind`.
         [&](const caf::error&) { copies.emplace_back(); });
     best_ = cluster::best_copies(copies);
     std::set<shard_id> absent;
@@ -196,7 +196,7 @@ private:
     self_->delayed_send(self_, wait, caf::tick_atom_v);
   }
 
-  /// Returns the ms until the next look.
+  /// Returns the milliseconds until the next check.
   unix_ms run_if_due() {
     try {
       backups::repository target{deps_.target, deps_.cluster, deps_.key};
@@ -226,11 +226,11 @@ private:
     try {
       return target.load<backups::claim>(backups::claim_path);
     } catch (const backups::damage&) {
-      return {}; // no backup has taken long yet
+      return {}; // only a long-running backup writes a claim file
     }
   }
 
-  /// A report without a name: there is no new backup.
+  /// Runs a backup. The report's `name` is empty if no backup was written.
   backup_report run(const files::object_store_ptr& store) {
     backups::repository target{store, deps_.cluster, deps_.key};
     backup_report report{store->url()};
@@ -240,7 +240,8 @@ private:
       report.name = backup.written.name();
       report.is_complete = backup.written.is_complete();
       report.problem = describe_gaps(backup);
-      // Another folder must not hide that the regular backups fail.
+      // A manual backup to another directory must not mask failing scheduled
+      // backups.
       if (report.is_complete && (store == deps_.target || !deps_.target))
         note_complete(backup.written.began_ms());
       services_.events.add(log_level::info, "backup_made", {},
@@ -252,7 +253,8 @@ private:
     }
     report.sent_bytes = target.sent_bytes();
     status_.sent_bytes += report.sent_bytes;
-    // A slow election can make one backup incomplete. The next follows soon.
+    // Do not warn about a single incomplete backup: a slow election can cause
+    // one, and the retry follows soon.
     const bool is_first_gap
       = !report.name.empty() && !report.is_complete && failures_in_a_row_ == 0;
     note_problem(store == deps_.target && !is_first_gap ? report.problem
@@ -267,11 +269,11 @@ private:
     frozen_cluster frozen{self_->system(), services_.actors};
     const auto freeze = [&](backups::manifest& draft) {
       auto absent = freeze_with_leaders(frozen, draft);
-      // After the freeze, so that both are at least as new as the rows.
+      // Read the format and the signing keys after taking the snapshots, so
+      // that both are at least as recent as the data.
       draft.format = services_.settings.map.get()->format;
       auth::key_ring ring{read_whole_file(deps_.token_key)};
-      (void)ring.merge(
-        draft.token_key); // fails if there is none, or a foreign one
+      (void)ring.merge(draft.token_key); // ignores missing or foreign keys
       draft.token_key = ring.encode();
       return absent;
     };
@@ -281,8 +283,9 @@ private:
     return backups::write_backup(target, from, {.writer = node()}, deps_.rules);
   }
 
-  /// Leaders move in a healthy cluster too. Only a freeze shows whether each
-  /// shard had one at that moment.
+  /// Retakes the snapshots until every shard has a leader, or the deadline
+  /// passes. Leadership moves even in a healthy cluster, and only the snapshot
+  /// shows whether each shard had a leader at that moment.
   std::set<shard_id> freeze_with_leaders(frozen_cluster& frozen,
                                          backups::manifest& draft) {
     const auto deadline = mono_now(self_) + in_ms(limits::backup_leader_wait);
@@ -303,8 +306,8 @@ private:
         && is_on_same_disk(deps_.target->url(), deps_.token_key))
       throw std::runtime_error{
         "the backup would fill the disk that holds the data directory"};
-    // The first claim waits, or a node that fails at once would keep the others
-    // from backing up.
+    // The claim file stops other nodes from starting a backup. Delay the first
+    // claim, so that a node that always fails immediately cannot block them.
     if (services_.now() - claimed_ms_ > deps_.rules.grace_ms({}) / 10) {
       claimed_ms_ = services_.now();
       target.write(backups::claim_path,
@@ -328,7 +331,7 @@ private:
                            stored.error);
   }
 
-  /// Returns a sentence for the operator.
+  /// Counts and logs the failure, and returns a message for the operator.
   std::string note_failure(const std::exception& why,
                            bool was_pruning = false) {
     ++status_.failures;

@@ -1,4 +1,4 @@
-// Backs the cluster up on an interval, and when an operator asks.
+// The actor that runs scheduled and manual cluster backups.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -14,14 +14,15 @@ namespace caucus {
 struct backup_deps {
   services_ptr services;
   cluster_id cluster;
-  files::object_store_ptr target; // null: only when an operator names a folder
+  // If null, only manual backups to an explicit directory are possible.
+  files::object_store_ptr target;
   backups::cipher key;
   backups::policy rules;
-  std::filesystem::path token_key; // a file in the data folder
+  std::filesystem::path token_key; // signing key file in the data directory
   storage::node_store* facts;
 };
 
-/// Lives as long as the node, on its own thread, which a backup blocks.
+/// Runs for the node's lifetime on a dedicated thread, because backups block.
 backup_actor spawn_backup(caf::actor_system& system, backup_deps deps);
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Keeps one frozen state for each node that is making a backup.
+// Holds one read snapshot for each node that is running a backup.
 #include "actors/backup/backup_source.hpp"
 
 #include "actors/runtime/actor_clock.hpp"
@@ -36,8 +36,8 @@ private:
     mono_ms used = 0;
   };
 
-  /// Asks who leads first, so that the frozen state has all that those leaders
-  /// had acknowledged.
+  /// Queries leadership before taking the snapshot, so that the snapshot
+  /// contains every write that those leaders had acknowledged.
   task<store_copy> freeze(freeze_store request) {
     leases_.erase(request.reader);
     store_copy copy;
@@ -61,7 +61,8 @@ private:
     co_return copy;
   }
 
-  /// By shard. A replica that does not answer has an empty status.
+  /// Returns the local replica statuses by shard. A failed query gives an empty
+  /// status.
   task<std::vector<replica_status>> read_statuses() {
     const auto& replicas = services_->actors.replicas;
     std::vector<task<replica_status>> requests;
@@ -88,7 +89,8 @@ private:
     return page;
   }
 
-  /// A reader that has died must not hold up purges.
+  /// Releases abandoned snapshots, so that a dead backup node cannot block
+  /// purges.
   void expire() {
     has_timer_ = false;
     std::erase_if(leases_, [this](const auto& held) {

@@ -1,7 +1,8 @@
-// Messages that a client causes: its commands, the frames that it gets, and the
-// work on its account. They pass between connections, relays, shards,
-// conversations and users. Some go to other nodes, so the rule of
-// support/codec.hpp holds: new fields go at the end and have a default.
+// Actor messages for client traffic: commands, outgoing frames and account
+// operations. Some are sent to other nodes, so new fields must go at the end
+// and have a default (see support/codec.hpp).
+//
+// In the names below, `session` means an authenticated WebSocket connection.
 #pragma once
 
 #include "actors/messages/id_lease.hpp"
@@ -24,53 +25,57 @@
 
 namespace caucus {
 
-// -- commands of clients, on their way to the owner ---------------------------
+// -- client commands, routed to the owning shard ------------------------------
 
-/// A client's command about one conversation. Routed by `conv`. Ops: all msg_*,
-/// all conv_* except conv_list, mark_*, typing_set, and presence_watch for a
-/// group (asks for permission).
+/// A client command for one conversation, routed by `conv`. Carries msg_*,
+/// conv_* except conv_list, mark_*, typing_set, and presence_watch for a group
+/// (as a permission check).
 struct conv_call {
   conv_id conv;
   user_id user;
   session_id session;
   frame::op op;
   cancel_token by{};
-  /// The user is invisible, so others do not see typing and marks.
+  /// The user is invisible, so others see no typing indicators or receipts.
   bool hidden = false;
-  /// A service or an admin does this: may do what an owner may do, and need not
-  /// be a member.
+  /// The caller is a service or an admin, and has an owner's permissions even
+  /// without being a member.
   bool privileged = false;
   std::optional<message_key> follows{}; // as in `append_message`
   std::optional<user_rights> rights{};
-  /// When a `msg.send` reached its first node, for /metrics. 0: unknown.
+  /// When a `msg.send` arrived from the client, for /metrics. 0 if unknown.
   unix_ms arrived_ms = 0;
 };
 
-/// A client's command about its own user. Routed by `user`. Ops: presence_set,
-/// presence_get, presence_watch for users (answers their presence), contact_*,
-/// push_*, conv_list, sync. From a back end, about the user who is meant:
-/// user_put, user_info (both answer user_reply), user_token.
+/// A command that runs on a user's shard, routed by `user`.
+///
+/// For presence_set, presence_get, presence_watch for users (returns their
+/// presence), contact_*, push_*, conv_list and sync, `user` is the caller. For
+/// the backend commands user_put, user_info (both return user_reply) and
+/// user_token, `user` is the target.
 struct user_call {
   user_id user;
   session_id session;
   frame::op op;
   cancel_token by{};
-  key_list provenance{}; // the keys behind the sender
-  /// The answer must not tell whether another user exists.
+  key_list provenance{}; // The API keys from which the caller's access derives.
+  /// The response must not reveal whether another user exists.
   bool hides_strangers = false;
 };
 
-/// A session of `user` on `node` began or ended. Routed by `user`.
+/// A connection of `user` on `node` opened or closed. Routed by `user`.
 struct session_up {
   user_id user;
   session_id session;
   node_id node;
-  /// For a new leader: the session is older than
-  /// limits::presence_repeat_age_max, so others have heard of it.
+  /// Set when reporting to a new leader a connection that is older than
+  /// limits::presence_repeat_age_max. Its presence was already announced.
   bool again = false;
-  /// Only the relay hears of this session, so nobody sees the user online.
+  /// Registers the connection only with the local relay actor, so the user does
+  /// not appear online.
   bool quiet = false;
-  /// Empty: the client does not say. A change repeats this message.
+  /// Whether the user is actively using the client, or empty if the client does
+  /// not report it. This message is sent again when the value changes.
   std::optional<bool> is_active{};
 };
 struct session_down {
@@ -79,58 +84,64 @@ struct session_down {
   node_id node;
 };
 
-/// Does the user's shard still accept this token? Answers the user's row, with
-/// status and role (user_reply), or bad_token or one of its reasons, forbidden
-/// or user_not_found. The last also means that the token's issuer may claim the
-/// account.
+/// Asks the user's shard whether a token is still valid. Returns a user_reply
+/// with the user's status and role. Fails with bad_token (or a more specific
+/// code), forbidden or user_not_found. user_not_found is also returned if the
+/// token's issuer may claim the account.
 struct check_token {
   user_id user;
   token_facts token;
   bool lists_groups = false; // fills `user_reply::large_groups`
-  bool is_key = false; // does only that, because each node checks keys itself
-  second_factor_rule second_factor{}; // the setting, as the sender knows it
+  // The credential is an API key, which each node validates locally. The shard
+  // skips validation and only lists the large groups.
+  bool is_key = false;
+  // The server's 2FA setting, as seen by the sending node.
+  second_factor_rule second_factor{};
 
   static constexpr std::tuple added_fields{
     added_field{&check_token::second_factor, 3}};
 };
 
-/// Some of the user's tokens were revoked. Sessions end if `rule` does not
-/// allow their token. The others read the user's role and rights again.
+/// Some of the user's tokens were revoked. Connections whose token `rule`
+/// rejects are closed. The others reload the user's role and permissions.
 struct revoke_sessions {
   user_id user;
   token_rule rule;
 };
 
-/// Puts one encoded command into a shard's log; answered after apply.
+/// Proposes an encoded Raft command to a shard. The response is sent after the
+/// command has been applied.
 struct propose {
   shard_id shard;
   shared_bytes command; // see `encode_command`
-  /// Only if the replica leads in this term. 0: in any term.
+  /// Reject the command unless the replica is the leader in this term. 0
+  /// accepts any term.
   log_term term{};
-  /// The cluster version that the command needs, or else errc::upgrade_pending.
+  /// Minimum cluster version. Below it, the proposal fails with
+  /// errc::upgrade_pending.
   version_number needs = first_version;
 };
 
-/// Which of these users do not exist? errc::too_large: `adder` may not put one
-/// of them into another conversation of this kind. For a group, removed people
-/// do not exist.
+/// Returns the `users` that do not exist. For a group, deleted accounts count
+/// as nonexistent. Fails with errc::too_large if `adder` has reached the limit
+/// for adding one of the users to conversations of this kind.
 struct find_users {
   std::vector<user_id> users;
-  user_id adder{}; // empty: there is no limit
+  user_id adder{}; // empty: skip the limit check
   conv_kind kind = conv_kind::group;
 };
 
-/// A page of the event feed of all shards. Answers frame::event_page, after up
-/// to `wait_s` if there is no event yet.
-/// errc::cursor_expired: events after the cursor were deleted. errc::forbidden:
-/// the operator has turned the feed off.
+/// Returns a frame::event_page with feed events from all shards, long-polling
+/// for up to `wait_s`. Fails with errc::cursor_expired if events after the
+/// cursor were deleted, or errc::forbidden if the feed is disabled.
 struct list_events {
   frame::event_list request;
-  user_id user{}; // whose turn it is at a reader. Empty: webhooks
+  // The caller, for fair scheduling of disk reads. Empty for webhooks.
+  user_id user{};
   cancel_token by{};
 };
 
-/// Answers a row for each of these users that is or ever was online.
+/// Returns the presence of each listed user who has ever been online.
 struct presence_query {
   std::vector<user_id> users;
 };
@@ -140,53 +151,59 @@ struct presence_query {
 /// One encoded frame for one connection. All receivers share its bytes.
 struct delivery {
   net::outgoing outgoing;
-  /// The status that the receiving user has chosen. `offline`: it is not
-  /// reported.
+  /// The presence status that the recipient has chosen. `offline` means that
+  /// this delivery carries no status.
   presence_status own = presence_status::offline;
 };
 
-/// The leader that sent a frame: its shard and its term. Term 0: the frame does
-/// not come from a leader, and its order does not matter.
+/// The shard and Raft term of the leader that sent a frame. Term 0 means that
+/// the frame is not from a leader and needs no ordering.
 struct frame_origin {
   shard_id shard;
   log_term term;
 };
 
-/// The user whose presence or profile a frame reports, for sessions that watch
-/// the user.
+/// Routes a user's presence or profile update to the connections that watch the
+/// user.
 struct user_update {
-  frame::presence_row row;     // no user: the frame is about none
+  // `row.user` is empty if the frame is not a user update.
+  frame::presence_row row;
   std::vector<conv_id> groups; // the user's groups
-  /// Watchers who get nothing, because of a block. Sorted.
+  /// Watchers who must not receive the update because of a block. Sorted.
   std::vector<user_id> hidden_from{};
-  /// Instead of all the above: a block now hides this user from the frame's
-  /// receivers, also in batches that still wait.
+  /// Set instead of the fields above when a new block hides this user from the
+  /// frame's recipients. Also removes the user from their queued presence
+  /// batches.
   user_id withdrawn{};
-  /// The frame has the user's profile instead. `row` only names the user.
+  /// The frame is a profile update, and `row` only identifies the user.
   bool is_profile = false;
 };
 
-/// A frame for every session of these users on the relay's thread.
+/// Broadcasts a frame to all connections of `users`. Each relay actor delivers
+/// it to the connections on its own I/O thread.
 struct fan_out {
   std::shared_ptr<const std::vector<user_id>> users{};
   delivery content;
-  /// Skips this user's sessions (for typing). Empty: skips nobody.
+  /// If set, this user's connections are skipped. Used for typing indicators.
   user_id except{};
-  /// These members of the frame's conversation get it, too. `users` is sorted.
+  /// If set, these members of the frame's conversation also receive the frame,
+  /// and `users` must be sorted.
   std::optional<group_audience> group{};
-  /// `users` are new in the channel of the frame's conversation.
+  /// `users` have just joined the conversation's pub/sub channel.
   bool joins = false;
   frame_origin by = {};
-  /// Sessions that watch this user get the frame, too. `users` is sorted then.
+  /// If set, connections that watch this user also receive the frame, and
+  /// `users` must be sorted.
   user_update about = {};
   /// `users` have left the frame's conversation, so they stop watching it.
   bool leaves = false;
-  /// Only for a new message: as in `conv_call`.
+  /// See `conv_call::arrived_ms`. Set only for a new message.
   unix_ms arrived_ms = 0;
   bool is_typing = false;
-  /// Skips the session that has set a mark. 0: skips none.
+  /// Skips the connection that sent the receipt. 0 skips none.
   session_id except_session{};
-  /// All members may see this mark, however few of them get the frame.
+  /// The receipt is visible to all members, even if only some receive the
+  /// frame.
   bool is_public = false;
 
   static constexpr std::tuple added_fields{
@@ -194,13 +211,15 @@ struct fan_out {
     added_field{&fan_out::except_session, 3},
     added_field{&fan_out::is_public, 3}};
 
-  /// Typing, and the presence of others: a full queue may drop these.
-  /// Not a user's own status, and not the event that a block causes.
+  /// Whether a full queue may drop the frame. True for typing indicators and
+  /// other users' presence, but not for a user's own status or an event caused
+  /// by a block.
   [[nodiscard]] bool is_expendable() const noexcept {
     return is_typing || (is_about_user() && !about.is_profile);
   }
 
-  /// Whether it goes to the sessions that watch its group, instead of `users`.
+  /// Whether the frame goes to the connections that watch its group, instead of
+  /// to `users`.
   [[nodiscard]] bool is_for_watchers() const noexcept {
     return is_typing && users->empty();
   }
@@ -209,8 +228,8 @@ struct fan_out {
     return !about.row.user.value().empty();
   }
 
-  /// A mark, typing or presence event that not only its own user may see.
-  /// Readers of the event feed may ask for these.
+  /// Whether this is a receipt, typing or presence event that other users may
+  /// see. Event feed consumers can subscribe to such events.
   [[nodiscard]] bool is_live_event() const noexcept {
     return content.outgoing.kind == net::traffic::ephemeral && !about.is_profile
            && (is_public || users->size() > 1 || is_about_user()
@@ -218,15 +237,16 @@ struct fan_out {
   }
 };
 
-/// From a relay to a conversation whose frames come faster than it serves them.
+/// Backpressure signal from a relay actor to a conversation that produces
+/// frames faster than they can be delivered.
 struct slow_down {
   conv_id conv;
-  std::uint64_t interval_us = 0; // between two of them that were served
-  std::uint32_t frames = 0;      // that wait
+  std::uint64_t interval_us = 0; // time between two delivered frames
+  std::uint32_t frames = 0;      // frames still queued
 };
 
-/// Other nodes shall send this node the frames of these channels, or no longer
-/// (cluster/pubsub/channel.hpp).
+/// Subscribes this node to pub/sub channels on the other nodes, or unsubscribes
+/// it. See cluster/pubsub/channel.hpp.
 struct subscribe_channels {
   std::vector<std::string> names;
 };
@@ -234,90 +254,94 @@ struct unsubscribe_channels {
   std::vector<std::string> names;
 };
 
-/// A connection is about to check this user's token. From the answer on, the
-/// user's frames and revocations reach this node.
+/// Sent by a connection before it validates a user's token. Once the response
+/// arrives, this node receives the user's frames and token revocations.
 struct expect_session {
   user_id user;
-  /// From each answer to `check_token`. Their frames reach this node, too.
+  /// The user's large groups, from each `check_token` response. The node
+  /// subscribes to their frames too.
   std::vector<conv_id> large_groups{};
 };
 
-/// The users whose presence a connection watches from now on, besides those
-/// whom it hears of anyway. Null: nobody.
+/// Replaces the list of users whose presence a connection watches, in addition
+/// to the presence that it receives automatically. Null clears the list.
 struct watch_list {
   std::shared_ptr<const std::vector<user_id>> users;
 };
 
-/// A connection wants to watch a group's presence and typing. It asks the
-/// relay first, then the conversation for permission. So a user who is removed
-/// from the group between the two answers hears nothing.
+/// Subscribes a connection to a group's presence and typing events. The
+/// connection first registers with its relay actor (`ask`), and then asks the
+/// conversation for permission (`grant`). This order ensures that a user who is
+/// removed from the group between the two steps receives nothing.
 struct watch_group {
   enum class step : std::uint8_t { ask, grant, drop, last = drop };
-  conv_id conv; // empty in `drop`: all groups
+  conv_id conv; // with `drop`, empty means all groups
   step stage = step::ask;
 };
 
-/// All clients of the node may have missed something, so they get `resync`.
+/// Sends `resync` to all clients of the node, which may have missed events.
 struct resync_clients {};
 
-/// A connection asks its relay for a caf::tick_atom after this time. So there
-/// is one timer for each thread, not one for each client.
+/// A connection asks its relay actor for a caf::tick_atom after a delay. This
+/// needs only one timer per I/O thread instead of one per client.
 struct wake_me {
   std::uint32_t after_ms = 0;
 };
 
-/// A text frame that the socket bridge hands to its connection.
+/// A WebSocket text frame, passed from the socket to its connection actor.
 struct frame_in {
   std::string text;
 };
 
 struct socket_closed {};
 
-/// The client must leave this node: tell it so, then close the connection.
+/// Asks a client to reconnect later or elsewhere, and closes its connection.
 struct go_away {
   std::uint32_t delay_ms = 0;
   std::string url;
-  /// For relays: how many clients to send away. 0: all, and all later ones.
+  /// How many clients a relay actor disconnects. 0 means all, including those
+  /// that connect later.
   std::uint32_t clients = 0;
 };
 
 // -- the shard and its actors -------------------------------------------------
 
-/// A block between the two people of this direct conversation has begun or
-/// ended on disk. Answers `done` when the conversation's actor knows of it.
+/// A block between the two users of a direct conversation was committed or
+/// lifted. Returns `done` once the conversation actor has seen the change.
 struct block_changed {
   conv_id conv;
 };
 
-/// Tells the people who know this user the profile that is on disk, and answers
-/// that profile.
+/// Broadcasts the user's stored profile to related users, and returns it.
 struct profile_changed {
   user_id user;
 };
 
-/// An idle conversation asks its shard whether it may end. It may if no call is
-/// on its way: the shard has forwarded `handled` calls and no more.
+/// An idle conversation actor asks its shard for permission to stop. The shard
+/// agrees if it has forwarded exactly `handled` calls, so none is in flight.
 struct retire {
   conv_id conv;
   std::uint64_t handled = 0;
 };
 
-/// From a presence actor to its shard: what others see of the user. With `gone`
-/// the actor asks to end, as with `retire`.
+/// A presence actor reports the user's visible status to its shard. With
+/// `gone`, the actor also asks for permission to stop, as with `retire`.
 struct presence_changed {
   frame::presence_row row;
-  /// As `user_row::status`. A new presence actor starts with it.
+  /// The value of `user_row::status`, used to initialise a new presence actor.
   presence_status stored = presence_status::offline;
   bool gone = false;
   std::uint64_t handled = 0;
-  /// Others were not told, because of overload. Asks for a flush after it.
+  /// The broadcast was postponed because of overload. The shard must send the
+  /// actor a flush when the overload ends.
   bool is_postponed = false;
 };
 
-/// The shard's outbox has rows, or its feed has events that no client is sent.
+/// The shard has new outbox rows, or new feed events that are not delivered to
+/// any client (`feed_only`).
 struct outbox_ready {
   shard_id shard;
-  std::uint32_t rows = 0; // new ones
+  std::uint32_t rows = 0; // number of new rows
   bool feed_only = false;
 
   void add(const apply_result& result) {
@@ -326,13 +350,14 @@ struct outbox_ready {
   }
 };
 
-/// The result of one outbound request. `job` is the caller's number for it.
+/// The result of an outbound HTTP request. `job` is the caller's request id.
 struct push_done {
   std::uint64_t job = 0;
   outbound::answer answer;
 };
 
-/// Asks for `count` message ids above `floor`, all of one millisecond.
+/// Requests `count` message ids greater than `floor`, all with the same
+/// millisecond timestamp.
 struct lease_ids {
   std::uint32_t count = 1;
   message_id floor;
@@ -340,12 +365,13 @@ struct lease_ids {
 
 // -- accounts -----------------------------------------------------------------
 
-/// Asks for the password's hash. The answer is empty if memory is short.
+/// Returns the password's hash, or an empty string if memory ran out.
 struct make_hash {
   std::string password;
 };
 
-/// Checks a password. An empty hash takes as long, and never matches.
+/// Verifies a password. An empty hash never matches, but takes as long to check
+/// as a real one.
 struct check_hash {
   std::string hash;
   std::string password;
@@ -363,18 +389,19 @@ struct login_account {
   net::credentials who;
 };
 
-/// A person whom the provider for single sign-on has confirmed.
+/// Logs in a user whom the SSO provider has authenticated.
 struct sign_on_account {
   std::string identity{};
   auth::oidc::newcomer newcomer{}; // only if the identity has no account
-  std::string name{};              // as the provider has it
+  std::string name{};              // as reported by the provider
   std::string invite{};
   std::string activation{};
   std::optional<user_role> role{};
   net::caller from{};
 };
 
-/// Ends this token's login, or all tokens of its user.
+/// Ends the token's session, or with `everywhere` revokes all the user's
+/// tokens.
 struct logout_account {
   std::string token;
   bool everywhere = false;
@@ -386,7 +413,8 @@ struct refresh_token {
   net::caller from{};
 };
 
-/// `from` describes the caller's own login, if the list lacks it.
+/// Lists the user's sessions. `from` describes the caller's own session if it
+/// is not in the stored list.
 struct list_logins {
   std::string token;
   net::caller from{};
@@ -397,7 +425,7 @@ struct end_logins {
   std::string id{}; // or `net::other_logins`
 };
 
-/// Also ends all tokens of the user, and answers with a new one.
+/// Changes the password, revokes all the user's tokens and returns a new token.
 struct change_password {
   std::string token;
   std::string password;
@@ -413,7 +441,7 @@ struct change_second_factor {
   net::second_factor_change request;
 };
 
-/// An operator takes it off.
+/// Disables a user's 2FA at an operator's request.
 struct remove_users_second_factor {
   user_id user;
 };
@@ -422,7 +450,7 @@ struct open_reset_link {
   net::reset_request request;
 };
 
-/// Answers the token's user, or errc::forbidden if that is no operator.
+/// Returns the token's user, or errc::forbidden if the user is not an operator.
 struct identify_operator {
   std::string token;
 };

@@ -1,6 +1,6 @@
-// Messages that keep the cluster together: between replicas, links, controllers
-// and rebalancers, and about who leads. Most go to other nodes, so the rule of
-// support/codec.hpp holds: new fields go at the end and have a default.
+// Actor messages for replication, leadership, cluster links and shard
+// placement. Most are sent to other nodes, so new fields must go at the end and
+// have a default (see support/codec.hpp).
 #pragma once
 
 #include "actors/messages/operator_messages.hpp"
@@ -36,20 +36,21 @@ struct raft_mail {
   std::string bytes;
 };
 
-/// Answered with an empty result once a log entry that is newer than this
-/// request is committed and applied. The tables then show everything that was
-/// acknowledged before the request.
+/// Returns an empty result once a Raft log entry newer than this request has
+/// been applied. A subsequent read sees every write that was acknowledged
+/// before the request.
 struct read_barrier {
   shard_id shard;
 };
 
-/// How far into a shard's log somebody may have seen.
+/// The highest index in a shard's Raft log whose effects a client may have
+/// seen.
 struct log_position {
   shard_id shard;
   log_index index;
 };
 
-/// Asks for replica_status.
+/// Returns the replica_status of the receiving node's replica.
 struct read_status {
   shard_id shard;
 };
@@ -64,7 +65,8 @@ struct replica_status {
   log_index commit;
   log_index applied;
   std::vector<cluster::raft_group_member> members;
-  /// It leads, and has applied all that earlier leaders acknowledged.
+  /// The replica is the leader, and has applied every entry that earlier
+  /// leaders acknowledged.
   bool serves = false;
 
   [[nodiscard]] bool leads() const noexcept {
@@ -72,46 +74,47 @@ struct replica_status {
   }
 };
 
-/// Creates an empty replica on the receiving node, unless it has one. Answers
-/// the replica's id. Next, the leader adds the replica as a standby.
+/// Creates an empty replica on the receiving node unless one exists, and
+/// returns its id. The leader then adds the replica as a non-voting standby.
 struct open_replica {
   shard_id shard;
 };
 
-/// Ends the replica and deletes its log and tables. Does nothing if the replica
-/// is gone or has another id. Only for a replica that is in no configuration
-/// any more. errc::conflict: it knows a newer term, so the sender may no longer
-/// lead, and the new leader may have taken the replica back.
+/// Stops a replica that has left its Raft group, and deletes its log and
+/// tables. Does nothing if the replica is gone or has another id. Fails with
+/// errc::conflict if the replica has seen a newer term, because a new leader
+/// may have added it to the group again.
 struct close_replica {
   shard_id shard;
   replica_id replica;
   log_term term; // the term in which the sender leads
 };
 
-/// One change of membership, sent to the leader. Answered after the commit.
-/// errc::unavailable: not now, because the replica does not lead, another
-/// change is under way, or a standby lacks too many entries.
+/// Asks the leader for a Raft membership change, and responds after the commit.
+/// Fails with errc::unavailable if the replica is not the leader, another
+/// change is in flight, or a standby is too far behind.
 struct change_members {
   shard_id shard;
   std::vector<replication::member> members;
 };
 
-/// Hands leadership to a voter. Answered when the transfer has begun.
+/// Transfers leadership to a voter. Responds once the transfer has started.
 struct transfer_leader {
   shard_id shard;
   replica_id to;
 };
 
-/// Asks a replica to delete its log up to `through`, which it has applied.
-/// Never leaves its node.
+/// Asks a local replica to compact its Raft log up to `through`, which must
+/// already be applied. Never sent to another node.
 struct cut_log {
   log_index through;
 };
 
-// -- who leads ----------------------------------------------------------------
+// -- leadership ---------------------------------------------------------------
 
-/// A replica's role changed, or it became ready. `applied_all`: it leads, and
-/// has applied all that was in its log when it became the leader.
+/// A replica's role changed, or it became ready to serve. `applied_all` means
+/// that it is the leader and has applied every entry that was in its log at the
+/// election.
 struct leadership {
   shard_id shard;
   bool leading = false;
@@ -119,8 +122,8 @@ struct leadership {
   log_term term;
 };
 
-/// Whether `node` leads a shard. The node sends this to all others on each
-/// change. When a link comes up it sends a leader_report instead.
+/// Broadcast by `node` when it gains or loses leadership of a shard. When a
+/// cluster link comes up, the node sends a leader_report instead.
 struct leader_change {
   shard_id shard;
   log_term term;
@@ -129,8 +132,8 @@ struct leader_change {
   bool serving = false;
 };
 
-/// All shards that a node leads and serves, sent when a link comes up. The node
-/// does not serve any shard that is missing here.
+/// The complete list of shards that a node serves as leader. Sent when a
+/// cluster link comes up.
 struct leader_report {
   node_id node;
   std::vector<leader_change> led;
@@ -141,66 +144,69 @@ struct link_changed {
   node_id peer;
   boot_id boot;
   bool up = false;
-  /// The connection was closed, as the kernel does for a process that has died.
+  /// The TCP connection was closed, which suggests that the peer process died.
   bool was_closed = false;
 };
 
-/// Whether a node should lead now. Goes to the node's own rebalancer, which
-/// tells the other rebalancers on each change and when a link comes up. A node
-/// with an obstacle is given no leadership.
+/// Reports whether a node is fit to lead shards. The node's rebalancer forwards
+/// this to its peers on every change and when a cluster link comes up.
+/// Leadership is not transferred to a node with an `obstacle`.
 struct node_fitness {
   node_id node;
   lead_obstacle obstacle = lead_obstacle::none;
 };
 
-/// To relays: another node now serves this shard. Tell it the sessions of the
-/// shard's users.
+/// Asks relay actors to report the connections of a shard's users to the
+/// shard's new leader.
 struct announce_sessions {
   shard_id shard;
-  log_term term; // the leader's
+  log_term term; // the new leader's term
 };
 
-/// Another node now serves this shard. The link to the former node answers
-/// clients' commands that wait there, so that they are retried.
+/// The shard has a new leader. The cluster link to the previous leader fails
+/// its pending client commands for the shard, so that they are retried.
 struct shard_moved {
   shard_id shard;
 };
 
-/// `node` has told the leader of `term` all sessions of the shard's users.
-/// Arrives after them, because messages stay in order. Relays tell their
-/// router, which tells the leader once all relays are done.
+/// Ends a series of `session_up` messages: `node` has reported all connections
+/// of the shard's users to the leader of `term`. This relies on ordered
+/// delivery. Each relay actor sends it to the local router, which notifies the
+/// leader once all relays have finished.
 struct sessions_told {
   shard_id shard;
   node_id node;
   log_term term;
 };
 
-// -- links --------------------------------------------------------------------
+// -- cluster links ------------------------------------------------------------
 
-/// A new node asks to join, or a known one reports its address.
+/// Sent by a new node to join the cluster, or by a member to report its
+/// address.
 struct join_request {
   std::string cluster_name;
-  std::string cluster_address; // HOST:PORT of its gate
+  std::string cluster_address; // HOST:PORT of the node's cluster port
   std::string client_url;
-  /// The number that the node wants. errc::node_taken: another node got it.
+  /// The requested node number. Fails with errc::node_taken if it is in use.
   std::optional<node_id> wanted;
-  /// Random, not 0, and the same in all tries of one node. So a try whose
-  /// answer was lost does not use up another number.
+  /// A random, non-zero idempotency key that the node reuses on every retry, so
+  /// that a lost response does not consume another node number.
   std::uint64_t attempt = 0;
   /// INTERNAL: another controller sent this, so it is not forwarded again.
   bool forwarded = false;
-  /// errc::incompatible: it does not fit the cluster, and gets no number.
+  /// The versions that the node's binary supports. An incompatible node gets
+  /// errc::incompatible and no node number.
   program_format program{};
   std::string zone{};
-  /// The gate of any other cluster refuses the request.
+  /// The cluster to join. Nodes of any other cluster reject the request.
   cluster_id cluster{};
-  /// It has joined before, so it gets its old number or errc::node_taken.
+  /// The node has joined before, so it gets its old number or errc::node_taken.
   bool is_member = false;
 
   static constexpr std::tuple added_fields{added_field{&join_request::zone, 3}};
 };
 
-/// What the new node stores on disk before it starts.
+/// The response to a join_request. The new node persists it before it starts.
 struct join_answer {
   node_id node;
   cluster_id cluster;
@@ -208,37 +214,41 @@ struct join_answer {
   cluster_map map;
 };
 
-/// Asks the link keeper for one link_report per other node.
+/// Asks the link manager for one link_report per peer.
 struct read_links_status {};
 
-/// The state of a link. Never sent to another node.
+/// The state of a cluster link. Never sent to another node.
 struct link_report {
   node_id peer;
   bool up = false;
   boot_id boot;
   std::uint64_t epoch = 0;
-  std::string problem; // why the last try failed or the link broke; for people
-  /// The peer says that this node was removed from the cluster.
+  std::string problem; // Human-readable reason for the last connection failure.
+  /// The peer reports that this node was removed from the cluster.
   bool removed = false;
-  /// The third node that forwards, if the two cannot reach each other.
+  /// The node that relays traffic if the peer is not directly reachable.
   std::optional<node_id> via{};
 };
 
-/// The dialer's first message. Refused if the cluster or the node is wrong, or
-/// by cluster/version_rules.hpp.
+/// The first handshake message, sent by the dialling node. The peer rejects it
+/// if the cluster id or node number is wrong, or if the versions are
+/// incompatible (cluster/version_rules.hpp).
 struct link_hello {
   program_format program;
   cluster_id cluster;
   node_id from;
   node_id to;
   boot_id boot;
-  /// The number of the dialer's try. Both sides count batches from 1 again.
+  /// Identifies this connection attempt. Batch numbers restart at 1 in each
+  /// epoch.
   std::uint64_t epoch = 0;
-  cluster_format format{}; // as far as the sender has heard
-  /// Of the sender's row: tells two owners of one number apart. 0: unknown.
+  cluster_format format{}; // from the sender's latest cluster map
+  /// The sender's `node_row::since_ms`, which distinguishes two nodes that have
+  /// held the same node number. 0 if unknown.
   unix_ms since_ms = 0;
-  /// `key_ring::encode_if_rotated`. It is in the handshake, so that a node
-  /// which was away refuses an ended key before it can pass on any request.
+  /// The signing keys, from `key_ring::encode_if_rotated`. They are part of the
+  /// handshake so that a returning node rejects a revoked key before it can
+  /// forward any request.
   std::string token_keys{};
   std::optional<cluster::disk_report> disks{};
 
@@ -252,7 +262,8 @@ struct link_welcome {
   boot_id boot;
   program_format program;
   std::string token_keys{}; // as in link_hello
-  /// If it conflicts with the hello's, both sides know that there is no link.
+  /// For rollback detection. If this conflicts with `link_hello::disks`, both
+  /// nodes reject the link.
   std::optional<cluster::disk_report> disks{};
 
   static constexpr std::tuple added_fields{
@@ -260,63 +271,64 @@ struct link_welcome {
     added_field{&link_welcome::disks, 4}};
 };
 
-/// Items in the order in which they were given
-/// (actors/cluster/link/link_items.hpp).
+/// A batch of messages on a cluster link, in send order. See
+/// actors/cluster/link/link_items.hpp for the encoding.
 struct link_batch {
   std::uint64_t epoch = 0;
   std::uint64_t seq = 0; // 1, 2, 3, ...
   std::string items;
-  /// How far into the logs the items may refer, if that is further than earlier
-  /// batches said (actors/services/read_floor.hpp).
+  /// The highest Raft log positions that `items` may reflect, for shards that
+  /// have advanced since the last batch. See actors/services/read_floor.hpp.
   std::vector<log_position> seen{};
   /// The sender's `disk_history::synced`, which covers all votes and
   /// acknowledgements in `items`. 0: unchanged.
   std::uint64_t synced = 0;
-  /// The rest of that history, with the first `synced` of an epoch.
+  /// The sender's full disk history. Sent once per epoch, with the first
+  /// non-zero `synced`.
   std::optional<cluster::disk_history> disk{};
 
   static constexpr std::tuple added_fields{added_field{&link_batch::synced, 4},
                                            added_field{&link_batch::disk, 4}};
 };
 
-/// The peer has taken batches up to `seq`, so their bytes are free again.
+/// Acknowledges batches up to `seq`, which restores flow-control credit.
 struct link_ack {
   std::uint64_t epoch = 0;
   std::uint64_t seq = 0;
 };
 
-/// Shows that the sender is alive.
+/// Heartbeat on a cluster link.
 struct link_ping {
   std::uint64_t epoch = 0;
 };
 
-/// The sender considers the link broken, or shuts down.
+/// Closes the cluster link after a failure, or because the sender is stopping.
 struct link_bye {
   std::uint64_t epoch = 0;
 };
 
-/// A message from the link of `from` to the link of `to`. A third node forwards
-/// it, because the two cannot reach each other.
+/// Cluster link traffic relayed through node `via`, because `from` and `to`
+/// cannot reach each other directly.
 struct link_forward {
   node_id from;
   node_id to;
   node_id via;
   std::string
-    words; // one message, as actors/cluster/link/link_items.hpp writes it
+    words; // One message, encoded as in actors/cluster/link/link_items.hpp.
 };
 
-/// A local actor's answer to request `number` of the peer.
+/// A local actor's response to the peer's request with this `number`.
 struct link_answer {
   std::uint64_t number = 0;
   caf::message message;
 };
 
-// -- long jobs and purges -----------------------------------------------------
+// -- background jobs and purges -----------------------------------------------
 
 /// Asks a maintenance actor for node_jobs.
 struct read_jobs {};
 
-/// The purger's news for `node_jobs::problem`. Never crosses a link.
+/// Sent by the purger to update `node_jobs::problem`. Local to the node.
 struct purge_problem {
   std::string text;
 };
@@ -325,16 +337,16 @@ struct purge_problem {
 struct node_jobs {
   std::vector<job_brief> jobs{};
   std::vector<storage::purge_state> purges{};
-  /// Why the node's last purge failed, for people. Empty: it did not.
+  /// Human-readable error from the node's last purge. Empty if there was none.
   std::string problem{};
-  /// For each shard whose files wait for the collector: the entry that released
-  /// the oldest one.
+  /// For each shard with files awaiting garbage collection: the Raft log index
+  /// at which the oldest file was released.
   std::vector<std::pair<shard_id, log_index>> released_files{};
-  std::string file_problem{}; // why this node's collector cannot delete them
-  /// The node may have parts of uploads that ended within this many
-  /// milliseconds. 0: it has no parts.
+  std::string file_problem{}; // why this node cannot delete those files
+  /// The node may still hold partial data from uploads that ended up to this
+  /// many milliseconds ago. 0 if it holds no partial uploads.
   mono_ms parts_unchecked_ms = 0;
-  bool has_sweeps = false; // the removal of a person is under way
+  bool has_sweeps = false; // an account deletion is in progress
 
   /// How many shards the node has yet to purge.
   [[nodiscard]] std::uint16_t purging() const {
@@ -345,13 +357,13 @@ struct node_jobs {
 
 // -- controllers and rebalancers ----------------------------------------------
 
-/// One replica, as its node sees it.
+/// A replica's status, as included in its node's report.
 struct replica_brief {
   shard_id shard;
   replica_id self;
   bool leads = false;
-  /// Leader only: the members match the map, all of them vote, and no hand-over
-  /// is due.
+  /// Leader only: the Raft membership matches the cluster map, all members are
+  /// voters, and no leadership transfer is due.
   bool settled = false;
   log_index commit;
   log_index applied;
@@ -361,24 +373,26 @@ struct replica_brief {
     added_field{&replica_brief::voters, 3}};
 };
 
-/// What a node reports to the leading controller, every
-/// limits::control_interval while a link is up, and more often after a new map.
+/// A node's status report to the controller on the control group's leader. Sent
+/// every limits::control_interval while connected, and more often after the
+/// cluster map changes.
 struct node_report {
   node_id node;
-  std::uint64_t version = 0; // the version of the newest map that the node has
+  std::uint64_t version = 0; // of the node's latest cluster map
   std::string cluster_address;
   std::string client_url;
   std::uint32_t connections = 0;
-  /// Draining: all clients have left, or have had enough time to leave.
+  /// While draining: all clients have left, or the grace period has expired.
   bool clients_gone = false;
   std::vector<replica_brief> replicas;
-  /// Keys that were used on a later day than this node's map says.
+  /// API keys whose last-used date is newer than in this node's cluster map.
   std::vector<service_key> used_keys{};
-  std::vector<job_brief> jobs{}; // of its replicas
-  std::uint16_t purging = 0;     // shards that it has yet to purge
+  std::vector<job_brief> jobs{}; // jobs on the node's replicas
+  std::uint16_t purging = 0;     // number of shards still to be purged
   program_format program{};
   std::optional<store_report> files{};
-  /// The settings that it was given as options. Empty before version 3.
+  /// Server settings given to the node as startup options. Empty before cluster
+  /// version 3.
   std::optional<setting_rows> options{};
   std::string zone{};
   std::vector<node_id> overdue{}; // see cluster/healing/absence_tracker.hpp
@@ -390,17 +404,17 @@ struct node_report {
     added_field{&node_report::notices, 3}};
 };
 
-/// To a backup source: freezes its node's tables for `reader`, in place of any
-/// earlier state.
+/// Takes a read snapshot of the receiving node's tables for a backup by node
+/// `reader`. Replaces that reader's previous snapshot.
 struct freeze_store {
   node_id reader;
-  bool releases = false; // only drops the earlier one
+  bool releases = false; // only release the previous snapshot
 };
 
-/// What is in the frozen state.
+/// Describes the snapshot taken by `freeze_store`.
 struct store_copy {
   std::vector<cluster::raft_group_copy> groups{};
-  unix_ms horizon_ms = 0; // of the sequencer
+  unix_ms horizon_ms = 0; // high-water mark for message ids
 };
 
 struct read_frozen {
@@ -408,8 +422,8 @@ struct read_frozen {
   storage::frozen_query query;
 };
 
-/// Gives a controller the sender's `token.key`. Answered when the keys are on
-/// its disk.
+/// Sends this node's signing keys (`token.key`) to a peer's controller, which
+/// responds once it has persisted them.
 struct store_token_keys {
   static constexpr version_number added_in = 3;
 
@@ -419,9 +433,9 @@ struct store_token_keys {
 /// Asks a rebalancer for a replica_brief of each replica on its node.
 struct read_replicas {};
 
-/// To the rebalancer of a node that stops: hands over all that is led here.
-/// Answers how many groups are still led here when nothing more can be done, at
-/// the latest after limits::quiesce_time.
+/// Asks the rebalancer of a stopping node to transfer all its leaderships.
+/// Returns how many Raft groups the node still leads once no further transfer
+/// is possible, or after limits::quiesce_time.
 struct quiesce {};
 
 } // namespace caucus

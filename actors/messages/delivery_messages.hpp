@@ -1,5 +1,6 @@
-// What the shards know about the delivery of one message, without its text.
-// These messages go to other nodes, so the rule of support/codec.hpp holds.
+// Queries for the delivery status of a chat message, which never include its
+// text. They are sent to other nodes, so the compatibility rules in
+// support/codec.hpp apply.
 #pragma once
 
 #include "model/notifications/attention.hpp"
@@ -9,15 +10,16 @@
 
 namespace caucus {
 
-// -- from the shard of the conversation ---------------------------------------
+// -- queries to the conversation's shard --------------------------------------
 
-/// Asks for up to limits::list_page_max members. errc::conv_not_found;
-/// errc::message_not_found if `seq` is beyond the conversation's head.
+/// Returns a receipt_page with up to limits::list_page_max members. Fails with
+/// errc::conv_not_found, or with errc::message_not_found if `seq` is greater
+/// than the conversation's latest seq.
 struct read_receipts {
   conv_id conv{};
   message_seq seq{};
   user_id after{};
-  user_id user{}; // not empty: only this member
+  user_id user{}; // if set, return only this member
 };
 
 enum class entry_state : std::uint8_t {
@@ -26,7 +28,8 @@ enum class entry_state : std::uint8_t {
   imported = 2,
   deleted = 3,
   expired = 4,
-  no_message = 5, // a notice or a change
+  // A system message, or a change such as an edit or a reaction.
+  no_message = 5,
   last = no_message,
 };
 
@@ -44,9 +47,9 @@ struct member_attention {
 
 struct receipt_page {
   entry_state state = entry_state::stored;
-  user_id from{}; // this and `ts`: not if it has expired
+  user_id from{}; // `from` and `ts` are unset if the message has expired
   unix_ms ts = 0;
-  /// The pusher has yet to tell the members' shards.
+  /// The push actor has not yet notified the members' shards of the message.
   bool is_unpushed = false;
   std::vector<member_row> members{};
   user_id next{}; // empty: the last page
@@ -58,7 +61,7 @@ struct receipt_page {
     added_field{&receipt_page::attentions, 3}};
 };
 
-// -- from the shards of the members -------------------------------------------
+// -- queries to the members' shards -------------------------------------------
 
 struct read_recipients {
   conv_id conv{};
@@ -75,10 +78,10 @@ struct recipient_facts {
   bool blocks_author = false;
   std::uint32_t devices = 0;
   bool has_queued_push = false;
-  std::vector<failed_push> given_up{}; // those that were about the message
+  std::vector<failed_push> given_up{}; // abandoned pushes for this message
   bool is_active = false;
   bool is_paused = false;
-  bool is_pushed = false; // the message, or a later one
+  bool is_pushed = false; // This message or a later one has been pushed.
 
   static constexpr std::tuple added_fields{
     added_field{&recipient_facts::is_active, 3},

@@ -1,6 +1,6 @@
-// Messages to the actors that read and write the disk, and their answers. Some
-// go to other nodes, so the rule of support/codec.hpp holds: new fields go at
-// the end and have a default.
+// Requests to the disk reader and writer actors, and their responses. Some are
+// sent to other nodes, so new fields must go at the end and have a default (see
+// support/codec.hpp).
 #pragma once
 
 #include "actors/messages/list_messages.hpp"
@@ -21,27 +21,28 @@
 namespace caucus {
 
 // -- reads from disk ----------------------------------------------------------
-// Lists are in the order of ids or names, and begin after `after`.
+// Lists are sorted by id or name. `after` is an exclusive pagination cursor.
 
-/// A conversation as it is on disk; `row` empty: it does not exist.
+/// A conversation's stored state. `row` is empty if it does not exist.
 struct conv_snapshot {
   std::optional<conversation_row> row;
   std::vector<member_row> members; // in name order
 };
 
-/// Answers all members, unless `uses_channel` is true.
+/// Returns a conv_snapshot, with all members unless `uses_channel` is true.
 struct read_conversation {
   conv_id conv;
   bool only_few = false; // leaves out the members if the group is large
-  /// With a channel: the members among `users`, who are sorted, or else a page.
+  /// If `uses_channel` is true, return only the members in this sorted list, or
+  /// one page of members if the list is empty.
   std::vector<user_id> users{};
   std::string after{};
   std::uint32_t limit = 0;
 };
 
-/// Answers frame::history_page. errc::conv_not_found: also if the user is not
-/// in it, unless the call is `privileged`. errc::unavailable: the user has
-/// `seen` more than these tables have.
+/// Returns a frame::history_page. Non-members get errc::conv_not_found unless
+/// the call is `privileged`. Fails with errc::unavailable if this replica is
+/// behind the position that the client has `seen`.
 struct read_history {
   user_id user;
   std::variant<frame::msg_history, frame::conv_pins, frame::msg_get> request;
@@ -49,68 +50,71 @@ struct read_history {
   bool privileged = false; // as in conv_call
 };
 
-/// Answers the conversations that the user is in.
+/// Returns a page of the user's conversation memberships.
 struct read_memberships {
   user_id user;
   std::string after;
   std::size_t limit = 0;
-  /// Instead of a page: answers those of them that the user has left.
+  /// If set, return the listed conversations that the user has left, instead of
+  /// a page.
   std::vector<conv_id> left_among{};
-  /// Not 0: the page also has those that the user has left after this entry of
-  /// the log, and perhaps earlier ones.
+  /// If non-zero, also include conversations that the user left after this Raft
+  /// log index. Some that were left earlier may be included too.
   log_index left_after{};
 };
 
-/// Answers one frame::conv_summary per membership whose conversation exists
-/// here, in order; ends with the first row that exceeds limits::page_bytes_max.
-/// Leaves out those that the user is not in, unless the call is `privileged`.
+/// Returns a frame::conv_summary for each membership whose conversation exists
+/// on this node, in order. Stops after the first row that exceeds
+/// limits::page_bytes_max. Omits conversations of which the user is not a
+/// member, unless the call is `privileged`.
 struct read_summaries {
   user_id user;
   std::vector<membership_row> memberships;
   cancel_token by{};
   bool privileged = false; // as in conv_call
-  /// Present: only the rows that have `news`.
+  /// If set, return only conversations with something to notify about (`news`).
   std::optional<alert_filter> alerts{};
 
   static constexpr std::tuple added_fields{
     added_field{&read_summaries::alerts, 3}};
 };
 
-/// Answers one frame::sync_row per membership with changes, within the page
-/// bounds.
+/// Returns a frame::sync_row for each conversation that has changed, up to the
+/// page limits.
 struct read_sync {
   user_id user;
   std::vector<membership_row> memberships;
   frame::since_list since;
   cancel_token by{};
-  /// Those of a `sync_cursor`, or none. With them, the router leaves out shards
-  /// that do not answer, instead of failing.
+  /// The Raft log positions from the client's `sync_cursor`, if any. If set,
+  /// the router omits unresponsive shards instead of failing the request.
   std::vector<log_index> positions{};
-  bool only_times = false;     // answers `times` instead of `rows`
+  bool only_times = false;     // return `times` instead of `rows`
   bool only_important = false; // with `only_times`: as in `conv.list`
 
   static constexpr std::tuple added_fields{
     added_field{&read_sync::only_important, 3}};
 };
 
-/// The time of a conversation's newest message, or else of the user's joining.
+/// When a conversation last had a message, or otherwise when the user joined.
 using conv_time = std::pair<unix_ms, conv_id>;
 
 /// The rows of a frame::sync_page, and whether a limit cut them short.
 struct sync_rows {
   std::vector<frame::sync_row> rows;
   bool more = false;
-  reading work{}; // also for conversations without changes
-  /// The shards that were read, and what they had applied before that.
+  reading work{}; // read cost, including unchanged conversations
+  /// The shards that were read, each with its applied index before the read.
   std::vector<std::pair<shard_id, log_index>> applied{};
   std::vector<conv_time> times{};
 };
 
-/// Answers the rows of those users that exist.
+/// Returns the rows of the listed users, omitting unknown users.
 struct read_users {
   std::vector<user_id> users;
-  /// For `find_users`, which explains the other two fields. The rows have only
-  /// `user`: thousands of whole rows would be too large for a link.
+  /// Fill only `user` in each row, because thousands of full rows would exceed
+  /// the size limit of a cluster link. Used by `find_users`, which also
+  /// documents `adder` and `kind`.
   bool only_ids = false;
   user_id adder{};
   conv_kind kind = conv_kind::group;
@@ -120,67 +124,67 @@ struct read_users {
     added_field{&read_users::with_second_factor, 4}};
 };
 
-/// Answers the user's credentials, or errc::user_not_found.
+/// Returns the user's credentials, or errc::user_not_found.
 struct read_credentials {
   user_id user;
 };
 
-/// Answers the user's logins. An unknown user has none.
+/// Returns the user's sessions. The list is empty for an unknown user.
 struct read_user_logins {
   static constexpr version_number added_in = 3;
 
   user_id user;
 };
 
-/// Answers the members of those conversations that `member` is in: sorted,
-/// without duplicates, at most `limit()`.
+/// Returns the members of those `convs` that `member` belongs to. The result is
+/// sorted, deduplicated and capped at `limit()`.
 struct read_members {
   std::vector<conv_id> convs;
   user_id member{};
-  std::vector<user_id> among{}; // only these, sorted; empty: everybody
+  std::vector<user_id> among{}; // optional filter, sorted
 
   [[nodiscard]] static std::size_t limit() noexcept {
     return limits::people_list_max;
   }
 };
 
-/// Answers the user's contacts.
+/// Returns a page of the user's contacts.
 struct read_contacts {
   user_id user;
   std::string after;
   std::size_t limit = 0;
 };
 
-/// Answers the people whom the user blocks.
+/// Returns a page of the users whom `user` has blocked.
 struct read_blocks {
   user_id user;
   std::string after;
   std::size_t limit = 0;
 };
 
-/// Answers the people whom the user blocks, and those who block the user.
-/// Beyond limits::skipped_blockers_max of the latter, only those in `among`.
+/// Returns the users whom `user` blocks or is blocked by. Beyond
+/// limits::skipped_blockers_max blockers, only those in `among` are included.
 struct read_hidden_users {
   user_id user;
   std::vector<user_id> among{};
 };
 
-/// Answers who watches the user: at most limits::presence_peers_max.
+/// Returns up to limits::presence_peers_max watchers of the user's presence.
 struct read_watchers {
   user_id user;
 };
 
-/// Answers the users of the shard who are not `offline`.
+/// Returns a page of the shard's users who are not `offline`.
 struct read_online {
   shard_id shard;
   std::string after;
   std::size_t limit = 0;
 };
 
-/// Answers the cluster_map as of this node's replica of the control group.
+/// Returns the cluster_map from the local replica of the control group.
 struct read_cluster {};
 
-/// Answers a setting_value from the same replica.
+/// Returns a setting_value from the local replica of the control group.
 struct read_setting {
   std::string name;
 };
@@ -194,16 +198,20 @@ struct setting_value {
 struct feed_start {
   shard_id shard{};
   feed_position position = feed_end;
-  std::optional<unix_ms> since{}; // instead of `position`: this time and later
-  /// Instead of both: the first event that is not older, in the shard's own
-  /// time. So a wrong clock cannot make events old.
+  // If set, start at this time (inclusive) instead of at `position`.
+  std::optional<unix_ms> since{};
+  /// If set, overrides both fields above: start at the first event that is at
+  /// most this old. Age is measured in the shard's own time, so a wrong node
+  /// clock cannot make events look older.
   std::optional<std::uint32_t> age_s{};
 };
 
-/// Answers a feed_part: at most `limit` events, the oldest first, and at most
-/// about limits::feed_page_bytes_max. `types`: names of events; empty: all.
+/// Returns a feed_part with up to `limit` events, oldest first, and up to about
+/// limits::feed_page_bytes_max bytes. `types` optionally filters by event name.
 struct read_feed {
-  user_id user; // whose turn it is. Empty: all webhooks take turns as one user
+  // The caller, for fair scheduling of disk reads. Empty for webhooks, which
+  // together count as one caller.
+  user_id user;
   std::vector<feed_start> from;
   std::size_t limit = 0;
   std::vector<std::string> types{};
@@ -221,13 +229,13 @@ struct feed_item {
 struct feed_progress {
   shard_id shard;
   feed_position begin = 0; // where the reader began
-  feed_position next = 0;  // every event before it is in `events`, or has no
-                           // type that was asked for
+  // Every earlier event is in `events`, or was filtered out by type.
+  feed_position next = 0;
   feed_bounds bounds{};
 };
 
 struct feed_part {
-  std::vector<feed_item> events; // those of one shard in their order
+  std::vector<feed_item> events; // ordered within each shard
   std::vector<feed_progress> shards;
   bool more = false; // the reader stopped at a limit
 };
@@ -238,8 +246,8 @@ struct read_outbox {
   std::size_t limit = 0;
 };
 
-/// Reads a shard's log, for recovery and for slow followers. Answers about
-/// `bytes_max` bytes at most, but at least one entry if there is any.
+/// Reads a shard's Raft log, for recovery and for lagging followers. Returns up
+/// to about `bytes_max` bytes, but at least one entry if any exists.
 struct read_log {
   shard_id shard;
   log_index from;
@@ -249,9 +257,9 @@ struct read_log {
 
 // -- writes to disk -----------------------------------------------------------
 
-/// From the log writer after its sync.
+/// Sent by the log writer once a job has been synced to disk.
 struct log_written {
-  std::uint64_t ticket = 0; // the job's
+  std::uint64_t ticket = 0; // from `log_job::ticket`
 };
 
 struct entries_applied {
@@ -260,9 +268,9 @@ struct entries_applied {
 
 // -- snapshots for other nodes ------------------------------------------------
 
-/// Fetches the tables of a snapshot that `from` has offered, and stages them.
-/// Answered when everything is staged. errc::unavailable: it gave up, so wait
-/// for the next offer.
+/// Downloads and stages a snapshot that replica `from` has offered. Responds
+/// when the whole snapshot is staged. errc::unavailable means that the transfer
+/// was abandoned, and the caller should wait for the next offer.
 struct fetch_snapshot {
   shard_id shard;
   replica_id from;
@@ -273,7 +281,7 @@ struct fetch_snapshot {
 struct snapshot_chunk_request {
   shard_id shard;
   log_index index;
-  std::string after; // empty: from the first row on
+  std::string after; // empty: start at the first row
 };
 
 struct snapshot_chunk {

@@ -1,11 +1,12 @@
-// The index of the node's actors. Each header of interfaces/ says
-// which messages its actors take, and what they answer.
+// Index of the node's actors. Each header in interfaces/ declares the messages
+// that its actors accept, and their responses.
 //
-// Every request gets a value, or an `errc` as a caf::error. INTERNAL means that
-// only the actor itself, or the one named there, sends the message.
+// Every request gets either a value or an `errc` wrapped in a caf::error. A
+// message marked INTERNAL is sent only by the actor itself, or by the sender
+// that its comment names.
 #pragma once
 
-// -- the way of a client's message --------------------------------------------
+// -- the path of a chat message -----------------------------------------------
 
 // CONNECTION reads the commands of one WebSocket. ACCOUNTS and HASHER register
 // users and log them in.
@@ -14,60 +15,62 @@
 // ROUTER finds the leader of a shard.
 #include "actors/messages/interfaces/router.hpp"
 
-// SHARD owns the shard's conversations and users there.
+// SHARD manages the shard's conversation and presence actors on the leader.
 #include "actors/messages/interfaces/shard.hpp"
 
 // READER reads from disk.
 #include "actors/messages/interfaces/reader.hpp"
 
-// OUTBOX WORKER carries work between shards.
+// OUTBOX WORKER performs cross-shard work from the transactional outbox.
 #include "actors/messages/interfaces/outbox.hpp"
 
-// LINK carries messages to one other node. GATE, DIALER and LINK KEEPER make
-// the links.
+// LINK carries messages to one peer node. GATE accepts cluster links, DIALER
+// opens them, and LINK MANAGER keeps one for each peer.
 #include "actors/messages/interfaces/link.hpp"
 
-// CONVERSATION puts its messages in order. SEQUENCER gives them their ids.
+// CONVERSATION orders a conversation's messages. SEQUENCER allocates their ids.
 #include "actors/messages/interfaces/conversation.hpp"
 
 // REPLICA is a shard's Raft server. LOG WRITER and APPLIER write to disk, and
-// DISK GUARD watches it. SNAPSHOT SOURCE and SNAPSHOT FETCH copy a shard.
+// DISK GUARD monitors the disk. SNAPSHOT SOURCE and SNAPSHOT FETCH transfer
+// snapshots between nodes.
 #include "actors/messages/interfaces/replica.hpp"
 
 // RELAY passes each event to the connections of one I/O thread.
 #include "actors/messages/interfaces/relay.hpp"
 
-// BROKER sends it to the other nodes that have sessions for it.
+// BROKER forwards each event to the other nodes that have subscribers for it.
 #include "actors/messages/interfaces/broker.hpp"
 
 // -- the other actors ---------------------------------------------------------
 
-// PRESENCE knows the status and the sessions of one user.
+// PRESENCE tracks one user's status and connections.
 #include "actors/messages/interfaces/presence.hpp"
 
-// TRANSFERS moves the bytes of uploads and downloads. FILE WORKERS block for
-// it.
+// TRANSFERS handles uploads and downloads. FILE WORKERS do its blocking I/O.
 #include "actors/messages/interfaces/transfers.hpp"
 
-// PUSHER notifies users who are away. WEBHOOKS sends events to back ends.
+// PUSHER sends push notifications. WEBHOOKS sends events to backends.
 #include "actors/messages/interfaces/push.hpp"
 
-// The checker asks a webhook whether a message may be stored.
+// CHECKER calls a moderation webhook before a message is stored.
 #include "actors/messages/interfaces/checker.hpp"
 
-// PREVIEWER fetches the cards of links.
+// PREVIEWER fetches link previews.
 #include "actors/messages/interfaces/previewer.hpp"
 
-// CONTROLLER admits nodes and plans where replicas go. REBALANCER moves them.
-// BACKUP copies the cluster, which it reads from each BACKUP SOURCE.
+// CONTROLLER admits nodes and plans replica placement. REBALANCER moves
+// replicas. BACKUP backs up the cluster by reading from each node's BACKUP
+// SOURCE.
 #include "actors/messages/interfaces/control.hpp"
 
-// MAINTENANCE does the background work of shards. PURGER takes removed text out
-// of the files, and PURGE COORDINATOR does so on all nodes for an operator.
+// MAINTENANCE runs background jobs. PURGER removes deleted text from a node's
+// disk. PURGE COORDINATOR runs a cluster-wide purge for an operator.
 #include "actors/messages/interfaces/maintenance.hpp"
 
-// These declare their messages in their own headers:
-// - STORE KEEPER checks and moves the file store (files/store_monitor.hpp).
+// These actors declare their interfaces in their own headers:
+// - STORE MONITOR checks and migrates the file store (files/store_monitor.hpp).
 // - INDEXER adds messages to the search index (search/indexer.hpp).
-// - SUPERVISOR (supervisor.hpp), EVENT WRITER (event_writer.hpp) and HORIZON
-//   KEEPER (sequencer/sequencer.hpp).
+// - SUPERVISOR (runtime/supervisor.hpp).
+// - EVENT WRITER (services/event_writer.hpp).
+// - HIGH-WATER MARK WRITER (sequencer/sequencer.hpp).

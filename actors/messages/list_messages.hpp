@@ -1,5 +1,5 @@
-// Lists whose rows are spread over all shards. They are read a page at a time.
-// These messages go to other nodes, so the rule of support/codec.hpp holds.
+// Paginated queries across all shards. They are sent to other nodes, so the
+// compatibility rules in support/codec.hpp apply.
 #pragma once
 
 #include "model/frames/frame.hpp"
@@ -12,9 +12,9 @@
 
 namespace caucus {
 
-// -- the lists ----------------------------------------------------------------
-// A query names its reply as `page`: a struct with exactly two fields, a vector
-// of rows and the string `next`. Its loader is in
+// -- queries ------------------------------------------------------------------
+// Each query declares its response type as `page`: a struct with exactly two
+// fields, a vector of rows and the cursor `next`. The row loaders are in
 // actors/reading/lists/loaders.hpp.
 
 /// All users, by id.
@@ -28,7 +28,7 @@ struct all_users_query {
     added_field{&all_users_query::with_second_factor, 4}};
 };
 
-/// Users whose id or name matches, also disabled ones and services.
+/// Users whose id or name matches, including disabled and service accounts.
 struct matching_users_query {
   static constexpr unsigned wire_id = 1;
   using page = frame::user_page;
@@ -40,14 +40,15 @@ struct matching_users_query {
     added_field{&matching_users_query::with_second_factor, 4}};
 };
 
-/// People whose id or name matches.
+/// Directory search: human users whose id or name matches.
 struct people_query {
   static constexpr unsigned wire_id = 2;
   using page = frame::search_page;
 
   std::string text{};
-  std::optional<std::vector<user_id>> among{}; // sorted; absent: everybody
-  bool with_restricted = false;                // `among` always includes them
+  std::optional<std::vector<user_id>> among{}; // optional filter, sorted
+  // Include restricted users. Those listed in `among` are always included.
+  bool with_restricted = false;
   bool with_disabled = false;
 };
 
@@ -66,7 +67,7 @@ struct groups_query {
 
   std::string text{};
   bool with_closed = false;
-  bool with_direct = false; // every conversation, by id
+  bool with_direct = false; // list all conversations, ordered by id
 };
 
 /// Invite links, by code. Each of the first three fields narrows the list.
@@ -74,24 +75,27 @@ struct invites_query {
   static constexpr unsigned wire_id = 5;
   using page = frame::invite_page;
 
-  std::string code{}; // or only its id; never together with the next two
-  user_id creator{};  // ignored if `viewer` is an admin of `conv`
+  // The invite code, or only its id. Never combined with `creator` or `conv`.
+  std::string code{};
+  user_id creator{}; // ignored if `viewer` is an admin of `conv`
   conv_id conv{};
-  user_id viewer{}; // rows have this user's membership and reservation
+  // Each row shows whether this user is a member or has reserved the invite.
+  user_id viewer{};
   unix_ms now_ms = 0;
 };
 
-/// Incoming hooks, by id: those of `conv`, or the one with this `token`.
+/// Incoming webhooks, ordered by id and selected by `conv` or by `token`.
 struct hooks_query {
   static constexpr unsigned wire_id = 19;
   using page = frame::hook_page;
 
   conv_id conv{};
-  user_id viewer{}; // only this creator's rows have their tokens
+  // Tokens are included only for webhooks that this user created.
+  user_id viewer{};
   std::string token{};
 };
 
-/// The people who are kept out of `conv` at this time, by id.
+/// The users who are banned from `conv` at `now_ms`, ordered by id.
 struct bans_query {
   static constexpr unsigned wire_id = 43;
   static constexpr version_number added_in = 3;
@@ -101,17 +105,16 @@ struct bans_query {
   unix_ms now_ms = 0;
 };
 
-/// Open reports, by conversation and message.
+/// Open moderation reports, ordered by conversation and message.
 struct reports_query {
   static constexpr unsigned wire_id = 6;
   using page = frame::report_page;
 
-  conv_id conv{}; // not empty: only the reports of the message `seq` in it
+  conv_id conv{}; // if set, only reports about its message `seq`
   message_seq seq{};
 };
 
-/// Messages that match, the newest first. storage/search/finder.hpp reads these
-/// rows.
+/// Message search, newest first. Executed by storage/search/finder.hpp.
 struct messages_query {
   static constexpr unsigned wire_id = 11;
   using page = frame::match_page; // also has `incomplete`
@@ -119,7 +122,7 @@ struct messages_query {
   std::string text{};
   frame::search_filter filter{};
   user_id viewer{};
-  std::vector<conv_id> convs{}; // those without `viewer` are skipped
+  std::vector<conv_id> convs{}; // skipped unless `viewer` is a member
 };
 
 /// Messages that mention `viewer`, the newest first.
@@ -129,10 +132,11 @@ struct mentions_query {
   using page = frame::mention_page;
 
   user_id viewer{};
-  std::vector<conv_id> convs{}; // those without `viewer` are skipped
+  std::vector<conv_id> convs{}; // skipped unless `viewer` is a member
 };
 
-/// These files by id, without unknown and released ones.
+/// The given files, ordered by id. Omits unknown files and files released for
+/// deletion.
 struct files_query {
   static constexpr unsigned wire_id = 8;
   using page = frame::file_page;
@@ -141,7 +145,7 @@ struct files_query {
   user_id viewer{};           // only for `readable_as`
 };
 
-/// The files that count for a user's quota. The rows have only their ids.
+/// The files that count towards a user's quota. Rows contain only the file id.
 struct charged_files_query {
   static constexpr unsigned wire_id = 9;
   static constexpr version_number added_in = 3;
@@ -157,21 +161,22 @@ using list_query = large_variant<type_list<
 
 // -- reading a page -----------------------------------------------------------
 
-/// The router answers the query's `page`. A reader answers a `list_part`.
+/// Reads one page. The router returns the query's `page` type, merged from the
+/// `list_part` that each node's reader returns.
 struct read_list {
   list_query query{};
-  std::string after{};            // the `next` of the page before
+  std::string after{};            // the previous page's `next`
   std::uint32_t limit = 0;        // 0: limits::list_page_max
-  std::vector<shard_id> shards{}; // empty: all that may have rows
-  user_id user{};                 // whose turn it is at a reader
+  std::vector<shard_id> shards{}; // empty: all relevant shards
+  user_id user{};                 // the caller, for fair scheduling
   cancel_token by{};
 };
 
-/// The first rows of one node's shards.
+/// One node's contribution to a page: the first matching rows in its shards.
 struct list_part {
   frame::reply_content page{};          // without `next`
-  std::vector<std::string> positions{}; // of the rows, ascending
-  /// The last position that the node looked at. Empty: it got to the end.
+  std::vector<std::string> positions{}; // sort key of each row, ascending
+  /// The last position that the node scanned. Empty if it reached the end.
   std::string stopped_at{};
   reading work{};
 };

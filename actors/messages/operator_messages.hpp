@@ -1,5 +1,5 @@
-// What operators ask of the actors, and their answers. Needs no CAF, so that
-// the description of the API can be made without a build.
+// Admin requests and their responses. This header does not depend on CAF, so
+// that the API description can be generated without a full build.
 #pragma once
 
 #include "cluster/health/node_problem.hpp"
@@ -9,36 +9,38 @@
 
 namespace caucus {
 
-/// The oldest long job of a shard, or other background work of its leader.
+/// Progress of a shard's oldest long-running job, or of other background work
+/// on its leader.
 struct job_brief {
   shard_id shard;
   std::string kind;
   std::uint64_t done = 0;
   std::uint64_t total = 0;   // 0: unknown
-  std::uint64_t waiting = 0; // jobs behind it
+  std::uint64_t waiting = 0; // jobs queued behind this one
 };
 
-/// Any controller takes this; the leading one answers. errc::node_not_found,
-/// errc::conflict and the errors of keys: with a text for people.
-/// errc::unavailable: no controller leads, or another operation is under way,
-/// and nothing was done.
+/// An admin request. Any controller accepts it and forwards it to the leading
+/// controller. errc::node_not_found, errc::conflict and API key errors carry a
+/// human-readable message. errc::unavailable means that nothing was done,
+/// because there is no leader or another operation is in flight.
 struct admin_call {
   admin_op op = admin_op::list;
-  node_id node; // not for `list`
+  node_id node; // unused by `list`
   /// Came from another controller: do not pass it on again.
   bool forwarded = false;
   service_key key{}; // `remove_key` and `retire_key` need only its name
-  /// For each `change_` of a setting: the value that the setting must
-  /// have, and its new one.
+  /// The `change_*` operations are a compare-and-swap. These are the setting's
+  /// expected value and its new value.
   std::string setting_before{};
   std::string setting_after{};
 };
 
-/// What only one node may know, and the status of every node must show.
+/// Node-local findings that the cluster status must show on every node.
 struct node_notices {
   static constexpr version_number added_in = 3;
 
-  std::string other_cluster{};  // where it has met one of the same name
+  // The address at which the node found another cluster with the same name.
+  std::string other_cluster{};
   std::string backup_problem{}; // see `backup_status`
   unix_ms last_backup_ms = 0;
   std::vector<node_problem> problems{};
@@ -55,13 +57,13 @@ struct admin_node {
   std::uint32_t connections = 0;
   std::uint16_t leaders = 0;
   std::uint16_t replicas = 0;
-  std::uint16_t placed = 0; // groups that the map places on this node
-  /// Committed entries that its replicas have not applied yet, in total.
+  std::uint16_t placed = 0; // Raft groups assigned to this node
+  /// Total of committed entries that the node's replicas have not yet applied.
   std::uint64_t lag = 0;
-  std::uint16_t purging = 0; // shards that it has yet to purge
-  program_format program{};  // 0: it has not reported
+  std::uint16_t purging = 0; // number of shards still to be purged
+  program_format program{};  // zero until the node has reported
   std::optional<store_report> files{};
-  /// As in its report.
+  /// Copied from the node's latest `node_report`.
   std::optional<setting_rows> options{};
   std::optional<node_notices> notices{};
 
@@ -74,7 +76,8 @@ struct admin_answer {
   std::uint64_t version = 0;
   node_id controller; // the node of the leading controller
   std::vector<admin_node> nodes;
-  std::uint16_t unsettled = 0; // groups whose replicas do not match the map yet
+  // Number of Raft groups whose replicas do not match the cluster map yet.
+  std::uint16_t unsettled = 0;
   std::vector<service_key> keys{};
   std::vector<job_brief> jobs{}; // by shard, as their leaders see them
   cluster_format format{};
@@ -85,25 +88,27 @@ struct admin_answer {
     added_field{&admin_answer::settings, 3}};
 };
 
-/// From an operator to the backup actor of any node. Never crosses a link.
+/// Asks the local backup actor for a manual backup. Never sent to another node.
 struct back_up {
   std::string dir; // an absolute path; empty: the node's `--backup-to`
 };
 
 struct backup_report {
-  std::string to{}; // the folder or bucket
+  std::string to{}; // the directory or bucket
   std::string name{};
   bool is_complete = false;
   std::uint64_t sent_bytes = 0;
-  std::string problem{}; // for people: what it lacks, or why pruning has failed
+  // Human-readable: what the backup is missing, or why pruning failed.
+  std::string problem{};
 };
 
-/// From an operator to the purge coordinator of any node. Never crosses a link.
+/// Asks the local purge coordinator for a cluster-wide purge. Never sent to
+/// another node.
 struct purge_now {};
 
 enum class purge_outcome : std::uint8_t {
   done,
-  away, // cannot be reached; it purges when it returns
+  away, // the node is unreachable, and purges when it returns
   working,
   failed,
   last = failed,
@@ -114,11 +119,11 @@ to_string(purge_outcome outcome) noexcept {
   return name_in({"done", "away", "working", "failed"}, outcome);
 }
 
-/// One node's part of an operator's purge.
+/// The outcome of a manual purge on one node.
 struct node_purge {
   node_id node;
   purge_outcome outcome = purge_outcome::done;
-  std::string problem{}; // why it has `failed`, for people
+  std::string problem{}; // error message if `outcome` is `failed`
 };
 
 struct purge_report {
@@ -129,14 +134,15 @@ struct purge_report {
 
 struct traced_account {
   user_id user;
-  key_grants grants; // only those of the key
+  key_grants grants; // only grants made with the traced API key
 };
 
-/// One page of what a key has made. Only the first has webhooks.
+/// One page of the webhooks and account access created with an API key. Only
+/// the first page lists webhooks.
 struct key_trace {
   std::vector<webhook> webhooks{};
   std::vector<traced_account> accounts{};
-  std::string next{}; // empty: the end
+  std::string next{}; // empty on the last page
 };
 
 } // namespace caucus

@@ -12,12 +12,14 @@
 #include <type_traits>
 #include <utility>
 
-// Our messages cross links with the bytes of support/codec.hpp. A new one needs
-// a line in wire_ids.hpp, one in link_actor, and a case in link_target.cpp.
+// Messages between nodes are encoded with support/codec.hpp. A new message
+// needs an id in wire_ids.hpp, a signature in link_actor, and a case in
+// link_target.cpp.
 
 namespace caucus {
 
-/// A message of ours. CAF itself writes actor handles and error codes.
+/// A Caucus message type. Excludes actor handles and error codes, which CAF
+/// serialises itself.
 template <class T>
 concept own_message = caf::type_id<T>::value >= wire_ids_begin
                       && !caf::is_actor_handle<T>::value && !std::is_enum_v<T>;
@@ -27,7 +29,7 @@ concept own_message = caf::type_id<T>::value >= wire_ids_begin
   return false;
 }
 
-/// Whether one of the handlers takes a `T`, or answers with one.
+/// Whether any of the handlers accepts or returns a `T`.
 template <class T, class Handler>
 constexpr bool handles = false;
 template <class T, class... Out, class... In>
@@ -38,8 +40,9 @@ template <class T, class... Handlers>
 constexpr bool
   handles<T, caf::typed_actor<Handlers...>> = (handles<T, Handlers> || ...);
 
-/// CAF itself writes and reads only these. They also pass between nodes that
-/// have not compared their versions yet, so unknown fields are skipped.
+/// Handshake and link protocol messages, the only types that CAF's remoting
+/// carries directly. They can be sent before the nodes have negotiated a
+/// version, so the decoder skips unknown fields.
 template <class T>
 constexpr bool is_carried_by_caf
   = (handles<T, link_peer_actor>) || (handles<T, gate_actor>);
@@ -66,7 +69,7 @@ bool load_for_caf(caf::binary_deserializer& source, void* message) {
 
 namespace {
 
-/// Converts the messages of one wire id. Null: no message has this id.
+/// The encoder and decoder for one wire id. Both are null for an unused id.
 struct wire_codec {
   version_number (*encode)(const caf::message&, std::string&) = nullptr;
   std::optional<caf::message> (*decode)(std::string_view) = nullptr;
@@ -77,14 +80,16 @@ version_number encode_as(const caf::message& message, std::string& out) {
   const auto& content = message.get_as<T>(0);
   encoder to{out};
   to.put_last(content);
-  if constexpr (std::is_same_v<T, frame::reply>) // not part of the variant
+  // `units` is not part of the reply variant, so it is encoded separately.
+  if constexpr (std::is_same_v<T, frame::reply>)
     to.put(content.units);
   return is_carried_by_caf<T> ? first_version : to.version();
 }
 
 template <class T>
 std::optional<caf::message> decode_as(std::string_view bytes) {
-  // In place: GCC 12 takes an optional in a local T for uninitialized.
+  // Decode in place: with a local T, GCC 12 wrongly warns that an optional
+  // member is uninitialised.
   auto message = caf::make_message(T{});
   auto& content = message.template get_mutable_as<T>(0);
   decoder from{bytes, !is_carried_by_caf<T>};
@@ -158,7 +163,7 @@ constexpr std::size_t wire_id_bytes = sizeof(caf::type_id_t);
 
 } // namespace
 
-// An answer without a value has no bytes.
+// A void response is encoded as zero bytes.
 std::optional<version_number> encode_link_message(const caf::message& message,
                                                   std::string& out) {
   if (message.empty())
@@ -196,10 +201,12 @@ bool from_integer(std::uint8_t value, errc& code) {
 errc to_errc(const caf::error& why) noexcept {
   if (!why)
     return errc::none;
-  if (why.category() == caf::type_id_v<errc>) // a newer node knows more codes
+  // A newer node may send an error code that this binary does not have.
+  if (why.category() == caf::type_id_v<errc>)
     return why.code() <= errc_max ? static_cast<errc>(why.code())
                                   : errc::internal;
-  // An actor that died with a promise may have done the work: outcome unknown.
+  // An actor that died before responding may still have done the work, so a
+  // broken promise also means that the outcome is unknown.
   if (why == caf::sec::request_timeout || why == caf::sec::broken_promise)
     return errc::timeout;
   if (why == caf::sec::request_receiver_down)

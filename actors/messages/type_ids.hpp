@@ -20,19 +20,22 @@ bool inspect(Inspector& f, errc& x) {
   return caf::default_enum_inspect(f, x);
 }
 
-/// The error's `errc`: our own codes as they are; a dead or silent receiver
-/// becomes `unavailable` or `timeout`, everything else `internal`.
+/// Converts a CAF error to an `errc`. Caucus codes are unchanged. A dead
+/// receiver becomes `unavailable`, a missing response `timeout`, and anything
+/// else `internal`.
 [[nodiscard]] errc to_errc(const caf::error& why) noexcept;
 
-/// The text that was given to `caf::make_error(errc, text)`; else empty.
+/// Returns the text passed to `caf::make_error(errc, text)`, or an empty
+/// string.
 [[nodiscard]] std::string text_of(const caf::error& why);
 
-/// Appends a message that crosses links to `out`. Returns the cluster version
-/// that it needs, or nothing if it is no such message.
+/// Encodes a message for a cluster link and appends it to `out`. Returns the
+/// cluster version that it requires, or nullopt if its type has no wire id.
 [[nodiscard]] std::optional<version_number>
 encode_link_message(const caf::message& message, std::string& out);
 
-/// Empty if this program does not know all of the message.
+/// Returns nullopt if this binary does not understand every part of the
+/// message.
 [[nodiscard]] std::optional<caf::message>
 decode_link_message(std::string_view bytes);
 

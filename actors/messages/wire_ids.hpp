@@ -1,5 +1,5 @@
-// The ids of the types that cross links. Other nodes may run another version,
-// so an id never changes, and is never used again for another type.
+// Type ids of the messages sent between nodes. Peers may run another version,
+// so never change or reuse an id.
 #pragma once
 
 #include "actors/messages/interfaces/link.hpp"
@@ -14,8 +14,8 @@ static_assert(wire_ids_begin >= caf::first_custom_type_id);
 
 } // namespace caucus
 
-/// Like CAF_ADD_TYPE_ID, but the id is not the position in a list. An id or a
-/// type that is there twice does not compile.
+/// Like CAF_ADD_TYPE_ID, but with an explicit id. A duplicate id or type is a
+/// compile error.
 #define CAUCUS_WIRE_ID(id, ...)                                                \
   static_assert(caucus::wire_ids_begin <= id && id < caucus::wire_ids_end);    \
   template <>                                                                  \
@@ -33,7 +33,7 @@ static_assert(wire_ids_begin >= caf::first_custom_type_id);
   template <>                                                                  \
   struct caf::type_name_by_id<id> : type_name<__VA_ARGS__> {};
 
-// Between two links, and to the gate.
+// Handshake and link protocol messages.
 CAUCUS_WIRE_ID(200, caucus::errc)
 CAUCUS_WIRE_ID(201, caucus::link_peer_actor)
 CAUCUS_WIRE_ID(202, caucus::link_hello)
@@ -47,7 +47,7 @@ CAUCUS_WIRE_ID(209, caucus::link_bye)
 CAUCUS_WIRE_ID(210, caucus::link_forward)
 CAUCUS_WIRE_ID(376, caucus::cluster::greeting)
 
-// What links carry: see link_actor.
+// Payload messages; see link_actor.
 CAUCUS_WIRE_ID(211, caucus::conv_call)
 CAUCUS_WIRE_ID(212, caucus::frame::reply)
 CAUCUS_WIRE_ID(213, caucus::user_call)

@@ -1,5 +1,4 @@
-// Log entries that have left memory, read from disk for followers that lack
-// them.
+// Caches older Raft log entries, read from disk for lagging followers.
 #pragma once
 
 #include "model/limits.hpp"
@@ -15,11 +14,11 @@
 
 namespace caucus {
 
-/// Pieces of the log that were read from disk. Nobody waits for a read: `range`
-/// notes what is missing, the owner reads it, and Raft finds it when it asks
-/// again. When a follower is halfway through a piece, the next one is
-/// requested, so that it waits only once. Keeps at most
-/// `limits::follower_reads_max` pieces. Plain class.
+/// A non-blocking cache of Raft log ranges. On a miss, `range` queues a read,
+/// the owner performs it, and Raft finds the entries on its next attempt. The
+/// next range is prefetched when a follower is halfway through the current one,
+/// so the follower waits only once. Holds at most `limits::follower_reads_max`
+/// ranges.
 class catch_up_cache {
 public:
   /// One read from disk.
@@ -29,9 +28,9 @@ public:
     std::uint64_t number = 0;
   };
 
-  /// The cached entries from `from` up to `to`. If `from` is not cached,
-  /// answers nothing and requests a read. `disk_end` is the last entry that can
-  /// be found only on disk.
+  /// Returns the cached entries in [from, to]. If `from` is not cached, queues
+  /// a read and returns nothing. `disk_end` is the last index that is only on
+  /// disk.
   [[nodiscard]] std::vector<log_entry> range(log_index from, log_index to,
                                              log_index disk_end, mono_ms now) {
     auto* here = find(from);
@@ -51,8 +50,8 @@ public:
     return {begin, begin + static_cast<std::ptrdiff_t>(count)};
   }
 
-  /// The next read to carry out. Empty while a read is under way: each one must
-  /// end with `came`.
+  /// Returns the next read to perform, or nullopt while a read is in flight.
+  /// The caller must complete each read by calling `came`.
   [[nodiscard]] std::optional<job> next_read() {
     if (reading_ || wanted_.empty())
       return std::nullopt;
@@ -61,8 +60,8 @@ public:
     return reading_;
   }
 
-  /// Takes what a read returned. Ignores it if it is empty (the read failed) or
-  /// begins at another index (the entries were deleted in the meantime).
+  /// Caches the result of a read. Ignores a result that is empty (the read
+  /// failed) or starts at another index (the log was compacted meanwhile).
   void came(const job& job, std::vector<log_entry> entries, mono_ms now) {
     if (!reading_ || reading_->number != job.number)
       return;
@@ -74,15 +73,15 @@ public:
     pieces_.push_back({std::move(entries), now});
   }
 
-  /// Drops pieces that no follower has used for a while. Cheap to call often.
+  /// Evicts ranges that no follower has used recently. Cheap to call often.
   void drop_idle(mono_ms now) {
     std::erase_if(pieces_, [now](const piece& one) {
       return one.used + in_ms(limits::follower_reads_idle) <= now;
     });
   }
 
-  /// Forgets all entries, and the result of a read that is under way: its
-  /// number is never used again.
+  /// Empties the cache. The result of an in-flight read is discarded too,
+  /// because job numbers are never reused.
   void clear() {
     pieces_.clear();
     wanted_.clear();

@@ -1,4 +1,4 @@
-// Writes the log and the tables of all shards, and watches the disk.
+// Writes the Raft logs and tables of all shards, and monitors the disk.
 #include "actors/replica/disk_writers.hpp"
 
 #include "actors/messages/type_ids.hpp"

@@ -1,5 +1,5 @@
-// The actors that write the log and the tables of all shards, and the guard
-// that watches their disk. All three block, so each has a thread of its own.
+// The actors that write the Raft logs and tables of all shards, and the disk
+// guard that monitors the disk. All three block, so each has its own thread.
 #pragma once
 
 #include "actors/runtime/fatal.hpp"
@@ -15,23 +15,23 @@
 
 namespace caucus {
 
-/// Group commit: writes all jobs that wait in the mailbox in one batch, with
-/// one sync. So the slower the disk, the larger the batches.
+/// Spawns the log writer, which implements group commit: all queued jobs are
+/// written in one batch with one sync. A slower disk results in larger batches.
 ///
-/// After a failed write or sync it calls `fatal` and answers nobody any more. A
-/// failed fsync must not be repeated (Rebello et al., "Can Applications Recover
-/// from fsync Failures?", 2020).
+/// After a failed write or sync, the actor calls `fatal` and stops responding.
+/// A failed fsync must not be retried (Rebello et al., "Can Applications
+/// Recover from fsync Failures?", 2020).
 log_writer_actor spawn_log_writer(caf::actor_system& system,
                                   storage::log_store* store,
                                   std::shared_ptr<disk_stats> stats,
                                   fatal_handler fatal);
 
-/// Changes the tables: carries out the commands of committed log entries.
+/// Spawns the applier, which applies committed Raft log entries to the tables.
 ///
-/// Like the log writer, but without a sync: after a crash the log is replayed.
-/// Jobs of one shard that wait together become one request, so that the store
-/// sees each shard once per batch. If a write fails or an entry cannot be read,
-/// the process ends, because replicas must not diverge.
+/// It batches like the log writer but does not sync, because the log is
+/// replayed after a crash. Queued jobs for the same shard are merged, so each
+/// shard appears once per batch. A failed write or an undecodable entry
+/// terminates the process, because replicas must not diverge.
 applier_actor spawn_applier(caf::actor_system& system,
                             storage::state_writer* store,
                             std::shared_ptr<disk_stats> stats,
@@ -39,16 +39,16 @@ applier_actor spawn_applier(caf::actor_system& system,
 
 struct disk_guard_deps {
   services_ptr services;
-  /// The statistics of all threads whose writes a send waits for.
+  /// Statistics of every disk thread on the critical path of sending a message.
   std::vector<std::shared_ptr<const disk_stats>> writers;
-  /// Bytes that the node can still write. Empty: unknown.
+  /// Returns the free disk space in bytes, or nullopt if it is unknown.
   std::function<std::optional<std::uint64_t>()> free;
   std::uint64_t min_free = 0;
 };
 
-/// Checks every limits::disk_look_interval whether the disk is fast enough and
-/// has room. Sets node_services::room, and tells the rebalancer when the node
-/// should stop leading and when it may lead again.
+/// Checks disk latency and free space every limits::disk_look_interval. Updates
+/// node_status::room, and notifies the rebalancer when the node becomes unfit
+/// to lead or recovers.
 disk_guard_actor spawn_disk_guard(caf::actor_system& system,
                                   disk_guard_deps deps);
 

@@ -10,13 +10,13 @@
 
 namespace caucus {
 
-/// Entries on their way from the log writer to the applier, so that a message
-/// needs no read from disk. Also the last applied entries, for followers that
-/// have lost a message. Always one contiguous run. Empty after a start. With a
-/// slow applier, it may lack entries that are committed and not applied.
+/// A contiguous in-memory range of the Raft log. Holds entries until they are
+/// applied, so that the write path needs no disk read, plus recently applied
+/// entries for retransmission to followers. It is empty after startup. If the
+/// applier is slow, committed entries may be evicted before they are applied.
 class entry_window {
 public:
-  /// Adds the entry after the last one. The first one may have any index.
+  /// Appends the next consecutive entry. An empty window accepts any index.
   void append(const log_entry& entry) {
     replication::require(entries_.empty()
                            || entry.index.value()
@@ -34,8 +34,8 @@ public:
     }
   }
 
-  /// Removes entries up to `index`, inclusive, the oldest first, while
-  /// the window has more than about `keep_bytes` bytes.
+  /// Evicts the oldest entries, up to and including `index`, until the window
+  /// has shrunk to about `keep_bytes`.
   void drop_to(log_index index, std::size_t keep_bytes = 0) {
     while (!entries_.empty() && entries_.front().index <= index
            && (keep_bytes == 0 || bytes_ > keep_bytes)) {
@@ -44,19 +44,18 @@ public:
     }
   }
 
-  /// Whether the entry is here.
   [[nodiscard]] bool holds(log_index index) const noexcept {
     return !entries_.empty() && entries_.front().index <= index
            && index <= entries_.back().index;
   }
 
-  /// The lowest index here; 0: empty.
+  /// Returns the lowest cached index, or 0 if the window is empty.
   [[nodiscard]] log_index first() const noexcept {
     return entries_.empty() ? log_index{} : entries_.front().index;
   }
 
-  /// Entries [from, to] as far as they are here, at most about `bytes_max`
-  /// bytes but at least one. `from` must be here.
+  /// Returns the cached entries in [from, to], up to about `bytes_max` bytes
+  /// but at least one entry. `from` must be cached.
   [[nodiscard]] std::vector<log_entry> range(log_index from, log_index to,
                                              std::size_t bytes_max) const {
     replication::require(holds(from),

@@ -15,10 +15,11 @@
 
 namespace caucus {
 
-/// Plain class: time is an argument. `alone`: there is no other replica.
+/// Admission control for a nearly full disk. In both methods, `alone` means
+/// that the Raft group has no other replica.
 class full_disk {
 public:
-  /// Why the encoded command is refused. No error: it is accepted.
+  /// Returns an error if the encoded command must be rejected.
   [[nodiscard]] caf::error accept(disk_room room, std::string_view encoded,
                                   bool alone, mono_ms now) {
     if (room == disk_room::exhausted
@@ -28,8 +29,10 @@ public:
     return {};
   }
 
-  /// First `unavailable`: the caller retries, and a new leader may have room.
-  /// Later `overloaded`: the client is told at once.
+  /// Returns `unavailable` at first, so that the caller retries while
+  /// leadership moves to a node with free space. If no transfer happens in
+  /// time, or none is possible, returns `overloaded`, which goes straight to
+  /// the client.
   [[nodiscard]] caf::error refuse(bool alone, mono_ms now) {
     if (!refuses_since_)
       refuses_since_ = now;

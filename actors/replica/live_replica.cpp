@@ -17,9 +17,10 @@ using std::chrono::milliseconds;
 
 namespace {
 
-/// Clients take a reaction or a vote back with a `cid`, for which a full disk
-/// has no room. It only keeps a late retry from undoing a newer one, and a full
-/// disk takes no new ones.
+/// Strips the idempotency key (`cid`) from a command that removes a reaction or
+/// a vote, so that the command needs no space on a full disk. The key only
+/// stops a late retry from removing a newer reaction or vote, and a full disk
+/// accepts no new ones.
 shared_bytes drop_retry_cid(const shared_bytes& encoded) {
   auto command = decode_command(*encoded);
   if (!command)
@@ -78,9 +79,9 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
   return answer;
 }
 
-/// Followers write whatever the leader sends, because an entry that they
-/// refused would hold up all deletions behind it. So the leader must keep the
-/// reserve of the majority that it needs.
+/// Returns `low` unless a quorum has enough free space. The leader must enforce
+/// this for the whole Raft group. Followers cannot reject individual entries,
+/// because that would also block all later deletions.
 disk_room live_replica::room_of_raft_group() const {
   const auto own = services_->status.room.load(std::memory_order_relaxed);
   const auto low = services_->status.low_disks.get();
@@ -133,9 +134,10 @@ bool live_replica::alone() const {
   return who.size() == 1 && who.front().voter && who.front().id == id_;
 }
 
-/// Whether this follower pauses because the disk is full: the last space is for
-/// data that is in memory already. A paused follower can go on later, but a
-/// failed write would end the node. On a quarantined node, it pauses for good.
+/// Whether this follower has stopped taking part in Raft. On a full disk it
+/// pauses to leave the remaining space for data already in memory: a paused
+/// follower can resume, but a failed write terminates the node. On a
+/// quarantined node the pause is permanent.
 bool live_replica::is_paused() const {
   return !leads_
          && (services_->status.room == disk_room::exhausted
@@ -151,7 +153,7 @@ void live_replica::receive(const raft_mail& message) {
     carry_out(raft_.receive(message.from, message.bytes, mono_now(self_)));
 }
 
-// -- what the Raft server asks for --------------------------------------------
+// -- Raft engine output -------------------------------------------------------
 
 void live_replica::carry_out(replication::output output) {
   if (output.is_contradicted)
@@ -172,7 +174,8 @@ void live_replica::carry_out(replication::output output) {
   }
   if (tables_.committed(output.commit)) {
     apply_committed();
-    // Nothing slows a follower's log down to the speed of its applier.
+    // A follower's applier exerts no backpressure on replication, so cap the
+    // unapplied entries held in memory.
     if (!leads_)
       window_.drop_to(tables_.commit(), limits::unapplied_bytes_max);
   }
@@ -214,7 +217,7 @@ void live_replica::announce(bool applied_all) {
   tell_outbox_workers(message);
 }
 
-/// Tells the two actors that handle the outbox of each shard that is led here.
+/// Notifies the two actors that consume a leader's outbox.
 template <class Message>
 void live_replica::tell_outbox_workers(const Message& message) {
   self_->send(services_->actors.outbox_worker, message);
@@ -228,7 +231,7 @@ void live_replica::announce_if_ready() {
   announce(true);
 }
 
-// -- time ---------------------------------------------------------------------
+// -- timers -------------------------------------------------------------------
 
 void live_replica::tick() {
   const auto now = mono_now(self_);
@@ -246,8 +249,8 @@ void live_replica::tick() {
   arm_timer();
 }
 
-/// The kernel closes the links of a killed process at once, so this comes long
-/// before an election timeout.
+/// Suspects the leader as soon as its connection closes. The kernel closes a
+/// killed process's sockets immediately, long before an election timeout.
 void live_replica::on_link_closed(node_id peer) {
   if (node_of(raft_.leader()) != peer)
     return;
@@ -271,7 +274,7 @@ void live_replica::arm_timer() {
   self_->delayed_send(self_, wait, caf::tick_atom_v);
 }
 
-// -- to the log writer, and to other replicas ---------------------------------
+// -- log writes and outgoing Raft messages ------------------------------------
 
 void live_replica::write_log(const replication::output& output) {
   if (!output.state && !output.truncate_from && output.entries.empty())
@@ -280,7 +283,7 @@ void live_replica::write_log(const replication::output& output) {
     window_.truncate_from(*output.truncate_from);
     retention_.truncated(*output.truncate_from);
     cache_.clear();
-    for (auto& older : writes_) // their last entry may be gone now
+    for (auto& older : writes_) // their last entry may be truncated
       older.end.reset();
   }
   for (const auto& entry : output.entries) {
@@ -340,7 +343,8 @@ std::vector<log_entry> live_replica::entries_for_followers(log_index from,
                                                            log_index to) {
   if (window_.holds(from))
     return window_.range(from, to, limits::log_read_bytes_max);
-  // Entries outside the window are on disk: committed, or found at the start.
+  // Entries before the in-memory window are on disk: they are either committed
+  // or were loaded at startup.
   const auto memory = window_.first();
   const auto disk_end
     = memory.value() == 0 ? raft_.last_index() : log_index{memory.value() - 1};
@@ -366,9 +370,7 @@ void live_replica::read_for_followers() {
           [came](const caf::error&) { came({}); });
 }
 
-// -- committed entries --------------------------------------------------------
-// The replica gives them to the applier, and sends the results to the
-// proposers.
+// -- applying committed entries -----------------------------------------------
 
 void live_replica::apply_committed() {
   while (tables_.entry_due() && !stopped_) {
@@ -388,7 +390,7 @@ void live_replica::apply(std::vector<log_entry> entries) {
 }
 
 void live_replica::read_from_disk(log_index from) {
-  // One piece at a time, so that a long log does not fill the memory.
+  // Read one chunk at a time, so that replaying a long log uses bounded memory.
   if (reading_ || !tables_.idle())
     return;
   reading_ = true;
@@ -445,13 +447,14 @@ void live_replica::applied(entries_applied& done) {
   flush_batch();
 }
 
-/// Allows reads of the applied entries, before anybody hears their results.
+/// Makes applied entries readable. Call before sending their results.
 void live_replica::open_reads() {
   if (met_leader_ && !stopped_)
     services_->status.reads.applied(shard_, tables_.applied());
 }
 
-/// Moves the results to their proposers, because they contain whole messages.
+/// Responds to the proposers of an applied entry. Results are moved, not
+/// copied, because they contain whole chat messages.
 void live_replica::finish(storage::applied_entry& entry) {
   const auto flight = tables_.finish(entry.index);
   open_reads();
@@ -471,8 +474,8 @@ void live_replica::finish(storage::applied_entry& entry) {
     end_change(errc::none);
 }
 
-// -- who is in the group, who leads it ----------------------------------------
-// The rebalancer decides on the changes, and raft_peer refuses unsafe ones.
+// -- membership changes and leadership transfer -------------------------------
+// The rebalancer chooses the changes, and raft_peer rejects unsafe ones.
 
 replica_status live_replica::status() const {
   replica_status out;
@@ -482,7 +485,7 @@ replica_status live_replica::status() const {
   out.term = raft_.current_term();
   out.leader = raft_.leader();
   out.last = raft_.last_index();
-  // After a start, the engine has yet to learn which entries are committed.
+  // After a restart, the engine's commit index lags behind the applied index.
   out.commit = std::max(raft_.commit_index(), tables_.applied());
   out.applied = tables_.applied();
   out.serves = leads_ && ready_;
@@ -499,16 +502,16 @@ caf::result<void> live_replica::change(const change_members& request) {
     return caf::make_error(errc::bad_request);
   auto bytes = replication::encode_configuration(*wanted);
   if (bytes == raft_.configuration().bytes)
-    return caf::unit; // an earlier request has done it
+    return caf::unit; // an earlier request already made this change
   auto answer = self_->make_response_promise<void>();
   change_ = {answer, std::make_shared<const std::string>(std::move(bytes)), {}};
   submit_change();
   return answer;
 }
 
-/// Guard G7: a change needs a committed entry of the leader's own term first.
-/// If there is none, submits a barrier, and is called again when that is
-/// applied.
+/// A leader must commit an entry in its own term before it changes the
+/// membership (G7 in docs/internals/raft_engine.md). If it has not, this
+/// submits a barrier entry, and is called again once the barrier is applied.
 void live_replica::submit_change() {
   const bool fenced = tables_.applied_term() == term_;
   const auto payload
@@ -539,7 +542,8 @@ caf::result<void> live_replica::transfer(const transfer_leader& request) {
   if (!leads_ || request.to == id_
       || std::ranges::none_of(raft_.members(), voter))
     return caf::make_error(errc::unavailable);
-  // The shard refuses commands during a transfer, so it must be a short one.
+  // The shard rejects commands during a leadership transfer, so require a
+  // target that is nearly caught up.
   const auto has = raft_.match_index(request.to).value();
   if (has + limits::raft_promotion_lag_max < raft_.last_index().value())
     return caf::make_error(errc::unavailable);
@@ -555,10 +559,11 @@ bool live_replica::may_close() const {
   if (services_->status.rollback.is_quarantined())
     return false;
   if (tables_.fetching() || tables_.replaced())
-    return false; // its staged tables would be left behind
+    return false; // the staged snapshot would be leaked
   const auto self = [this](const auto& one) { return one.id == id_; };
   const bool member = std::ranges::any_of(raft_.members(), self);
-  // A leader that has this replica as a member keeps sending heartbeats to it.
+  // A removed replica may never receive its removal. Having no leader is taken
+  // as evidence, because a leader keeps sending heartbeats to all members.
   return !member || (!leads_ && raft_.leader().value() == 0);
 }
 
@@ -568,7 +573,7 @@ void live_replica::consider_snapshot() {
   if (!tables_.may_take()
       || !retention_.due(tables_.applied(), tables_.snapshot()))
     return;
-  // While another replica fetches our tables, keep the log that follows them.
+  // While another replica downloads a snapshot, keep the log entries after it.
   if (snapshots_.held(shard_))
     return;
   take_snapshot();
@@ -592,24 +597,26 @@ void live_replica::snapshot_written(const snapshot_meta& meta) {
   carry_out(raft_.snapshot_taken(meta, trailing, now));
   if (meta.index.value() <= trailing)
     return;
-  // Not earlier: Raft could ask for these entries until `snapshot_taken`.
+  // Compact only now: Raft could request these entries until `snapshot_taken`.
   submit_write({.compact_to = log_index{meta.index.value() - trailing}});
 }
 
-/// Takes one step towards the cut, or none: the purger asks again. Entries go
-/// only when a snapshot on disk covers them, as always.
+/// Takes at most one step towards compacting the log for a purge; the purger
+/// retries until it is done. Entries are deleted only once a durable snapshot
+/// covers them.
 void live_replica::cut(const cut_log& request) {
   if (stopped_)
     return;
   const auto through = request.through;
-  // The last entry stays in the log, and a quiet shard gets no later one.
+  // The last entry cannot be compacted, and an idle shard may never write
+  // another, so append an empty entry.
   if (leads_ && through == raft_.last_index()
       && services_->status.room != disk_room::exhausted)
     return carry_out(raft_.submit(entry_kind::barrier,
                                   std::make_shared<const std::string>(),
                                   mono_now(self_)));
-  // After a start, Raft has yet to learn that the applied entries are
-  // committed.
+  // The commit index check matters after a restart, when Raft's commit index
+  // lags behind the applied index.
   if (!tables_.may_take() || through < raft_.first_index()
       || through >= tables_.applied()
       || raft_.commit_index() < tables_.applied()
@@ -621,7 +628,7 @@ void live_replica::cut(const cut_log& request) {
   submit_write({.compact_to = through});
 }
 
-/// Whether a cut now would cost another replica a whole copy of the tables.
+/// Whether compacting now would force another replica to fetch a full snapshot.
 bool live_replica::is_needed_by_others(log_index through) {
   if (snapshots_.held(shard_).value_or(through) < through)
     return true;
@@ -636,8 +643,8 @@ bool live_replica::is_needed_by_others(log_index through) {
          && std::ranges::any_of(raft_.members(), lacks_entries);
 }
 
-/// The leader repeats an offer until it is taken, so an offer that cannot be
-/// used now is ignored.
+/// Handles a snapshot offer. An offer that cannot be used now is ignored,
+/// because the leader repeats it until it is accepted.
 void live_replica::consider_offer(const raft_mail& message,
                                   const snapshot_meta& offered) {
   if (raft_.has(offered.index, offered.term) || tables_.has_fetched(offered))
@@ -654,7 +661,8 @@ void live_replica::consider_offer(const raft_mail& message,
         if (!here)
           return;
         here->tables_.fetched(offered);
-        // If this offer is too old by now, the next one finds the tables here.
+        // If this offer is stale by now, a repeated offer reuses the staged
+        // data.
         here->receive(message);
       },
       [weak = weak_from_this()](const caf::error& why) {
@@ -670,7 +678,7 @@ void live_replica::consider_offer(const raft_mail& message,
       });
 }
 
-/// Replaces the tables once the applier has no entry left for the old ones.
+/// Installs the snapshot once the applier has finished with the old tables.
 void live_replica::install_when_idle() {
   const auto* meta = tables_.install();
   if (meta == nullptr)

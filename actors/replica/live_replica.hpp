@@ -1,4 +1,4 @@
-// One shard's replica on this node, from its creation to its end.
+// A running Raft replica of one shard.
 #pragma once
 
 #include "actors/replica/catch_up_cache.hpp"
@@ -20,22 +20,24 @@
 
 namespace caucus {
 
-/// Passes messages between the proposers, the Raft server, the log writer, the
-/// applier and the replicas on other nodes. raft_peer, proposal_batch,
-/// table_progress, log_retention and catch_up_cache make all decisions. The
-/// replica actor owns this object; answers that may come later hold a weak
-/// pointer to it.
+/// Connects proposers, the Raft engine, the log writer, the applier and remote
+/// replicas. The decision logic is in raft_peer, proposal_batch,
+/// table_progress, log_retention and catch_up_cache. The replica actor owns
+/// this object, and asynchronous callbacks hold weak pointers to it.
 ///
-/// A proposal is answered after its entry is on disk on a majority and applied
-/// here. One proposer gets its answers in the order of its proposals. Errors:
-/// `unavailable` or `overloaded`: nothing was done (this node does not lead,
-/// limits::shard_pending_max is reached, or the disk is full); `timeout`:
-/// leadership was lost, so the outcome is unknown. A slow disk delays the
-/// answer without limit, so that the proposer learns the outcome. If apply
-/// rejects a command, the answer is a value that says so, not an error.
+/// A proposal gets its response once it is durable on a quorum and applied
+/// locally. Each proposer receives responses in proposal order. Errors:
+/// - `unavailable` or `overloaded`: the command had no effect, because this
+///   node is not the leader, limits::shard_pending_max is reached or the disk
+///   is full.
+/// - `timeout`: leadership was lost, so the outcome is unknown.
+///
+/// A slow disk causes no timeout, so that the proposer learns the outcome. A
+/// rejection by the state machine is returned in the result, not as a CAF
+/// error.
 class live_replica : public std::enable_shared_from_this<live_replica> {
 public:
-  /// `ticket`: the number of the shard's last job at the log writer.
+  /// `ticket` is the sequence number of the shard's last log writer job.
   live_replica(replica_actor::pointer self, const replica_deps& deps,
                std::uint64_t ticket);
 
@@ -55,9 +57,9 @@ public:
 
   [[nodiscard]] replica_id id() const noexcept { return id_; }
   [[nodiscard]] log_term term() const noexcept { return raft_.current_term(); }
-  /// Whether its group can do without this replica, as far as it knows.
+  /// Whether this replica can safely be deleted, based on its local state.
   [[nodiscard]] bool may_close() const;
-  /// Stops all work. Once it is `idle`, the applier has no job of it left.
+  /// Stops all work. Wait for `idle` to be sure that the applier has finished.
   void stop();
   [[nodiscard]] bool idle() const noexcept { return tables_.idle(); }
   [[nodiscard]] std::uint64_t last_ticket() const noexcept {
@@ -78,35 +80,37 @@ private:
     std::uint64_t ticket = 0;
     std::vector<replication::outgoing_message> messages;
   };
-  /// A change of the group's members that is under way.
+  /// A Raft membership change in flight.
   struct change_in_flight {
     caf::typed_response_promise<void> whom;
     shared_bytes configuration;
-    log_index index; // 0: waits for an entry of this term (guard G7)
+    // 0 until an entry of the current term is committed; see `submit_change`.
+    log_index index;
   };
 
-  // proposals, role, time
+  // Proposals, role changes and timers.
   [[nodiscard]] bool alone() const;     // no other members
   [[nodiscard]] bool is_paused() const; // full disk, or quarantine
   [[nodiscard]] disk_room room_of_raft_group() const;
   void flush_batch(); // submits the waiting commands to Raft
   void arm_timer();
   void answer(std::vector<promise> whom, errc why);
-  void carry_out(replication::output output); // does what Raft asks for
+  // Performs the writes and sends that the Raft engine has requested.
+  void carry_out(replication::output output);
   void follow_role(const replication::output& output);
   void announce(bool applied_all);
   void announce_if_ready();
   template <class Message>
   void tell_outbox_workers(const Message& message);
 
-  // to and from the log writer, to other replicas
+  // Log writes and replication.
   void write_log(const replication::output& output);
   void submit_write(log_write write, std::function<void()> then = {});
   void release_messages();
   std::vector<log_entry> entries_for_followers(log_index from, log_index to);
   void read_for_followers();
 
-  // to and from the applier
+  // Applying committed entries.
   void apply_committed(); // gives committed entries to the applier
   void apply(std::vector<log_entry> entries);
   void read_from_disk(log_index from);
@@ -114,11 +118,11 @@ private:
   void finish(storage::applied_entry& entry);
   void open_reads(); // allows reads of the applied entries
 
-  // who is in the group, who leads it
+  // Membership changes.
   void submit_change();
   void end_change(errc how);
 
-  // taking, fetching and installing snapshots
+  // Taking, fetching and installing snapshots.
   void consider_snapshot();
   void take_snapshot();
   [[nodiscard]] bool is_needed_by_others(log_index through);
@@ -156,14 +160,14 @@ private:
   std::deque<held_messages> held_;
 
   table_progress tables_;
-  /// Whether it has known a leader. Before that, this node cannot tell how new
-  /// its tables must be for its clients.
+  /// Whether this replica has seen a leader since startup. Until then it serves
+  /// no reads, because it cannot tell how stale its tables are.
   bool met_leader_ = false;
   bool reading_ = false;
   std::uint64_t installs_ = 0; // invalidates reads from before an install
 
-  log_index cut_through_;    // the cut that a purge asked for last
-  mono_ms cut_asked_at_ = 0; // when it first did
+  log_index cut_through_;    // latest compaction index requested by a purge
+  mono_ms cut_asked_at_ = 0; // when that index was first requested
 };
 
 } // namespace caucus

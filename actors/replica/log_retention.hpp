@@ -26,12 +26,12 @@ struct log_bounds {
   std::chrono::milliseconds keep_patience = limits::log_keep_patience;
 };
 
-/// Decides when a snapshot is due, and how much of the log is kept after it. A
-/// follower that was away for minutes must find all that it lacks. For one that
-/// is catching up more is kept, while its log grows, for at most `keep_time`.
+/// Decides when to take a snapshot, and how much of the Raft log to retain. The
+/// log must let a follower catch up after minutes of downtime. More is retained
+/// for a lagging follower while it makes progress, for at most `keep_time`.
 ///
-/// The size of entries found at a start is unknown and counts as 0. So the log
-/// may take up to twice its bytes for a while.
+/// Entries loaded at startup have an unknown size and count as 0 bytes, so the
+/// log can temporarily reach twice its byte limit.
 class log_retention {
 public:
   explicit log_retention(log_bounds bounds = {}) : bounds_(bounds) {}
@@ -53,7 +53,7 @@ public:
   /// A snapshot has replaced the whole log.
   void restarted() { marks_.clear(); }
 
-  /// Notes how far a follower is. Leaders call it about once per heartbeat.
+  /// Records a follower's match index. Called about once per heartbeat.
   void follower(replica_id who, log_index match, mono_ms now) {
     if (match.value() == 0)
       return; // the follower's position is unknown
@@ -64,7 +64,7 @@ public:
     }
   }
 
-  /// Leadership is lost: forgets what is known about followers.
+  /// Call this when leadership is lost.
   void forget_followers() { followers_.clear(); }
 
   /// Whether a snapshot at `applied` is due, if the last one is at `snapshot`.
@@ -74,8 +74,8 @@ public:
                || bytes_above(snapshot.value()) >= bounds_.every_bytes);
   }
 
-  /// How many entries to keep, counted back from the snapshot's own entry.
-  /// `alone`: the group has no followers that may need some.
+  /// Returns how many entries to retain, counting back from the snapshot index.
+  /// `alone` means that the Raft group has no followers.
   [[nodiscard]] std::uint64_t trailing(log_index snapshot, bool alone,
                                        mono_ms now) {
     const auto count
@@ -99,7 +99,7 @@ public:
   }
 
 private:
-  /// How many bytes the entries up to and including this one have.
+  /// A sample of the cumulative log size, up to and including `index`.
   struct mark {
     std::uint64_t index;
     std::uint64_t bytes;
@@ -110,10 +110,11 @@ private:
     std::optional<mono_ms> behind_since;
   };
 
-  /// Bytes between two marks: 64 MiB of log have 512 marks.
+  /// Bytes between size samples: a 64 MiB log has 512 samples.
   static constexpr std::uint64_t mark_bytes = 128 * 1024;
 
-  /// Counts from the last mark at or below `index`, or else from the first one.
+  /// Estimates the log size after `index`, starting from the last sample at or
+  /// below it, or otherwise from the first sample.
   [[nodiscard]] std::uint64_t bytes_above(std::uint64_t index) const {
     if (marks_.empty())
       return 0;
@@ -122,17 +123,18 @@ private:
     return bytes_ - (after == marks_.begin() ? after : std::prev(after))->bytes;
   }
 
-  /// The first entry that the limit in bytes allows to keep.
+  /// Returns the oldest index that can be retained within the byte limit.
   [[nodiscard]] std::uint64_t first_by_bytes() const {
     const auto fits = std::ranges::find_if(marks_, [this](const mark& m) {
       return bytes_ - m.bytes <= bounds_.trailing_bytes;
     });
-    // Before the first mark are entries found at the start, of unknown size.
+    // Entries before the first sample were loaded at startup; their size is
+    // unknown.
     return fits == marks_.begin() ? 0 : std::prev(fits)->index + 1;
   }
 
   log_bounds bounds_;
-  std::deque<mark> marks_; // in rising order
+  std::deque<mark> marks_; // ascending by index
   std::uint64_t bytes_ = 0;
   std::map<replica_id, progress> followers_;
 };

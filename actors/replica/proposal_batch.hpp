@@ -1,4 +1,4 @@
-// Puts commands of a shard into shared log entries.
+// Batches a shard's commands into Raft log entries.
 #pragma once
 
 #include "cluster/raft/invariant.hpp"
@@ -17,23 +17,23 @@
 
 namespace caucus {
 
-/// Collects commands into log entries, and remembers who waits for which
-/// answer. A command is sent at once if all earlier entries are applied.
-/// Otherwise commands wait and share the next entry, which is sent early if it
-/// is full. Each entry costs all replicas messages and writes, so a second one
-/// in flight made a send a tenth more expensive, and no faster.
-/// `Promise` is the type that the owner answers with. Not thread safe.
+/// Batches commands into Raft log entries, and tracks their response promises.
+/// A command is submitted immediately if no entry is in flight. Otherwise it
+/// joins the next batch, which is submitted early only if it is full. Each
+/// entry costs messages and writes on all replicas: allowing a second entry in
+/// flight made sending a message 10% more expensive, and no faster. Not thread
+/// safe.
 template <class Promise>
 class proposal_batch {
 public:
   using promises = std::vector<Promise>;
 
-  /// Whether another command must be refused.
+  /// Whether further commands must be rejected.
   [[nodiscard]] bool full() const noexcept {
     return size_ >= limits::shard_pending_max;
   }
 
-  /// Call this only if not `full`. `command` has the bytes of one command.
+  /// Queues one encoded command. Requires `!full()`.
   void add(shared_bytes command, Promise promise) {
     replication::require(!full(), "no command is added to a full batch");
     waiting_bytes_ += command->size();
@@ -41,8 +41,8 @@ public:
     ++size_;
   }
 
-  /// Call this only if not `full`. The barrier waits for the next entry, which
-  /// may have no commands. It is answered with the position `no_command`.
+  /// Queues a read barrier. It completes with the next entry, which may be
+  /// empty, at the position `no_command`. Requires `!full()`.
   void add_barrier(Promise promise) {
     replication::require(!full(), "no barrier is added to a full batch");
     barriers_.push_back(std::move(promise));
@@ -79,14 +79,15 @@ public:
     flights_.push_back({index, std::exchange(taken_, {}), taken_commands_});
   }
 
-  /// The payload from `take` did not get into the log. Returns who to refuse.
+  /// Raft rejected the payload from `take`. Returns the promises to fail.
   [[nodiscard]] promises refused() {
     size_ -= taken_.size();
     return std::exchange(taken_, {});
   }
 
-  /// Entry `index` is applied: calls `answer(promise, position in the batch)`
-  /// for each of its commands and barriers. Nothing if the entry is not ours.
+  /// Call when entry `index` is applied. Calls `answer(promise, position in the
+  /// batch)` for each of its commands and barriers. Ignores entries that were
+  /// not submitted through this object.
   template <class Answer>
   void applied(log_index index, Answer answer) {
     if (flights_.empty() || flights_.front().index != index)
@@ -101,10 +102,10 @@ public:
 
   struct leftovers {
     promises submitted; // in the log: the outcome is unknown
-    promises waiting;   // nothing was done
+    promises waiting;   // never submitted, so without effect
   };
 
-  /// Leadership is lost: forgets everything. Returns who must be told.
+  /// Resets the state after leadership is lost. Returns the promises to fail.
   [[nodiscard]] leftovers abandon() {
     replication::require(taken_.empty(), "no log entry is being submitted");
     leftovers out{.submitted = {}, .waiting = std::move(barriers_)};
@@ -116,7 +117,7 @@ public:
     return out;
   }
 
-  /// Commands and barriers that have no answer yet.
+  /// Number of commands and barriers that await a response.
   [[nodiscard]] std::size_t size() const noexcept { return size_; }
 
 private:
@@ -126,11 +127,11 @@ private:
   };
   struct flight {
     log_index index;
-    promises whom; // of commands, then of barriers
+    promises whom; // commands first, then barriers
     std::size_t commands = 0;
   };
 
-  /// The Raft server refuses more. One position stays free for a term's
+  /// Raft's limit on uncommitted entries, less one slot for a new term's
   /// barrier.
   static constexpr std::size_t flights_max = limits::raft_uncommitted_max - 1;
 
@@ -145,9 +146,9 @@ private:
   std::deque<waiting> waiting_;
   std::size_t waiting_bytes_ = 0;
   promises barriers_;
-  promises taken_; // of commands, then of barriers
+  promises taken_; // commands first, then barriers
   std::size_t taken_commands_ = 0;
-  std::deque<flight> flights_; // rising index
+  std::deque<flight> flights_; // ascending by index
   std::size_t size_ = 0;
 };
 

@@ -86,7 +86,7 @@ private:
 
   // -- open -------------------------------------------------------------------
 
-  /// Makes an id that was never used, from the seed, the time and the shard.
+  /// Generates a unique replica id from the seed, the time and the shard.
   replica_id new_id() {
     const auto words = std::to_string(random_()) + ":"
                        + std::to_string(deps_.options.seed) + ":"
@@ -148,7 +148,7 @@ private:
     submit({.drop = true});
   }
 
-  // -- answers from the disk --------------------------------------------------
+  // -- disk completions -------------------------------------------------------
 
   void written(const log_written& result) {
     if (live_)
@@ -176,10 +176,10 @@ private:
   std::minstd_rand random_;
   std::shared_ptr<live_replica> live_;
   bool ticked_ = false;
-  /// Ticket of the shard's last job at the log writer.
+  /// Sequence number of the shard's last log writer job.
   std::uint64_t last_ticket_ = 0;
 
-  /// Who waits for the job that opens or closes the replica.
+  /// Requests waiting for the replica to be created or deleted on disk.
   std::vector<opened> opening_;
   std::vector<closed> closing_;
 };

@@ -13,10 +13,11 @@ namespace caucus {
 
 struct replica_deps {
   services_ptr services;
-  /// The replica offers its state to other replicas from here.
+  /// Holds the snapshots that this replica offers to other replicas.
   storage::snapshot_store* snapshots = nullptr;
   shard_id shard;
-  /// What log_store::load found. Without a replica id, this node has none yet.
+  /// The result of log_store::load. Its replica id is 0 if this node does not
+  /// host the shard.
   shard_log found;
   /// `id` is taken from `found`, or created when the replica is opened.
   replication::peer_options options;
@@ -25,13 +26,13 @@ struct replica_deps {
   log_bounds bounds = {};
 };
 
-/// Each node has this actor for every shard, as long as the node lives, so
-/// others can keep its handle. If the node has no replica of the shard,
-/// commands fail with errc::unavailable. `open_replica` creates an empty
-/// replica; `close_replica` ends it and deletes its data.
+/// Every node runs this actor for every shard until shutdown, so its handle
+/// stays valid. If the node does not host the shard, commands fail with
+/// errc::unavailable. `open_replica` creates an empty replica, and
+/// `close_replica` stops it and deletes its data.
 ///
-/// Life: waits for its first `tick`, which the node sends once `services` is
-/// complete. Then it starts the replica that was found on disk, if any.
+/// A replica found on disk starts on the first tick, which the node sends once
+/// `services` is initialised.
 replica_actor spawn_replica(caf::actor_system& system, replica_deps deps);
 
 } // namespace caucus

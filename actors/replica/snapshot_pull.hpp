@@ -1,4 +1,4 @@
-// Decides which chunk of a snapshot to ask for next, and when to give it up.
+// Decides which snapshot chunk to request next, and when to abort the transfer.
 #pragma once
 
 #include "actors/messages/disk_messages.hpp"
@@ -13,13 +13,13 @@
 
 namespace caucus {
 
-/// Limits the bytes per second that a node copies, for all shards together.
+/// Limits a node's snapshot download rate, across all shards.
 class byte_pace {
 public:
   explicit byte_pace(std::size_t bytes_per_second) : rate_(bytes_per_second) {}
 
   void spend(std::size_t bytes, mono_ms now) {
-    if (now > due_) { // idle time is not saved up
+    if (now > due_) { // idle time earns no burst allowance
       due_ = now;
       rest_ = 0;
     }
@@ -28,7 +28,7 @@ public:
     rest_ = parts % rate_;
   }
 
-  /// When the next bytes may be asked for.
+  /// The earliest time at which the next chunk may be requested.
   [[nodiscard]] mono_ms due() const noexcept { return due_; }
 
 private:
@@ -37,9 +37,9 @@ private:
   std::uint64_t rest_ = 0; // fraction of a millisecond, times `rate_`
 };
 
-/// Copies one shard's tables to this node. Asks for one chunk at a time, from
-/// the last good row on. So a lost or damaged chunk, or a broken link, costs
-/// only one chunk.
+/// Tracks the download of one shard's snapshot. Each request resumes after the
+/// last good row, so a lost or corrupt chunk, or a broken link, repeats only
+/// one chunk.
 class snapshot_pull {
 public:
   snapshot_pull(fetch_snapshot request, mono_ms now)
@@ -51,13 +51,13 @@ public:
   }
 
   enum class verdict {
-    /// Stage it; `request` names the next one.
+    /// Stage the chunk, then send the next `request()`.
     good,
-    /// Stage it; it is the last one.
+    /// Stage the chunk, which completes the snapshot.
     last,
-    /// Ignore it, and ask again.
+    /// Discard the chunk, and request it again.
     damaged,
-    /// The source no longer has the snapshot, or its answer makes no sense.
+    /// The source no longer has the snapshot, or its response is invalid.
     give_up,
   };
 
@@ -66,7 +66,7 @@ public:
       return verdict::give_up;
     if (storage::crc32c(chunk.rows) != chunk.crc)
       return verdict::damaged;
-    // Otherwise the same rows could come for ever.
+    // Without progress, the same rows could be requested for ever.
     if (!chunk.complete && chunk.last <= after_)
       return verdict::give_up;
     after_ = chunk.last;

@@ -174,7 +174,7 @@ private:
       begin();
   }
 
-  // -- time -------------------------------------------------------------------
+  // -- timers -----------------------------------------------------------------
 
   void tick() {
     const auto now = mono_now(self_);
@@ -201,10 +201,11 @@ private:
   const node_status& status_;
   storage::snapshot_store* store_;
   fatal_handler fatal_;
-  std::deque<job> jobs_; // the first one is under way
+  std::deque<job> jobs_; // the first job is in progress
   std::optional<snapshot_pull> pull_;
   byte_pace pace_;
-  /// Number of the pending request; 0: none. Answers to others are ignored.
+  /// Id of the in-flight request, or 0. Responses to other requests are
+  /// ignored.
   std::uint64_t asked_ = 0;
   std::uint64_t last_number_ = 0;
   mono_ms ask_at_ = 0;

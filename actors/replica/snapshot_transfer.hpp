@@ -10,15 +10,14 @@
 
 namespace caucus {
 
-/// Sends chunks of the tables that replicas offer, and releases unused ones.
-/// The store must outlive the actor.
+/// Serves snapshot chunks to other nodes, and releases unused snapshots. The
+/// store must outlive the actor.
 snapshot_source_actor spawn_snapshot_source(caf::actor_system& system,
                                             storage::snapshot_store* store);
 
-/// Copies one shard after the other, in the order of the requests. It writes
-/// one chunk while the next one is on its way, so at most two are in memory.
-/// Each shard's replica asks for one snapshot at a time. A failed write ends
-/// the process.
+/// Downloads snapshots one shard at a time, in request order. Writes one chunk
+/// while the next is in flight, so at most two are in memory. Each replica may
+/// request one snapshot at a time. A failed write terminates the process.
 snapshot_fetch_actor spawn_snapshot_fetch(caf::actor_system& system,
                                           const link_table& links,
                                           const node_status& status,

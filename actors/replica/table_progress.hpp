@@ -1,4 +1,4 @@
-// How far the tables of a replica are, and which snapshot replaces them.
+// Tracks a replica's applied index and the progress of its snapshots.
 #pragma once
 
 #include "cluster/raft/invariant.hpp"
@@ -13,17 +13,16 @@ namespace caucus {
 
 /// Each entry is first committed, then sent to the applier, then applied.
 ///
-/// To take a snapshot, a replica only writes a note to its log: the tables hold
-/// the state. If the leader offers one, the replica fetches its tables before
-/// Raft accepts the offer. The new tables replace the old ones once the applier
-/// has no entry left for the old ones. Plain class.
+/// Taking a snapshot writes only metadata to the log, because the tables
+/// already hold the state. A snapshot from the leader is downloaded before the
+/// offer is passed to Raft. It replaces the tables once the applier is idle.
 class table_progress {
 public:
   /// An entry that the applier has not finished yet.
   struct flight {
     log_index index;
     log_term term;
-    shared_bytes configuration; // `change` only
+    shared_bytes configuration; // only for a membership change
     std::size_t bytes = 0;
   };
 
@@ -43,7 +42,7 @@ public:
 
   // -- entries ---------------------------------------------------------------
 
-  /// Entries up to here are committed. False if that is not new.
+  /// Advances the commit index. Returns false if it did not increase.
   bool committed(log_index index) noexcept {
     if (index <= commit_)
       return false;
@@ -51,7 +50,7 @@ public:
     return true;
   }
 
-  /// Whether an entry waits that the applier can have now.
+  /// Whether a committed entry can be sent to the applier now.
   [[nodiscard]] bool entry_due() const noexcept {
     return sent_ < commit_ && !replaced()
            && flight_bytes_ < limits::applier_bytes_max;
@@ -83,15 +82,15 @@ public:
   /// Whether the applier has finished all entries that were sent.
   [[nodiscard]] bool idle() const noexcept { return flights_.empty(); }
 
-  // -- a snapshot of these tables --------------------------------------------
+  // -- taking a local snapshot ------------------------------------------------
 
-  /// Only one is written at a time, and none while others replace the tables.
+  /// False while another snapshot is being taken or installed.
   [[nodiscard]] bool may_take() const noexcept {
     return !taking_ && !replaced();
   }
   void take() noexcept { taking_ = true; }
 
-  /// It is on disk. False: a newer one takes its place.
+  /// Records that the snapshot is durable. Returns false if it is superseded.
   [[nodiscard]] bool taken(log_index index) noexcept {
     taking_ = false;
     if (replaced() || index <= snapshot_)
@@ -102,11 +101,12 @@ public:
 
   // -- a snapshot from the leader --------------------------------------------
 
-  /// Starts to fetch its tables. False if others are on their way.
+  /// Starts a download. Returns false if another snapshot is being downloaded
+  /// or installed.
   [[nodiscard]] bool fetch() noexcept {
     if (fetching() || replaced())
       return false;
-    stage_ = stage::fetching; // these tables replace those that were fetched
+    stage_ = stage::fetching; // supersedes any snapshot fetched earlier
     return true;
   }
   void fetched(snapshot_meta meta) {
@@ -122,7 +122,7 @@ public:
     return stage_ == stage::fetched && next_ == meta;
   }
 
-  /// Raft has accepted it: from now on, no more entries go to the applier.
+  /// Raft has accepted the snapshot, so no more entries go to the applier.
   void accept(snapshot_meta meta) {
     stage_ = stage::accepted;
     next_ = std::move(meta);
@@ -132,8 +132,8 @@ public:
     return stage_ >= stage::accepted;
   }
 
-  /// The snapshot to install now, once. Null while there is none, or while the
-  /// applier is busy with the old tables.
+  /// Returns the accepted snapshot, exactly once, when it can be installed.
+  /// Returns null if there is none, or while the applier is busy.
   [[nodiscard]] const snapshot_meta* install() noexcept {
     if (stage_ != stage::accepted || !idle())
       return nullptr;
@@ -141,7 +141,7 @@ public:
     return &next_;
   }
 
-  /// Its tables and its log are on disk in place of the old ones.
+  /// Records that the snapshot has replaced the tables and the log on disk.
   snapshot_meta installed() {
     stage_ = stage::none;
     snapshot_ = applied_ = sent_ = commit_ = next_.index;
@@ -167,7 +167,7 @@ private:
   std::size_t flight_bytes_ = 0;
   bool taking_ = false;
   stage stage_ = stage::none;
-  snapshot_meta next_; // from `fetched` on
+  snapshot_meta next_; // valid from `stage::fetched` onwards
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Remembers when the delayed ticks of an actor arrive.
+// Coalesces the Raft timers of a node's replicas.
 #pragma once
 
 #include "model/limits.hpp"
@@ -9,30 +9,32 @@
 
 namespace caucus {
 
-/// A node's leaders send heartbeats only at multiples of this time, so that
-/// those of all groups leave in one batch.
+/// Heartbeats are aligned to multiples of this interval, so that a node sends
+/// the heartbeats of all its Raft groups in one batch.
 inline constexpr mono_ms raft_beat = in_ms(limits::raft_heartbeat) / 2;
 
-/// The first such time that is not before `due`.
+/// Rounds `due` up to a multiple of `raft_beat`.
 [[nodiscard]] constexpr mono_ms next_beat(mono_ms due) {
   return (due + raft_beat - 1) / raft_beat * raft_beat;
 }
 
-/// When a follower looks at its election timeout, which is at `due`. Heartbeats
-/// nearly always move it before that. So a node's followers look earlier, all
-/// at once: waking up costs more than looking.
+/// Returns when a follower should check its election deadline `due`. A
+/// heartbeat nearly always extends the deadline first. All of a node's
+/// followers therefore check early, at the same time, because a thread wake-up
+/// costs more than a check.
 [[nodiscard]] constexpr mono_ms next_check(mono_ms now, mono_ms due) {
   constexpr auto step = in_ms(limits::raft_election) / 2;
   const auto shared = due / step * step;
   return shared > now ? shared : due;
 }
 
-/// CAF cannot cancel a delayed message, and a replica's deadline moves with
-/// each message. So a tick is sent only if no pending one comes in time. An
-/// idle follower ticks once per election timeout, not once per message.
+/// Tracks scheduled ticks. CAF cannot cancel a delayed message, and a replica's
+/// deadline moves with each Raft message, so a tick is scheduled only if no
+/// pending tick fires in time. An idle follower then ticks once per election
+/// timeout, not once per message.
 class tick_times {
 public:
-  /// Whether the caller must send a tick for `due`. It then counts as sent.
+  /// Returns whether the caller must schedule a tick for `due`, and records it.
   [[nodiscard]] bool arm(mono_ms due) {
     if (!sent_.empty() && sent_.back() <= due)
       return false;
@@ -48,7 +50,7 @@ public:
   }
 
 private:
-  std::vector<mono_ms> sent_; // falling: the next tick is at the end
+  std::vector<mono_ms> sent_; // descending: the next tick is last
 };
 
 } // namespace caucus

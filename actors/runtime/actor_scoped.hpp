@@ -3,8 +3,9 @@
 
 namespace caucus {
 
-/// Base of an actor's state, and of objects that live at least as long. Only
-/// such a class may have coroutines as methods, or go to one by reference.
+/// Base class for an actor's state, and for objects that live at least as long.
+/// Only such classes may have coroutine methods, or be passed to a coroutine by
+/// reference.
 struct actor_scoped {};
 
 } // namespace caucus

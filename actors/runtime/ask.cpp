@@ -1,12 +1,13 @@
-// Connects tasks to an actor's table of open requests. CAF clears that table
-// when the actor ends. This depends on the internals of CAF 0.18.
+// Registers tasks in an actor's table of pending requests, which CAF clears
+// when the actor terminates. Depends on the internals of CAF 0.18.
 #include "actors/runtime/ask.hpp"
 
 namespace caucus {
 
 namespace {
 
-/// Takes any answer. CAF's `then` would compile a handler for each request.
+/// A type-erased response handler. CAF's `then` would instantiate a separate
+/// handler for each request.
 class answer_handler : public caf::detail::behavior_impl {
 public:
   answer_handler(tasks::unpacker unpack, caf::disposable timer)

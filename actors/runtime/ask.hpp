@@ -1,4 +1,4 @@
-// Requests and pauses as tasks.
+// Awaitable actor requests and delays.
 #pragma once
 
 #include "actors/runtime/task.hpp"
@@ -9,7 +9,7 @@ namespace caucus {
 
 namespace tasks {
 
-/// Moves an answer into `value`. False: it has another type.
+/// Moves a response into `value`. Returns false if it has the wrong type.
 using unpacker = bool (*)(caf::message& answer, std::any& value);
 
 template <class T>
@@ -29,13 +29,13 @@ state_ptr send_request(caf::scheduled_actor* self,
 
 } // namespace tasks
 
-/// The type with which an actor of type `Handle` answers `Message`.
+/// The response type of actor interface `Handle` for `Message`.
 template <class Handle, class Message>
 using answer_t = caf::detail::tl_head_t<
   caf::response_type_t<typename Handle::signatures, Message>>;
 
-/// Sends a request now. A null `receiver` fails like a dead one, which
-/// `to_errc` calls `unavailable`.
+/// Sends a request immediately. A null `receiver` fails like a terminated
+/// actor, which `to_errc` maps to `unavailable`.
 template <class Handle, class Message>
 task<answer_t<Handle, Message>> ask(caf::scheduled_actor* self,
                                     const Handle& receiver, Message message,
@@ -46,7 +46,7 @@ task<answer_t<Handle, Message>> ask(caf::scheduled_actor* self,
     caf::make_message(std::move(message)), timeout, tasks::unpack<answer>)};
 }
 
-/// Ends after `time`. The actor handles other messages in the meantime.
+/// Completes after `time`. The actor handles other messages in the meantime.
 task<> delay(caf::scheduled_actor* self, caf::timespan time);
 
 } // namespace caucus

@@ -34,7 +34,7 @@ class audit_log {
 public:
   /// Writes one line.
   std::function<void(const std::string&)> sink = [](const std::string&) {};
-  /// Ordinary reads and sends of services, which get no line.
+  /// Counts routine reads and sends by service accounts, which are not logged.
   std::atomic<std::uint64_t> ordinary{0};
 
   /// Writes a single line for an event whose outcome is already known.

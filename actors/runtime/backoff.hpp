@@ -1,4 +1,4 @@
-// How long to wait before the next try: exponential backoff with jitter.
+// Exponential backoff with jitter.
 #pragma once
 
 #include <algorithm>
@@ -7,8 +7,8 @@
 
 namespace caucus {
 
-/// The wait doubles from `min` to `max`. Each wait is cut at random, by up to
-/// half, so that clients that failed together do not retry together.
+/// The delay doubles from `min` to `max`. Each delay is randomly shortened by
+/// up to half, so that clients that failed together do not retry together.
 class backoff {
 public:
   using ms = std::chrono::milliseconds;
@@ -16,7 +16,7 @@ public:
   constexpr backoff(ms min, ms max) noexcept
     : min_(min), max_(max), next_(min) {}
 
-  /// The wait before the next try.
+  /// Returns the delay before the next attempt.
   template <class Rng>
   [[nodiscard]] ms next(Rng& rng) {
     const auto full = next_;

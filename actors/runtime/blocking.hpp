@@ -23,8 +23,8 @@ public:
   }
 };
 
-/// Gives the actor a thread of its own. Only the deterministic scheduler of the
-/// tests starts no threads: it runs this actor like any other.
+/// Spawns an actor on a dedicated thread. Under the deterministic test
+/// scheduler, which starts no threads, the actor runs like any other.
 template <class Impl, class... Ts>
 auto spawn_blocking(caf::actor_system& system, Ts&&... xs) {
   if (system.scheduler().detaches_utility_actors())

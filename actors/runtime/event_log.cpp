@@ -1,4 +1,4 @@
-// What actors report to the operator. Repeated events become one log line.
+// Operational logging for actors. Repeated events are merged into one line.
 #include "actors/runtime/event_log.hpp"
 
 #include "model/limits.hpp"
@@ -24,7 +24,7 @@ std::string ranges(const std::set<std::uint64_t>& numbers) {
   return out;
 }
 
-/// Puts the text in quotes, on one line. Quotes inside become single ones.
+/// Quotes the text on one line. Embedded double quotes become single quotes.
 std::string quoted(std::string text) {
   std::replace(text.begin(), text.end(), '\n', ' ');
   std::replace(text.begin(), text.end(), '"', '\'');

@@ -1,4 +1,4 @@
-// What actors report to the operator. Repeated events become one log line.
+// Operational logging for actors. Repeated events are merged into one line.
 #pragma once
 
 #include "model/time.hpp"
@@ -15,15 +15,15 @@ namespace caucus {
 
 enum class log_level : std::uint8_t { info, warning, error };
 
-/// What an event is about, such as shard 12. Empty `kind`: nothing numbered.
+/// What an event is about, such as shard 12. An empty `kind` means no subject.
 struct event_subject {
   std::string_view kind{};
   std::uint64_t number = 0;
 };
 
-/// All events of one name become one log line that lists their subjects. The
-/// next line of that name follows limits::event_repeat_min later at the
-/// earliest. Thread safe.
+/// Merges events with the same name into one log line that lists their
+/// subjects. Each name is logged at most once per limits::event_repeat_min.
+/// Thread safe.
 class event_log {
 public:
   struct line {
@@ -31,17 +31,17 @@ public:
     std::string text; // msg=leader_gained shards=0-12,40 reason="..."
   };
 
-  /// `event` is the event's fixed name. `why` says what happened and, if
-  /// something is wrong, what to do. Of several, only the last one is logged.
-  /// Never pass a message's body or a token.
+  /// `event` is a fixed name. `why` explains what happened and what to do about
+  /// it; merged events keep only the last `why`. Never pass message content or
+  /// tokens.
   void add(log_level level, std::string_view event, event_subject about = {},
            std::string_view why = {});
 
-  /// The lines that are due. An event waits for limits::event_gather, so that
-  /// later events of the same name join its line.
+  /// Returns the lines that are due. An event is held for limits::event_gather,
+  /// so that later events with the same name can be merged with it.
   [[nodiscard]] std::vector<line> take(mono_ms now);
 
-  /// All lines, at the end of the process.
+  /// Returns all pending lines, for shutdown.
   [[nodiscard]] std::vector<line> take_all();
 
 private:
@@ -51,7 +51,7 @@ private:
     std::set<std::uint64_t> numbers;
     std::string why;
     std::uint64_t times = 0;
-    mono_ms due = 0; // 0: `take` has not seen it yet
+    mono_ms due = 0; // 0 until `take` first sees this group
   };
 
   static line line_of(const std::string& event, const group& events);

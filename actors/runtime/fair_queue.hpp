@@ -1,4 +1,4 @@
-// A queue in which keys take turns, however many jobs each has. Plain class.
+// A bounded queue that serves its keys round-robin.
 #pragma once
 
 #include <algorithm>
@@ -12,14 +12,14 @@
 
 namespace caucus {
 
-/// Jobs of one key stay in order. Each key has one turn per round.
+/// Each round serves one job per key. Jobs with the same key stay in order.
 template <class Key, class Job>
 class fair_queue {
 public:
   explicit fair_queue(std::size_t jobs_max) : jobs_max_(jobs_max) {}
 
-  /// Adds a job. If the queue is full, removes and returns the newest job of
-  /// the key that has the most, so that no key alone can fill the queue.
+  /// Adds a job. If the queue is full, evicts and returns the newest job of the
+  /// key with the most jobs, so that one key cannot crowd out the others.
   std::optional<Job> push(const Key& key, Job job) {
     const auto [found, fresh] = by_key_.try_emplace(key);
     if (fresh)
@@ -27,7 +27,7 @@ public:
     found->second->jobs.push_back(std::move(job));
     if (++size_ <= jobs_max_)
       return std::nullopt;
-    // Of equal flows, the last one loses a job: a new key, not an old one.
+    // On a tie, evict from the last flow, which favours old keys over new ones.
     const auto longest
       = std::prev(std::max_element(flows_.rbegin(), flows_.rend(),
                                    [](const flow& a, const flow& b) {
@@ -41,7 +41,7 @@ public:
     return dropped;
   }
 
-  /// Takes the next job. Empty: nobody waits.
+  /// Returns the next job, or nullopt if the queue is empty.
   std::optional<Job> pop() {
     if (flows_.empty())
       return std::nullopt;
@@ -71,7 +71,7 @@ private:
   }
 
   const std::size_t jobs_max_;
-  std::list<flow> flows_; // the next turn first
+  std::list<flow> flows_; // in round-robin order
   std::unordered_map<Key, flow_iterator> by_key_;
   std::size_t size_ = 0;
 };

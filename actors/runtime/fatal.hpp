@@ -1,4 +1,4 @@
-// How an actor reports an error after which the process must end.
+// The callback with which an actor reports a fatal error.
 #pragma once
 
 #include <functional>
@@ -6,11 +6,10 @@
 
 namespace caucus {
 
-/// Call it once, with one line for the log, when the disk has failed or
-/// returned wrong data. The process ends and recovers by replay, so do no more
-/// work after the call. Thread safe. `damaged`: the store is wrong
-/// (io_status::damaged), so a restart will not help, and the log says what
-/// does.
+/// Call once, with a log line, when the disk has failed or returned bad data.
+/// The process exits and recovers by log replay, so do no more work afterwards.
+/// `damaged` means that the database is corrupt (io_status::damaged): a restart
+/// will not help, and recovery advice is logged. Thread safe.
 using fatal_handler = std::function<void(std::string_view line, bool damaged)>;
 
 } // namespace caucus

@@ -10,9 +10,9 @@
 
 namespace caucus {
 
-/// A seed for the jitter of one actor. Do not use ids or clocks instead: actors
-/// that were created together have similar ones, and would draw nearly the same
-/// waits. Thread safe. Only a thread's first call may ask the system.
+/// Returns a seed for one actor's jitter. Do not seed from ids or clocks:
+/// actors created together would get nearly the same delays. Thread safe. Only
+/// the first call on each thread reads the system's entropy source.
 [[nodiscard]] inline std::uint32_t fresh_seed() {
   thread_local std::mt19937 source{std::random_device{}()};
   return static_cast<std::uint32_t>(source());

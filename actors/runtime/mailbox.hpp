@@ -1,4 +1,4 @@
-// Ways to send that CAF's public interface lacks. Most share a message's
+// Messaging primitives that CAF's public API lacks. Most share a message's
 // payload where CAF would copy it. They depend on the internals of CAF 0.18.
 #pragma once
 
@@ -51,7 +51,7 @@ auto forward(Self* self, const Handle& dest, const Message& message) ->
 }
 
 /// Like `request`, but shares the payload of `message`, which the caller keeps
-/// for a retry. `R` is the type of the answer.
+/// for retries. `R` is the response type.
 template <class R, class Self, class Handle>
 auto request_shared(Self* self, const Handle& dest,
                     const caf::message& message) {
@@ -76,8 +76,9 @@ struct signature_list<List<Results(Messages)...>> {
   }
 };
 
-/// Calls `handle()` for each message that `Handle` takes and that the behavior
-/// of `self` does not. It must answer requests itself: see `take_request`.
+/// Calls `handle()` for each message in the interface `Handle` that the
+/// behaviour of `self` does not match. `handle` must respond to requests
+/// itself; see `take_request`.
 template <class Handle, class Self, class Function>
 void handle_all_of(Self* self, Function handle) {
   self->set_default_handler(
@@ -90,7 +91,7 @@ void handle_all_of(Self* self, Function handle) {
     });
 }
 
-/// A request that waits for its answer. Unlike a promise, it allocates nothing.
+/// A request that awaits its response. Unlike a promise, it does not allocate.
 class open_request {
 public:
   open_request(caf::strong_actor_ptr sender, caf::message_id id)
@@ -108,7 +109,8 @@ private:
   caf::message_id id_;
 };
 
-/// Takes over the answer to the current message. Empty: it is no request.
+/// Takes responsibility for responding to the current message. Returns nullopt
+/// if the message is not a request.
 template <class Self>
 [[nodiscard]] std::optional<open_request> take_request(Self* self) {
   auto& work = *self->current_mailbox_element();
@@ -119,8 +121,8 @@ template <class Self>
   return request;
 }
 
-/// Sends a request whose answer comes as a normal message with this `number`.
-/// `self` must be a `with_numbered_answers`.
+/// Sends a request whose response arrives as an ordinary message tagged with
+/// `number`. `self` must derive from `with_numbered_answers`.
 template <class Self, class Handle>
 void request_numbered(Self* self, const Handle& dest, std::uint64_t number,
                       caf::message message) {
@@ -129,10 +131,10 @@ void request_numbered(Self* self, const Handle& dest, std::uint64_t number,
     self->context());
 }
 
-/// An actor that gets the answers to `request_numbered` as `Answer{number,
-/// message}`. CAF would search a list for the handler of each answer, which
-/// takes quadratic time with many requests. `IsNumbered` tells these numbers
-/// from those of CAF's own requests.
+/// An actor mixin that receives responses to `request_numbered` as
+/// `Answer{number, message}`. This avoids CAF's linear search for each response
+/// handler, which is quadratic with many requests in flight. `IsNumbered`
+/// distinguishes these numbers from CAF's own request ids.
 template <class Base, class Answer, bool (*IsNumbered)(std::uint64_t)>
 class with_numbered_answers : public Base {
 public:

@@ -43,7 +43,7 @@ public:
   /// Calls `f` on the I/O thread, after the actors that are ready now. A
   /// message that an actor sends to itself may come before them.
   void after_ready_actors(std::function<void()> f) {
-    add(new function_job{std::move(f)}); // its first reference is the job's
+    add(new function_job{std::move(f)}); // the queue owns the initial reference
   }
 
 private:
@@ -73,8 +73,9 @@ private:
       post_([this] { run_burst(); });
   }
 
-  /// Runs ready actors, and those that become ready meanwhile, up to a limit.
-  /// Then the sockets have their turn, while their data is still in the cache.
+  /// Runs a limited number of actors, including those that become ready
+  /// meanwhile. Then yields to socket I/O while the data is still in the CPU
+  /// cache.
   void run_burst() {
     for (std::size_t i = 0; i < limits::actors_per_burst; ++i) {
       if (next_ == running_.size() && !refill())
@@ -84,7 +85,7 @@ private:
     post_([this] { run_burst(); });
   }
 
-  /// Takes over the actors that are ready. False if there are none.
+  /// Moves the ready actors to `running_`. Returns false if there are none.
   bool refill() {
     running_.clear();
     next_ = 0;
@@ -94,8 +95,8 @@ private:
     return awake_;
   }
 
-  /// CAF's rule for references: scheduling a job adds one. It is kept if the
-  /// job is queued again, and released otherwise.
+  /// CAF adds a reference when it schedules a job. Keep the reference if the
+  /// job is requeued, and release it otherwise.
   void run(caf::resumable* job) {
     switch (job->resume(this, limits::actor_messages_per_turn)) {
       case caf::resumable::resume_later: add(job); break;
@@ -109,11 +110,11 @@ private:
   std::vector<caf::resumable*> ready_;   // guarded by mutex_
   bool awake_ = false;                   // guarded by mutex_
   std::vector<caf::resumable*> running_; // only for the I/O thread
-  std::size_t next_ = 0;                 // the next one in running_
+  std::size_t next_ = 0;                 // index into running_
 };
 
-/// Pins an actor class to the `io_unit` that it was spawned with. It handles up
-/// to `MessagesPerTurn` messages before other actors have their turn.
+/// Pins an actor class to the `io_unit` that it was spawned with. The actor
+/// handles up to `MessagesPerTurn` messages before it yields.
 template <class Base,
           std::size_t MessagesPerTurn = limits::actor_messages_per_turn>
 class pinned : public Base {

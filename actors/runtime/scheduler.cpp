@@ -18,7 +18,8 @@ namespace caucus {
 
 namespace {
 
-/// Uses nothing of its base, which CAF's scheduler prescribes. Thread safe.
+/// Derives from CAF's clock only because the scheduler requires that type.
+/// Thread safe.
 class ordered_clock final : public caf::detail::thread_safe_actor_clock {
 public:
   caf::disposable schedule_periodically(time_point due, caf::action action,

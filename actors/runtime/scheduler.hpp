@@ -5,9 +5,10 @@
 
 namespace caucus {
 
-/// Loads CAF's scheduler `sharing`: its default, `stealing`, takes seconds for
-/// a fan-out to 50,000 actors. The clock is ours, because CAF 0.18.7 sorts all
-/// timers for each new one, and every active conversation has a timer.
+/// Loads CAF's work-sharing scheduler, because the default work-stealing
+/// scheduler takes seconds for a fan-out to 50,000 actors. Also replaces the
+/// clock: CAF 0.18.7 sorts all timers on each insert, and every active
+/// conversation has a timer.
 void load_scheduler(caf::actor_system_config& config);
 
 } // namespace caucus

@@ -11,16 +11,15 @@
 
 namespace caucus {
 
-/// SUPERVISOR: watches the actors that live as long as the node. If one fails,
-/// nobody knows what it left undone, so the process ends and recovers by
-/// replay.
+/// SUPERVISOR: monitors the node's long-lived actors. A failed actor leaves
+/// work in an unknown state, so the process exits and recovers by log replay.
 using supervisor_actor = caf::typed_actor<
-  // An actor that must not end, and its name for the log.
+  // Starts monitoring an actor. The string is its name for the log.
   caf::result<void>(caf::monitor_atom, caf::strong_actor_ptr, std::string),
-  // Ends a watched actor, because another one has taken its place.
+  // Stops a monitored actor that has been replaced.
   caf::result<void>(caf::close_atom, caf::strong_actor_ptr)>;
 
-/// The name of an actor of this process, for the log.
+/// Returns a local actor's name, for logging.
 template <class Handle>
 [[nodiscard]] std::string name_of(const Handle& actor) {
   return caf::actor_cast<caf::local_actor*>(actor)->name();

@@ -64,7 +64,8 @@ void producer::finish(std::any value, caf::error why) const {
   run_consumers(shared);
 }
 
-/// The consumer throws it again, so it reaches the actor as from any handler.
+/// The consumer rethrows the exception, so it reaches the actor like one from
+/// any other handler.
 void promise_base::unhandled_exception() {
   shared->progress = state::phase::done;
   shared->exception = std::current_exception();
@@ -78,7 +79,7 @@ void suspend(state& awaited, std::coroutine_handle<> waiter,
     awaited.passes_error = passes_error;
     return;
   }
-  if (awaited.error) // otherwise it is abandoned
+  if (awaited.error) // otherwise, the awaited task was abandoned
     waiter_state->fail(std::move(awaited.error));
   waiter.destroy();
 }

@@ -33,10 +33,11 @@
 
 namespace caucus {
 
-/// The implementation. Values have no type here, so that it is compiled once.
+/// Implementation details. Values are type-erased, so this is compiled only
+/// once.
 namespace tasks {
 
-/// What the producer and the consumer of a result share.
+/// State shared by the producer and the consumer of a task's result.
 struct state {
   enum class phase { running, done, abandoned };
 
@@ -73,12 +74,13 @@ struct state {
   std::function<void(state&)> callback;
   std::coroutine_handle<> waiter;
   std::shared_ptr<state> waiter_state;
-  bool passes_error = false; // to `waiter_state`, without resuming `waiter`
+  // Propagate an error to `waiter_state` without resuming `waiter`.
+  bool passes_error = false;
 };
 
 using state_ptr = std::shared_ptr<state>;
 
-/// Abandons its state if it ends without a result.
+/// Abandons the task if destroyed without a result.
 struct producer {
   producer();
   producer(const producer&) = delete;
@@ -94,16 +96,19 @@ void suspend(state& awaited, std::coroutine_handle<> waiter,
              const state_ptr& waiter_state, bool passes_error);
 void set_callback(state& awaited, std::function<void(state&)> callback);
 
-/// Succeeds without a value once all parts have, or fails with the first.
+/// Succeeds without a value once all parts succeed, or fails on the first
+/// error.
 state_ptr join(const std::vector<state_ptr>& parts);
 
 } // namespace tasks
 
-/// Work that has begun, and that ends with a `T` or a `caf::error`. Use it
-/// once: await it, or call `then` or `detach`. It never leaves its actor.
+/// An eagerly started operation that completes with a `T` or a `caf::error`.
+/// Consume it once: await it, or call `then` or `detach`. A task must stay
+/// within its actor.
 ///
-/// A coroutine that returns a task runs at once, up to its first wait. If the
-/// actor ends in the meantime, the coroutine is destroyed and never resumes.
+/// A coroutine that returns a task runs immediately up to its first suspension.
+/// If the actor terminates, suspended coroutines are destroyed without
+/// resuming.
 template <class T = void>
 class [[nodiscard]] task {
 public:
@@ -131,14 +136,16 @@ private:
   tasks::state_ptr state_;
 };
 
-/// Makes a task of something that is not a request, such as a turn in a queue.
-/// Destroying the last copy without a result destroys the waiting coroutines.
+/// A manually completed task, for waiting on something other than a request,
+/// such as a queue slot. Destroying the last copy without a result destroys the
+/// waiting coroutines.
 template <class T = void>
 class task_source {
 public:
   task<T> get_task() const { return task<T>{producer_->shared}; }
 
-  /// Both run the waiting coroutine before they return. The first call counts.
+  /// `succeed` and `fail` resume the waiting coroutine before they return. Only
+  /// the first call has an effect.
   template <class... Value>
   void succeed(Value&&... value) const {
     static_assert(sizeof...(Value) == (std::is_void_v<T> ? 0 : 1));
@@ -201,7 +208,8 @@ struct promise_base : producer {
 
 template <class T>
 struct promise : promise_base {
-  promise() = default; // an aggregate would get the coroutine's arguments
+  // Prevents aggregate initialisation from the coroutine's arguments.
+  promise() = default;
   task<T> get_return_object() { return task<T>{shared}; }
   void return_value(T value) { shared->succeed(std::move(value)); }
   void return_value(std::same_as<caf::error> auto why) {
@@ -216,7 +224,7 @@ struct promise<void> : promise_base {
   void return_void() { shared->succeed({}); }
 };
 
-/// Whether a parameter is still valid after a wait.
+/// Whether a coroutine parameter remains valid across a suspension.
 template <class Parameter>
 inline constexpr bool survives_wait
   = !std::ranges::enable_borrowed_range<Parameter>;
@@ -244,7 +252,7 @@ namespace caucus {
 /// To get each part's own error instead, call AWAIT_RESULT for them in turn.
 task<> when_all(std::vector<task<>> parts);
 
-/// The same for tasks with values, which keep the order of `parts`.
+/// Like `when_all` above, but returns the values in the order of `parts`.
 template <class T>
 task<std::vector<T>> when_all(std::vector<task<T>> parts) {
   std::vector<tasks::state_ptr> states;
@@ -257,8 +265,8 @@ task<std::vector<T>> when_all(std::vector<task<T>> parts) {
   co_return values;
 }
 
-/// Fails only after all `parts` have ended, with the first error. So a
-/// caller that tries again does not pile up requests.
+/// Waits for all `parts` even if some fail, and then fails with the first
+/// error. A caller that retries therefore does not pile up requests.
 template <class T>
 task<> when_all_ended(std::vector<task<T>> parts) {
   caf::error why;

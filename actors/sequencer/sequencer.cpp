@@ -42,9 +42,9 @@ private:
   std::shared_ptr<disk_stats> stats_;
 };
 
-/// Leases ids at once while the durable horizon is ahead of them. After a pause
-/// between leases, a lease waits for one sync. After a restart, leases wait
-/// until the clock has passed the horizon of the previous run.
+/// Leases ids immediately while they are below the durable high-water mark.
+/// After an idle period, a lease waits for one disk sync. After a restart,
+/// leases wait until the clock has passed the previous run's high-water mark.
 class sequencer_state {
 public:
   static inline const char* name = "sequencer";
@@ -54,7 +54,7 @@ public:
       logic_(deps_.node, deps_.horizon_ms) {}
 
   sequencer_actor::behavior_type make_behavior() {
-    raise_high_water_mark(); // before the first lease asks for it
+    raise_high_water_mark(); // ahead of the first lease
     return {[this](const lease_ids& request) { return lease(request); },
             [this](caf::tick_atom) {
               timer_armed_ = false;
@@ -96,8 +96,9 @@ private:
     arm_timer();
   }
 
-  /// Warns if the clock is behind the ids. Ids never fall, so they stay ahead
-  /// after a clock that was ahead is corrected. Message times follow the clock.
+  /// Warns if the clock is behind the ids. Ids never decrease, so they stay
+  /// ahead after a fast clock is corrected. Message timestamps follow the
+  /// clock.
   void check_clock(message_id given) {
     const auto ahead = snowflake::time_of(given) - deps_.now();
     const auto now = mono_now(self_);
@@ -136,8 +137,9 @@ private:
           check_invariant(extending_, "one high-water mark write is in flight");
           extending_ = false;
           logic_.high_water_mark_persisted(horizon_ms);
-          // If the clock has passed it during a slow sync, it would pass the
-          // next horizon too. So those who have waited get slightly older ids.
+          // If the clock overtook the high-water mark during a slow sync, it
+          // would overtake the next one too. To avoid starvation, give the
+          // waiting requests slightly older ids.
           retry(std::min(deps_.now(), horizon_ms - 1));
         },
         [this](const caf::error&) {

@@ -11,19 +11,20 @@
 
 namespace caucus {
 
-/// HORIZON KEEPER: writes the sequencer's high-water mark and syncs. It blocks,
-/// so it has a thread of its own: the sequencer never waits for a disk.
+/// HIGH-WATER MARK WRITER: persists the upper bound on message id timestamps.
+/// It has a dedicated thread, so that the sequencer never blocks on the disk.
 using high_water_mark_writer_actor = caf::typed_actor<
-  // Persists a horizon (ms since 1970); answers it when it is durable.
+  // Persists a high-water mark (Unix ms), and returns it once it is durable.
   caf::result<std::int64_t>(std::int64_t)>;
 
-/// Reads the mark of an earlier run; 0 if there is none. Empty if it is
-/// damaged: then the node must not start, because it could use an id twice.
+/// Returns the previous run's high-water mark, or 0 if there is none. Returns
+/// nullopt if it is corrupt; the node must then not start, because it could
+/// reuse ids.
 [[nodiscard]] std::optional<unix_ms>
 load_high_water_mark(storage::node_store& store);
 
-/// After an idle period, a send waits for this write before it reaches the log.
-/// So the disk guard must watch `stats` too.
+/// After an idle period, a new message waits for this actor's write before it
+/// reaches the Raft log. The disk guard must therefore monitor `stats` too.
 high_water_mark_writer_actor spawn_high_water_mark_writer(
   caf::actor_system& system, storage::node_store* store, fatal_handler fatal,
   std::shared_ptr<disk_stats> stats = std::make_shared<disk_stats>());

@@ -1,4 +1,4 @@
-// Chooses the next message ids. Time is an argument.
+// Allocates message ids. The caller passes in the time.
 #pragma once
 
 #include "actors/messages/id_lease.hpp"
@@ -11,28 +11,28 @@
 
 namespace caucus {
 
-/// Leases Snowflake ids that always rise, whatever the wall clock does. It is a
-/// hybrid logical clock (Kulkarni et al. 2014). Its logical part is the count
-/// in the Snowflake, and then the milliseconds.
+/// Leases Snowflake ids that always increase, even if the wall clock does not.
+/// This is a hybrid logical clock (Kulkarni et al. 2014), whose logical part is
+/// the id's counter and overflows into the milliseconds.
 ///
-/// A durable mark, the horizon, is above every id that was leased. It is
-/// `limits::sequencer_horizon` ahead of the wall clock. If the logical clock is
-/// ahead of the wall clock, the mark is ahead of it by a tenth of that. After a
-/// restart, leases wait until the clock has passed the mark, so that ids show
-/// the true time. If that would take longer than `limits::sequencer_horizon`,
-/// the clock was set back: then ids start at the mark.
+/// A durable high-water mark (`horizon_ms`) stays above every leased id. It is
+/// `limits::sequencer_horizon` ahead of the wall clock, or a tenth of that
+/// ahead of the logical clock, whichever is later. After a restart, leases wait
+/// until the clock passes the high-water mark, so that ids reflect the true
+/// time. A wait longer than `limits::sequencer_horizon` means that the clock
+/// was set back, and ids then start at the high-water mark immediately.
 class sequencer_logic {
 public:
-  /// `horizon_ms`: the durable mark that was found; 0: this node never ran.
+  /// `horizon_ms` is the stored high-water mark, or 0 on the node's first run.
   sequencer_logic(node_id node, unix_ms horizon_ms) noexcept
     : node_(node), ms_(std::max(horizon_ms, snowflake::epoch_ms)),
       horizon_ms_(horizon_ms) {}
 
-  /// Leases ids of one millisecond, above `floor` and all earlier ones. `count`
-  /// is cut to [1, limits::lease_ids_max]. If the result is empty and `hold` is
-  /// not 0, ask again after that time. If `hold` is 0, the durable mark is too
-  /// low: persist `high_water_mark_due`, call `high_water_mark_persisted`, and
-  /// ask again.
+  /// Leases ids within one millisecond, greater than `floor` and all earlier
+  /// ids. `count` is clamped to [1, limits::lease_ids_max]. On nullopt, retry
+  /// after `hold` milliseconds. If `hold` is 0, the high-water mark is too low:
+  /// persist `high_water_mark_due`, call `high_water_mark_persisted`, and
+  /// retry.
   [[nodiscard]] std::optional<id_lease>
   lease(unix_ms now_ms, std::uint32_t count, message_id floor) noexcept {
     now_ms = believable(now_ms);
@@ -46,7 +46,8 @@ public:
       next = 0;
     }
     if (snowflake::make(ms, node_, next) <= floor) {
-      // A node with a higher number may have made the floor: use the next ms.
+      // `floor` may come from a higher-numbered node, so use the next
+      // millisecond.
       ms = snowflake::time_of(floor) + 1;
       next = 0;
     }
@@ -70,20 +71,20 @@ public:
     return id_lease{first, count};
   }
 
-  /// Milliseconds until the clock has passed the mark of the run before; 0:
-  /// nothing to wait for.
+  /// Returns the milliseconds until the clock passes the previous run's
+  /// high-water mark, or 0 if no wait is needed.
   [[nodiscard]] unix_ms hold(unix_ms now_ms) const noexcept {
     const auto left = ms_ - now_ms;
     return fresh_ && left > 0 && left <= ahead_of_clock_ms ? left : 0;
   }
 
-  /// The mark to persist now, if one is due. It is due early enough that a
-  /// steady stream of leases never waits for it.
+  /// Returns the next high-water mark to persist, if due. It is due early
+  /// enough that a steady stream of leases never waits for the write.
   [[nodiscard]] std::optional<unix_ms>
   high_water_mark_due(unix_ms now_ms) const noexcept {
     now_ms = believable(now_ms);
-    // While leases are held back, only the clock counts. Otherwise several
-    // quick restarts would push the mark further and further ahead.
+    // During the wait after a restart, use only the wall clock. Otherwise,
+    // quick restarts would push the high-water mark further and further ahead.
     const auto logic_ms = hold(now_ms) > 0 ? 0 : std::max(ms_, wanted_ms_);
     const auto half = std::max(now_ms + ahead_of_clock_ms / 2,
                                logic_ms + ahead_of_logic_ms / 2);
@@ -101,8 +102,8 @@ private:
   static constexpr unix_ms ahead_of_clock_ms = in_ms(limits::sequencer_horizon);
   static constexpr unix_ms ahead_of_logic_ms = ahead_of_clock_ms / 10;
 
-  /// Limits a wrong clock to 69 years after the epoch. Ids have room for 139
-  /// years: an id near the end would leave no room for later ones.
+  /// Caps a wrong clock at 69 years after the epoch. Ids can represent 139
+  /// years, and an id near that limit would exhaust the id space.
   static constexpr unix_ms believable(unix_ms clock_ms) noexcept {
     constexpr auto years_69 = unix_ms{1} << 41;
     return std::min(clock_ms, snowflake::epoch_ms + years_69);
@@ -112,11 +113,11 @@ private:
   /// Ids below (ms_, next_) are used up.
   unix_ms ms_;
   std::uint64_t next_ = 0;
-  /// No lease yet: `ms_` is the mark of the run before.
+  /// True until the first lease, while `ms_` is the previous high-water mark.
   bool fresh_ = true;
-  /// Durable: no id of this millisecond or later was leased.
+  /// The durable high-water mark. Every leased id has an earlier timestamp.
   unix_ms horizon_ms_;
-  /// The highest millisecond that a refused lease needed.
+  /// The highest timestamp needed by a lease that hit the high-water mark.
   unix_ms wanted_ms_ = 0;
 };
 

@@ -47,7 +47,7 @@ struct actor_handles {
   std::vector<reader_actor> readers;
   /// Reads for recovery and for work that no client waits for.
   reader_actor background_reader;
-  /// Reads only searches, so that they delay no history.
+  /// A separate reader for searches, so that they do not delay history reads.
   reader_actor searcher;
   std::vector<relay_actor> relays;
   /// By shard id; the control group is the last one.
@@ -57,8 +57,8 @@ struct actor_handles {
 
 /// Finds an actor of this node, or the link to another node. Thread safe.
 struct actor_registry : actor_handles, actor_scoped {
-  node_id node;     // on which these actors run
-  link_table links; // changes while messages flow
+  node_id node;     // this node
+  link_table links; // changes at runtime
 
   /// The next reader, round robin.
   [[nodiscard]] const reader_actor& reader() const noexcept {
@@ -70,15 +70,15 @@ struct actor_registry : actor_handles, actor_scoped {
     return holds_alternative<messages_query>(list.query) ? searcher : reader();
   }
 
-  /// The first reader admits all adds to groups, because it must count those
-  /// that are under way.
+  /// Limit checks for adding users to groups all go to the first reader,
+  /// because one actor must count the additions in flight.
   [[nodiscard]] const reader_actor& reader_for(const read_users& query) const {
     return query.kind == conv_kind::group && !query.adder.value().empty()
              ? readers.front()
              : reader();
   }
 
-  /// Whether the node answers now. True for this node.
+  /// Whether a node is currently reachable. Always true for this node.
   [[nodiscard]] bool reaches(node_id other) const {
     return other == node || links.find(other) != nullptr;
   }

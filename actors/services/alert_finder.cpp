@@ -1,4 +1,5 @@
-// Finds the newest unread message of a conversation that is worth a push.
+// Finds a conversation's newest unread message that warrants a push
+// notification.
 #include "actors/services/alert_finder.hpp"
 
 #include "model/limits.hpp"
@@ -40,7 +41,7 @@ std::optional<alert> alert_finder::find(const member_row& member) {
   return newest.cause > after_ ? std::optional{newest} : std::nullopt;
 }
 
-/// False if all messages after the read mark are the member's own.
+/// False if all messages after the read position are the member's own.
 bool alert_finder::may_have_unread(const member_row& member) const {
   auto seen = member.read_ordinal;
   for (const auto& own : member.sent_ahead)
@@ -48,7 +49,8 @@ bool alert_finder::may_have_unread(const member_row& member) const {
   return seen < conv_.ordinal;
 }
 
-/// The unread entries that rows name, the newest first.
+/// Returns the seqs of unread mentions, thread replies and completed streamed
+/// messages, newest first.
 std::vector<message_seq> alert_finder::list_causes(const member_row& member) {
   std::vector<message_seq> causes;
   for (const auto& mention : unread_mentions(conv_, member))

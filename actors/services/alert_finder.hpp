@@ -1,4 +1,5 @@
-// Finds the newest unread message of a conversation that is worth a push.
+// Finds a conversation's newest unread message that warrants a push
+// notification.
 #pragma once
 
 #include "model/notifications/attention.hpp"
@@ -8,7 +9,8 @@
 
 namespace caucus {
 
-/// Reads each entry only once, however many members it is asked about. Blocks.
+/// Caches conversation entries, so each is read only once for all members.
+/// Blocks on disk reads.
 class alert_finder {
 public:
   /// Ignores the entries up to `after`. The arguments must outlive the finder.
@@ -18,7 +20,8 @@ public:
 
   [[nodiscard]] std::optional<alert> find(const member_row& member);
 
-  /// The message that the entry is, or changes. Null if it has expired.
+  /// Returns the message at `cause`, or its target if the entry is a change
+  /// such as an edit. Returns null if the message has expired.
   [[nodiscard]] const conv_entry* find_message(message_seq cause);
 
 private:

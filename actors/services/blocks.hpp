@@ -1,27 +1,28 @@
-// Brings a block to the shards that enforce it (decision 0057).
+// Propagates a user block to the shards that enforce it (decision 0057).
 #pragma once
 
 #include "actors/services/requests.hpp"
 
 namespace caucus {
 
-/// Asks for the presence of `users` as `viewer` may see it, which only the
-/// viewer's shard knows. The answer is a frame::presence_list.
+/// Builds a request for the presence of `users` as visible to `viewer`. Only
+/// the viewer's shard has the blocks needed to filter it. The response is a
+/// frame::presence_list.
 [[nodiscard]] inline user_call presence_seen_by(user_id viewer,
                                                 std::vector<user_id> users) {
   return {std::move(viewer), {}, frame::presence_watch{std::move(users)}};
 }
 
-/// The rows in the answer to `presence_seen_by`.
+/// Extracts the rows from the response to `presence_seen_by`.
 [[nodiscard]] inline std::vector<frame::presence_row>
 presence_in(const frame::reply& reply) {
   const auto* list = get_if<frame::presence_list>(&reply);
   return list != nullptr ? list->rows : std::vector<frame::presence_row>{};
 }
 
-/// Tells the shard of the direct conversation, that of the blocked user, and
-/// the conversation's actor. It is safe to repeat this, even after a newer
-/// change.
+/// Commits a block change to the shards of the direct conversation and the
+/// blocked user, then notifies the conversation actor. Safe to repeat, even
+/// after a newer change.
 inline task<> copy_block(caf::scheduled_actor* self, router_actor router,
                          note_block note) {
   const auto conv = direct_conv_id(note.user, note.blocked);

@@ -1,4 +1,4 @@
-// Counts how long the commands of clients took, and how they ended.
+// Latency and error metrics for client commands.
 #include "actors/services/command_stats.hpp"
 
 #include <algorithm>

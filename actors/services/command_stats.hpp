@@ -1,4 +1,4 @@
-// How long the commands of clients took, and how they ended, for /metrics.
+// Latency and error metrics for client commands.
 #pragma once
 
 #include "actors/services/power_histogram.hpp"
@@ -16,8 +16,8 @@ namespace caucus {
          || code == errc::unavailable;
 }
 
-/// Has a fixed row for each command, so no client can add a label. Thread safe,
-/// without a lock.
+/// Has a fixed row per command, so clients cannot increase label cardinality.
+/// Thread safe and lock-free.
 class command_stats {
 public:
   struct row {
@@ -38,7 +38,7 @@ public:
   /// The row `invalid`, for commands that could not be decoded.
   [[nodiscard]] row& invalid() noexcept { return rows_.back(); }
 
-  /// Of two rows with the same name, the second stays empty.
+  /// If two commands share a name, both are counted in the first row.
   [[nodiscard]] const std::vector<row>& rows() const noexcept { return rows_; }
 
   /// Sums over all commands.
@@ -47,7 +47,7 @@ public:
 
 private:
   std::vector<row> rows_;
-  std::vector<row*> by_index_; // in the variant `frame::op`
+  std::vector<row*> by_index_; // indexed by `frame::op::index()`
 };
 
 } // namespace caucus

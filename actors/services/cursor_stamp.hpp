@@ -1,4 +1,5 @@
-// Decides whether the cursors of `sync` and of the event feed get a disk stamp.
+// Stamps `sync` and event feed cursors with the disk's write position, so that
+// a single node can detect a rollback of its data directory.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -7,8 +8,9 @@
 
 namespace caucus {
 
-/// Call it after reading what the cursor covers. Empty in a cluster, where the
-/// peers detect a rollback, and while 1.0.0 may still get the cursor.
+/// Call after reading the data that the cursor covers. Returns no stamp in a
+/// multi-node cluster, where peers detect rollbacks, or while a 1.0.0 node
+/// could still receive the cursor.
 [[nodiscard]] inline std::string cursor_stamp(const node_services& services) {
   const auto map = services.settings.map.get();
   if (!map || map->nodes.size() != 1

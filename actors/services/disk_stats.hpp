@@ -19,11 +19,11 @@ struct disk_stats {
   power_histogram entries_per_batch;
   /// Microseconds for writing one batch; for the log writer, with the sync.
   power_histogram batch_us;
-  /// When the current batch began, on the actor clock. 0: there is none.
+  /// When the current batch began, on the actor clock. 0 while idle.
   std::atomic<std::int64_t> busy_since_ms{0};
 };
 
-/// Measures one batch. The batch counts as under way while this object exists.
+/// Times one write batch, which counts as in flight while this object exists.
 template <class Self>
 class disk_batch {
 public:

@@ -1,6 +1,6 @@
-// Replaces frames that a busy link or relay had to drop. They are not sent
-// later: clients are told the head of the conversation instead, and fetch what
-// they lack.
+// Tracks frames that an overloaded cluster link or relay actor has dropped.
+// They are never resent. Clients instead receive the conversation's latest seq
+// in a `heads` event, and fetch what they missed.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -17,14 +17,16 @@
 
 namespace caucus {
 
-/// For each conversation: its newest head, and the users who lost a frame.
+/// Stores, per conversation, the latest seq and the users who missed a frame.
 class dropped_frames {
 public:
-  /// Notes a dropped frame. False if heads cannot replace it, or if too many
-  /// conversations have one already: then the clients must sync.
+  /// Records a dropped frame. Returns false if clients need a full resync,
+  /// because a `heads` event cannot replace the frame or too many conversations
+  /// are tracked already.
   [[nodiscard]] bool dropped(const fan_out& broadcast) {
     const auto& frame = broadcast.content.outgoing;
-    // After a mark or a preference, the head only makes the client sync.
+    // Receipts and preference changes are not skipped here. They do not advance
+    // the seq, but the `heads` event still prompts the client to sync.
     if (frame.kind == net::traffic::ephemeral
         && (frame.conv.value().empty() || broadcast.is_expendable()))
       return true; // allowed to be lost
@@ -44,7 +46,7 @@ public:
 
   [[nodiscard]] bool empty() const noexcept { return heads_.empty(); }
 
-  /// Returns a frame for each head, which tells it to its users. Forgets them.
+  /// Returns one `heads` event per affected conversation, and resets the state.
   [[nodiscard]] std::vector<fan_out> take_all() {
     std::vector<fan_out> result;
     for (auto& [conv, head] : heads_) {
@@ -69,13 +71,13 @@ private:
 
   static void merge(users_ptr& into, const users_ptr& more) {
     if (!more || into == more)
-      return; // the same list, as long as no member changes
+      return; // frames share one list until the membership changes
     if (!into) {
       into = more;
       return;
     }
     if (std::ranges::includes(*into, *more))
-      return; // nobody new
+      return; // no new users
     auto all = std::make_shared<std::vector<user_id>>(*into);
     all->insert(all->end(), more->begin(), more->end());
     std::sort(all->begin(), all->end());

@@ -1,4 +1,5 @@
-// Encodes events for clients, and says how a slow reader gets them.
+// Encodes events for clients, and defines how they are coalesced for slow
+// clients.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -10,14 +11,15 @@
 
 namespace caucus {
 
-/// Whether a slow reader gets the event itself, in addition to the head.
+/// Membership events are delivered even to a slow client, which otherwise
+/// receives only the conversation's latest seq.
 [[nodiscard]] inline bool is_membership_event(const frame::event& event) {
   return holds_alternative<frame::conv_added_event>(event)
          || holds_alternative<frame::conv_removed_event>(event);
 }
 
-/// An event at `seq` of a conversation. A slow reader gets only the head of the
-/// conversation instead.
+/// Encodes the event at `seq` in a conversation. A slow client receives only
+/// the conversation's latest seq instead.
 [[nodiscard]] inline net::outgoing
 ordered_frame(const frame::event& event, const conv_id& conv, message_seq seq) {
   return {std::make_shared<const std::string>(net::encode_event(event)),
@@ -25,7 +27,7 @@ ordered_frame(const frame::event& event, const conv_id& conv, message_seq seq) {
           is_membership_event(event) ? net::membership_topic : 0};
 }
 
-/// A slow reader gets only the newest of these frames for each user.
+/// A slow client receives only the latest presence event for each user.
 [[nodiscard]] inline net::outgoing
 presence_frame(const frame::presence_row& row) {
   return {std::make_shared<const std::string>(
@@ -36,7 +38,7 @@ presence_frame(const frame::presence_row& row) {
           net::topic_of("presence", {}, row.user.value())};
 }
 
-/// A slow reader gets only the newest of these frames for each user.
+/// A slow client receives only the latest block event for each user.
 [[nodiscard]] inline net::outgoing
 block_frame(const frame::block_event& event) {
   return {std::make_shared<const std::string>(net::encode_event(event)),
@@ -46,7 +48,7 @@ block_frame(const frame::block_event& event) {
           net::topic_of("block", {}, event.user.value())};
 }
 
-/// A slow reader gets only the newest profile of each user.
+/// A slow client receives only the latest profile of each user.
 [[nodiscard]] inline net::outgoing
 profile_frame(const frame::profile& profile) {
   return {std::make_shared<const std::string>(
@@ -57,7 +59,8 @@ profile_frame(const frame::profile& profile) {
           net::topic_of("profile", {}, profile.user.value())};
 }
 
-/// A frame for all members. A group that uses its channel needs no `members`.
+/// Addresses a frame to all members. `members` may be empty for a group that
+/// has its own pub/sub channel.
 [[nodiscard]] inline fan_out
 frame_for_members(const conversation_row& conv,
                   const std::vector<member_row>& members,
@@ -71,8 +74,8 @@ frame_for_members(const conversation_row& conv,
   return frame;
 }
 
-/// An empty frame for nobody, which only wakes readers of the event feed. It
-/// names a conversation, so that a slow link may drop it.
+/// An empty frame without recipients, which only wakes long-polling event feed
+/// consumers. The dummy conversation id lets a congested cluster link drop it.
 [[nodiscard]] inline fan_out feed_wake_up() {
   return {std::make_shared<const std::vector<user_id>>(),
           {{std::make_shared<const std::string>(), net::traffic::message,

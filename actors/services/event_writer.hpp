@@ -10,7 +10,7 @@ namespace caucus {
 
 /// EVENT WRITER: asks the event log every second for the lines that are due.
 using event_writer_actor = caf::typed_actor<
-  // INTERNAL: time for the next look.
+  // INTERNAL: the next poll is due.
   caf::result<void>(caf::tick_atom)>;
 
 class event_writer_state {

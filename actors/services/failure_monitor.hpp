@@ -10,16 +10,16 @@
 
 namespace caucus {
 
-/// How much one failed request says about its service.
+/// How strongly one failed request indicates that the service is failing.
 enum class failure_evidence : std::uint8_t {
   none,     // any user can provoke it, so it is only logged
   one_user, // like `weak`, but only if it also happens to another user
   weak,     // a warning after limits::failures_until_warning in a row
-  certain,  // a warning at once
+  certain,  // an immediate warning
 };
 
 struct service_failure {
-  std::string service; // its name, which must be safe for the log
+  std::string service; // service name; must be safe to log
   std::string cause;   // may contain untrusted bytes
   failure_evidence evidence = failure_evidence::weak;
   user_id user{}; // for `one_user`

@@ -9,13 +9,14 @@
 
 namespace caucus {
 
-/// Believes what the nodes report. If two nodes claim a shard, the higher term
-/// wins, because only that node can commit. A node that cannot be reached
-/// serves nothing. Not thread safe.
+/// Built from the nodes' leadership announcements. If two nodes claim a shard,
+/// the higher term wins, because only that node can commit. An unreachable node
+/// serves no shards. Not thread safe.
 class leader_table {
 public:
-  /// Takes a node's report about itself. Returns true if it starts to serve the
-  /// shard, even if not for the first time: it must be told all sessions.
+  /// Records a leadership announcement. Returns true if the node starts or
+  /// resumes serving the shard. The caller must then report the connections of
+  /// the shard's users to that node.
   bool learn(const leader_change& change) {
     auto& row = rows_.at(change.shard.value());
     if (!change.serving) {
@@ -59,7 +60,8 @@ public:
     return out;
   }
 
-  /// How many shards have a known server, without the control group.
+  /// Counts the shards with a known serving leader, excluding the control
+  /// group.
   [[nodiscard]] std::uint32_t served() const {
     return static_cast<std::uint32_t>(
       std::count_if(rows_.begin(), rows_.begin() + limits::shard_count,

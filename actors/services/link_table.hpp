@@ -1,4 +1,4 @@
-// Knows which peers can be reached now.
+// Tracks which peers are currently reachable.
 #pragma once
 
 #include "actors/messages/interfaces/link.hpp"

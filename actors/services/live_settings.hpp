@@ -1,4 +1,4 @@
-// The settings, the map and the version that the cluster has agreed on.
+// The current cluster-wide settings, cluster map and cluster version.
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -35,40 +35,41 @@ private:
   std::atomic<cluster_format> format_{};
 };
 
-/// `get()` returns the server's settings. They change while messages flow, so
-/// read them again for each decision. Thread safe.
+/// `get()` returns the server settings. They can change at any time, so do not
+/// cache them. Thread safe.
 struct live_settings : synchronized<server_settings> {
   program_format program = this_program(); // constant
-  /// The data folder's cluster version, for the time before the first map. It
-  /// is lower than the program's after the restore of an older backup.
-  /// Constant.
+  /// The data directory's cluster version, used until the first cluster map
+  /// arrives. Lower than the binary's version after an older backup is
+  /// restored. Constant.
   version_number folder_version = UINT8_MAX;
   synchronized<welcome_settings> welcome;
   published_map map;
-  /// The end of limits::map_lease. 0: the node has not heard the leading
-  /// controller since its start.
+  /// When the cluster map becomes stale (see limits::map_lease). 0 if the node
+  /// has had no contact with the leading controller since startup.
   std::atomic<mono_ms> map_lease_end{INT64_MAX};
 
-  /// Nothing of a higher version may be stored or sent. A cluster that has no
-  /// version yet is only this node.
+  /// The highest format version that may be stored or sent. A cluster without a
+  /// version consists of only this node, so the local version applies.
   [[nodiscard]] version_number cluster_version() const noexcept {
     const auto known = map.format().version;
     return known != 0 ? known : std::min(folder_version, program.highest);
   }
 
-  /// False: the node may have missed a change. Ask before `get()`.
+  /// False if the node may have missed a settings change. Check before `get()`.
   [[nodiscard]] bool are_current(mono_ms time) const noexcept {
     return time < map_lease_end;
   }
 
-  /// Requires nothing during an upgrade, because nobody could enroll.
+  /// 2FA stays optional during an upgrade from rc.1, because users cannot enrol
+  /// yet.
   [[nodiscard]] second_factor_rule second_factor() const noexcept {
     return cluster_version() < version_1_0 ? second_factor_rule::optional
                                            : get().second_factor;
   }
 
-  /// A node of 1.0.0 keeps old signing keys for only limits::token_lifetime. So
-  /// no token may last longer during an upgrade.
+  /// A 1.0.0 node keeps old signing keys for only limits::token_lifetime, so
+  /// tokens are capped at that lifetime during an upgrade.
   [[nodiscard]] std::chrono::seconds session_lifetime() const noexcept {
     const auto chosen = get().session_lifetime;
     return cluster_version() < version_1_1

@@ -1,4 +1,4 @@
-// Proposes a command for callers that wait only once.
+// Callback-based Raft proposals, for callers that are not coroutines.
 #include "actors/services/messaging.hpp"
 
 #include "actors/services/requests.hpp"

@@ -1,4 +1,5 @@
-// How an actor reaches another actor, a shard's log, or the sessions of users.
+// Helpers for sending to other actors, a shard's Raft log and client
+// connections.
 #pragma once
 
 #include "actors/messages/type_ids.hpp"
@@ -14,7 +15,7 @@ namespace caucus {
 
 // -- to another actor ---------------------------------------------------------
 
-/// Handles the error of a request: passes its code and text on to `to`.
+/// Returns an error handler that forwards the error code and message to `to`.
 template <class T>
 auto pass_error_to(caf::typed_response_promise<T> to) {
   return [to](const caf::error& why) mutable {
@@ -22,7 +23,7 @@ auto pass_error_to(caf::typed_response_promise<T> to) {
   };
 }
 
-// -- to a shard's log ---------------------------------------------------------
+// -- to a shard's Raft log ----------------------------------------------------
 
 [[nodiscard]] inline propose
 make_proposal(shard_id shard, const command& command, log_term term = {}) {
@@ -32,9 +33,8 @@ make_proposal(shard_id shard, const command& command, log_term term = {}) {
   return {shard, std::move(bytes), term, needs};
 }
 
-/// Sends a proposal to the router or to a replica, and calls `f` as
-/// `propose_command` does. It saves the allocations of a std::function, but
-/// each caller takes long to compile.
+/// Like `propose_command`, but sends to the given router or replica. Avoids the
+/// allocations of a std::function, at the cost of compile time per call site.
 template <class Self, class Handle, class F>
 void propose_to(Self* self, const Handle& receiver, propose proposal, F f) {
   self->request(receiver, caf::infinite, std::move(proposal))
@@ -47,29 +47,28 @@ void propose_to(Self* self, const Handle& receiver, propose proposal, F f) {
           });
 }
 
-/// Asks the leader of `shard` to commit `command`, then calls `then` with
-/// the result. If none came, it gets one whose `error` is `timeout` if the
-/// outcome is unknown, or another code if nothing was done. There is no time
-/// limit: a caller that answers a client must set its own. Coroutines use
-/// `commit_command`.
+/// Asks the shard's leader to commit `command`, and calls `then` with the
+/// result. If the request fails, the result's `error` is `timeout` (outcome
+/// unknown) or another code (no effect). There is no deadline, so callers that
+/// respond to a client must set their own. Coroutines use `commit_command`.
 void propose_command(caf::scheduled_actor* self, const actor_registry& actors,
                      shard_id shard, const command& command,
                      std::function<void(const apply_result&)> then);
 
-// -- to sessions --------------------------------------------------------------
+// -- to client connections ----------------------------------------------------
 
-/// Sends a `fan_out` or a `revoke_sessions` to the relays of this node, and of
-/// all nodes in reach that subscribe to it. `Self` is the sending actor.
+/// Sends a `fan_out` or `revoke_sessions` to the relay actors of this node and
+/// of all reachable subscribed nodes. `self` is the sending actor.
 template <class Self>
 void publish(Self* self, const actor_registry& actors,
-             const caf::message& message) { // one allocation for all
+             const caf::message& message) { // shared by all recipients
   for (const auto& relay : actors.relays)
     post_shared(self, relay, message);
   if (actors.broker && !actors.links.empty())
     send_shared(self, actors.broker, message);
 }
 
-/// Tells all clients of all nodes in reach to sync.
+/// Makes all clients on all reachable nodes resync.
 template <class Self>
 void resync_all_clients(Self* self, const actor_registry& actors) {
   for (const auto& relay : actors.relays)
@@ -79,7 +78,7 @@ void resync_all_clients(Self* self, const actor_registry& actors) {
   });
 }
 
-/// Ends the sessions whose tokens this user's row no longer allows.
+/// Closes the user's connections whose tokens `row` no longer accepts.
 template <class Self>
 void end_sessions(Self* self, const actor_registry& actors,
                   const storage::credentials_row& row) {
@@ -87,15 +86,15 @@ void end_sessions(Self* self, const actor_registry& actors,
           caf::make_message(revoke_sessions{row.user, row.tokens}));
 }
 
-/// Sends one frame to every session of `users`, on all threads of all nodes
-/// that can be reached.
+/// Sends a frame to every connection of `broadcast.users` on all reachable
+/// nodes.
 template <class Self>
 void send_to_users(Self* self, const actor_registry& actors,
                    const fan_out& broadcast) {
   publish(self, actors, caf::make_message(broadcast));
 }
 
-/// An actor that answers `Message` with `R`.
+/// An actor that responds to `Message` with `R`.
 template <class R, class Message>
 using receiver = caf::typed_actor<caf::result<R>(Message)>;
 

@@ -1,4 +1,4 @@
-// The numbers that actors count for /metrics.
+// The counters and gauges that actors update for /metrics.
 #pragma once
 
 #include "actors/services/command_stats.hpp"
@@ -10,19 +10,19 @@
 
 namespace caucus {
 
-/// What this node did for webhooks, while it led the control group.
+/// Webhook deliveries made by this node while it led the control group.
 struct webhook_counts {
-  std::atomic<std::uint64_t> events{0}; // that receivers took
-  /// Requests that failed: the receiver refused them, or did not answer.
+  std::atomic<std::uint64_t> events{0}; // accepted by endpoints
+  /// Failed requests: the endpoint rejected them, or did not respond.
   std::atomic<std::uint64_t> refused{0};
   std::atomic<std::uint64_t> unanswered{0};
-  /// Times that events were deleted before the receiver took them.
+  /// How often events expired before they could be delivered.
   std::atomic<std::uint64_t> expired{0};
-  /// When all webhooks had everything. 0: this node sends to none.
+  /// When all webhooks were last caught up. 0 if this node delivers to none.
   std::atomic<unix_ms> caught_up_ms{0};
 };
 
-/// How the checks that this node asked have ended.
+/// Outcomes of this node's moderation webhook calls.
 struct check_counts {
   std::atomic<std::uint64_t> allowed{0};
   std::atomic<std::uint64_t> refused{0};
@@ -30,30 +30,33 @@ struct check_counts {
   std::atomic<std::uint64_t> failed{0};
 };
 
-/// How the posts to incoming hooks have ended.
+/// Outcomes of posts to incoming webhooks.
 struct hook_post_counts {
   std::atomic<std::uint64_t> stored{0};
   std::atomic<std::uint64_t> refused{0};
   std::atomic<std::uint64_t> failed{0}; // see `is_server_error`
 };
 
-/// What happens to frames for clients, and to their senders, on this node.
+/// Fan-out and backpressure metrics.
 struct frame_counts {
-  std::atomic<std::uint64_t> from_links{0}; // revocations too
-  power_histogram delay_ms;                 // in a relay's queue
-  /// From the arrival of a send to each receiver's connection on this node.
+  // Frames and token revocations received from other nodes.
+  std::atomic<std::uint64_t> from_links{0};
+  power_histogram delay_ms; // time in the fan-out queue
+  /// Latency from the arrival of a `msg.send` to each local recipient
+  /// connection.
   power_histogram delivery_ms;
   std::atomic<std::uint64_t> messages_stored{0}; // as a leader
-  /// Commands that had to wait because of overload, or were refused.
+  /// Commands that were delayed or rejected because of overload.
   std::atomic<std::uint64_t> sends_delayed{0};
   std::atomic<std::uint64_t> sends_refused{0};
-  /// Pauses in reading clients that ignore `retry_after_ms`.
+  /// How often socket reads were paused because a client ignored
+  /// `retry_after_ms`.
   std::atomic<std::uint64_t> read_pauses{0};
   std::atomic<std::uint64_t> appends{0};
   std::atomic<std::uint64_t> silent_streams{0};
 };
 
-/// What this node's disk and the file store did for uploads and downloads.
+/// File upload and download metrics.
 struct transfer_counts {
   std::atomic<std::uint64_t> uploaded_bytes{0};
   std::atomic<std::uint64_t> downloaded_bytes{0};
@@ -62,8 +65,8 @@ struct transfer_counts {
 
 /// The background work of this node.
 struct maintenance_counts {
-  std::atomic<std::uint64_t> long_jobs{0};      // unfinished ones
-  std::atomic<std::uint64_t> purges_pending{0}; // shards
+  std::atomic<std::uint64_t> long_jobs{0};      // unfinished jobs
+  std::atomic<std::uint64_t> purges_pending{0}; // number of shards
   std::atomic<std::uint64_t> purges_done{0};
   std::atomic<std::uint64_t> purges_failed{0};
   std::atomic<std::uint64_t> files_collected{0};
@@ -82,7 +85,7 @@ struct node_metrics {
   check_counts checks;
   transfer_counts transferred;
   maintenance_counts maintenance;
-  /// At most limits::store_sizes_interval old.
+  /// Refreshed every limits::store_sizes_interval.
   std::atomic<std::uint64_t> disk_free_bytes{0};
 };
 

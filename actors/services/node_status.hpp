@@ -17,12 +17,13 @@
 
 namespace caucus {
 
-/// The nodes in reach whose disks are nearly full, for any thread. The
-/// rebalancer sets them.
+/// The reachable nodes whose disks are nearly full. Updated by the rebalancer.
+/// Thread safe.
 class low_disk_nodes {
 public:
   [[nodiscard]] std::set<node_id> get() const {
-    if (is_empty_.load(std::memory_order_relaxed)) // read for each proposal
+    // Lock-free fast path, because this runs for every Raft proposal.
+    if (is_empty_.load(std::memory_order_relaxed))
       return {};
     std::lock_guard lock{mutex_};
     return nodes_;
@@ -75,50 +76,52 @@ private:
 
 /// Other threads read these values instead of asking an actor. Thread safe.
 struct node_status {
-  /// How many shards some node is known to serve, without the control group.
-  /// The router updates the number.
+  /// Number of shards with a known serving leader, excluding the control group.
+  /// Updated by the router.
   std::atomic<std::uint32_t> shards_ready{0};
 
   /// The replicas here have caught up once since the start. The health monitor
   /// sets it, and /readyz waits for it.
   std::atomic<bool> has_caught_up{false};
 
-  /// Flags that say what readers of the event feed wait for: a stored event, or
-  /// a live one such as typing. The router sets them. The relays tell the
-  /// router when such an event passes.
+  /// Flags for the event types that event feed consumers are long-polling for:
+  /// stored events, or ephemeral ones such as typing. The router sets the
+  /// flags, and relay actors notify it when they deliver a matching event.
   static constexpr unsigned stored_event = 1;
   static constexpr unsigned live_event = 2;
   std::atomic<unsigned> feed_awaited{0};
 
-  read_floor reads; // whether histories can be read from this node's own tables
+  read_floor reads; // decides whether history can be read locally
 
   overload_signal overload;
 
-  /// A quarantined node has no links, and its replicas do nothing.
+  /// Detects a rolled-back data directory and quarantines the node, which
+  /// closes its cluster links and pauses its replicas.
   cluster::rollback_detector rollback;
 
   /// Until this time, a link counts as relayed through a third node. Both ends
   /// of such a link and the node in between keep extending it.
   std::atomic<mono_ms> relayed_until{0};
 
-  /// The address of a node of another cluster with this name. Empty: none.
+  /// The address of a node in another cluster with the same name, or empty.
   synchronized<std::string> other_cluster;
 
-  /// How much room the disk of this node has. The disk guard updates it.
+  /// This node's free disk space level. Updated by the disk guard.
   std::atomic<disk_room> room{disk_room::enough};
   std::atomic<bool> has_room_for_uploads{true};
   low_disk_nodes low_disks;
   /// Age of the oldest unfinished disk write. The disk guard updates it.
   std::atomic<mono_ms> pending_write_ms{0};
-  /// Of this node and all reachable ones. The rebalancer updates them.
+  /// Why this node or any reachable peer is unfit to lead. Updated by the
+  /// rebalancer.
   synchronized<lead_obstacles> obstacles;
 
   synchronized<backup_status> backups;
 
   node_problems problems; // shown by `caucus admin status`
 
-  /// The node is stopping. Links no longer dial, because a try blocks for
-  /// seconds if the other node is gone, and a purge ends its compaction.
+  /// Set during shutdown. Cluster links stop dialling, because an attempt can
+  /// block for seconds, and a running purge aborts its compaction.
   std::atomic<bool> stopping{false};
 
   [[nodiscard]] node_notices notices() const {

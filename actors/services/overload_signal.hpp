@@ -1,4 +1,4 @@
-// Tells all actors of a node that it is overloaded (decision 0050).
+// A node-wide overload signal for all actors (decision 0050).
 #pragma once
 
 #include "model/limits/overload.hpp"
@@ -8,8 +8,9 @@
 
 namespace caucus {
 
-/// I/O threads report overload while they see it, and it ends by itself. Thread
-/// safe: a race between two reports moves a time by a moment.
+/// I/O threads call `report` repeatedly while overloaded, and the signal
+/// expires when they stop. Thread safe: a race between two reports only shifts
+/// a timestamp slightly.
 class overload_signal {
 public:
   void report(mono_ms now) noexcept {
@@ -18,12 +19,13 @@ public:
     last_ = now;
   }
 
-  /// The first stage: typing is dropped, and presence waits.
+  /// First stage of load shedding: typing indicators are dropped, and presence
+  /// updates are deferred.
   [[nodiscard]] bool is_active(mono_ms now) const noexcept {
     return has_lasted(in_ms(limits::overload_onset_time), now);
   }
 
-  /// The second stage, if the first was not enough: marks wait, too.
+  /// Second stage, if the overload persists: receipts are deferred too.
   [[nodiscard]] bool is_lasting(mono_ms now) const noexcept {
     return has_lasted(in_ms(limits::overload_lasting_time), now);
   }
@@ -35,7 +37,7 @@ private:
            && last - first_ >= span;
   }
 
-  std::atomic<mono_ms> first_{0}; // the times of a series of reports
+  std::atomic<mono_ms> first_{0}; // start of the current series of reports
   std::atomic<mono_ms> last_{0};
 };
 

@@ -1,5 +1,5 @@
-// Decides whether a history may be read from this node's own tables
-// (docs/internals/decisions/0013-reads-from-followers.md).
+// Decides whether message history may be read from the local replica
+// (docs/internals/decisions/0013-follower-reads.md).
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -11,24 +11,24 @@
 
 namespace caucus {
 
-/// Makes sure that no session gets a history older than what it already knows.
-/// Compares two log positions of each shard: the newest entry that this node's
-/// clients may have seen, and the newest one in its own tables. Links send the
-/// first position with each batch, so it covers what clients have heard through
-/// other nodes. Ignores invalid shards. Thread safe and lock-free.
+/// Ensures monotonic reads: a client never receives history older than what it
+/// has already seen. For each shard, compares the highest Raft log index that
+/// local clients may have seen with the local applied index. Cluster links
+/// attach the former to each batch, so it also covers events from other nodes.
+/// Ignores invalid shard ids. Thread safe and lock-free.
 class read_floor {
 public:
-  /// Changes when this node's replica of the shard ends.
+  /// A generation number that changes when the local replica is deleted.
   using life = std::uint32_t;
 
-  /// Another node may have told our clients about entries up to here. Call this
-  /// before its messages are delivered.
+  /// Records that a peer's messages may reveal entries up to `position` to
+  /// local clients. Call before delivering those messages.
   void heard(log_position position) noexcept {
     if (auto* shard = find(position.shard))
       raise(shard->heard, position.index.value());
   }
 
-  /// Our tables may soon show entries up to `index`, so clients may see them.
+  /// Records that entries up to `index` are about to become visible locally.
   void showing(shard_id id, log_index index) noexcept {
     if (auto* shard = find(id)) {
       raise(shard->committed, index.value());
@@ -36,27 +36,27 @@ public:
     }
   }
 
-  /// Our replica knows that entries up to `index` are committed. Call this
-  /// before it tells others.
+  /// Records the local replica's commit index. Call before sending it to peers.
   void committed(shard_id id, log_index index) noexcept {
     if (auto* shard = find(id))
       raise(shard->committed, index.value());
   }
 
-  /// Whether others know of committed entries that our replica has not heard
-  /// of. Then another node leads the shard. A leader is the first to know.
+  /// Whether a peer has reported a higher commit index than the local
+  /// replica's. If so, another node is the leader, because a leader sees
+  /// commits first.
   [[nodiscard]] bool lacks(shard_id id) const noexcept {
     const auto* shard = find(id);
     return shard != nullptr && shard->heard.load() > shard->committed.load();
   }
 
-  /// Our tables now have entries up to `index`, and may answer.
+  /// Records the local applied index, and enables local reads.
   void applied(shard_id id, log_index index) noexcept {
     if (auto* shard = find(id))
       shard->applied.store(index.value(), std::memory_order_release);
   }
 
-  /// The replica ends. Call this before its tables are deleted.
+  /// Disables local reads. Call before deleting the replica's tables.
   void gone(shard_id id) noexcept {
     auto* shard = find(id);
     if (shard == nullptr)
@@ -67,7 +67,7 @@ public:
     raise(shard->heard, shard->shown.load());
   }
 
-  /// The newest entry that anyone may have heard of through this node.
+  /// The highest index that this node may have revealed to a client or peer.
   [[nodiscard]] log_index known(shard_id id) const noexcept {
     const auto* shard = find(id);
     return shard == nullptr
@@ -75,13 +75,14 @@ public:
              : log_index{std::max(shard->heard.load(), shard->shown.load())};
   }
 
-  /// Our tables have at least the entries up to here.
+  /// A lower bound on the local applied index.
   [[nodiscard]] log_index readable(shard_id id) const noexcept {
     const auto* shard = find(id);
     return log_index{shard == nullptr ? 0 : shard->applied.load()};
   }
 
-  /// Empty if our tables cannot answer now. Otherwise a value for `intact`.
+  /// Returns nullopt if the local replica is missing or too stale to read.
+  /// Otherwise returns a generation to pass to `intact` after the read.
   [[nodiscard]] std::optional<life> admit(shard_id id) const noexcept {
     const auto* shard = find(id);
     if (shard == nullptr)
@@ -93,8 +94,8 @@ public:
     return now;
   }
 
-  /// Whether the tables are still those of the same replica as at `admit`. If
-  /// not, discard what was read.
+  /// Whether the replica still has the generation that `admit` returned. If
+  /// not, discard the result of the read.
   [[nodiscard]] bool intact(shard_id id, life since) const noexcept {
     const auto* shard = find(id);
     return shard != nullptr && shard->lives.load() == since;
@@ -106,7 +107,7 @@ private:
     number heard{0};
     number shown{0};
     number committed{0};
-    number applied{0}; // 0: no replica that may answer
+    number applied{0}; // 0: no readable local replica
     std::atomic<life> lives{0};
   };
 
@@ -117,7 +118,7 @@ private:
     }
   }
 
-  // The control group has no histories.
+  // Returns null for the control group, which has no message history.
   row* find(shard_id id) noexcept {
     return id.value() < limits::shard_count ? &rows_[id.value()] : nullptr;
   }
@@ -128,7 +129,7 @@ private:
   std::array<row, limits::shard_count> rows_;
 };
 
-/// The log positions that one link has told its peer.
+/// The Raft log positions that a cluster link has already sent to its peer.
 class told_positions {
 public:
   /// The positions that have changed since the last call.
@@ -140,17 +141,17 @@ public:
     return changed;
   }
 
-  /// The peer may have forgotten all: the next `take` returns everything.
+  /// Call when the link breaks. The next `take` returns all positions again.
   void clear() noexcept { told_.fill({}); }
 
 private:
   std::array<log_index, limits::shard_count> told_{};
 };
 
-/// Counts the histories requested on this node, by who has answered them.
+/// Counts this node's history requests by where they were served.
 struct read_counts {
   std::atomic<std::uint64_t> here{0};
-  std::atomic<std::uint64_t> passed{0}; // to the leader
+  std::atomic<std::uint64_t> passed{0}; // forwarded to the leader
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Commits commands as tasks.
+// Coroutine helpers for committing Raft commands.
 #include "actors/services/requests.hpp"
 
 namespace caucus {

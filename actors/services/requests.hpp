@@ -1,4 +1,4 @@
-// Tasks that know our errors: commit a command, and answer a request.
+// Coroutine helpers for committing Raft commands and responding to requests.
 #pragma once
 
 #include "actors/runtime/ask.hpp"
@@ -6,26 +6,27 @@
 
 namespace caucus {
 
-/// An error with a text for people. Empty: the standard sentence for `code`.
+/// Makes an error with a human-readable message. An empty `text` selects the
+/// default message for `code`.
 [[nodiscard]] caf::error error_with(errc code, std::string_view text = {});
 
-/// errc::none if there is a value.
+/// Returns the error code, or errc::none on success.
 template <class T>
 [[nodiscard]] errc code_of(const caf::expected<T>& result) {
   return result ? errc::none : to_errc(result.error());
 }
 
-/// Turns a refusal by apply into an error of the task.
+/// Fails the task if the state machine rejected the command.
 task<apply_result> require_applied(task<apply_result> proposal);
 
-/// Asks the leader of `shard` to commit `command`, without a time limit. Fails
-/// if apply refuses it. errc::timeout: the outcome is unknown.
+/// Asks the shard's leader to commit `command`, without a deadline. Fails if
+/// the state machine rejects it. After errc::timeout, the outcome is unknown.
 task<apply_result> commit_command(caf::scheduled_actor* self,
                                   const router_actor& router, shard_id shard,
                                   const command& command);
 
-/// Gives `to` the result of `work`. Errors become an `errc`, which can cross a
-/// link.
+/// Fulfils the promise `to` with the result of `work`. Errors are converted to
+/// `errc`, which can be sent to other nodes.
 template <class T>
 void respond_to(caf::typed_response_promise<T> to, task<T> work) {
   std::move(work).then([to](caf::expected<T> result) mutable {
@@ -36,7 +37,7 @@ void respond_to(caf::typed_response_promise<T> to, task<T> work) {
   });
 }
 
-/// Answers the current request with the result of `work`.
+/// Responds to the current request with the result of `work`.
 template <class T>
 caf::typed_response_promise<T> respond_with(caf::scheduled_actor* self,
                                             task<T> work) {

@@ -1,4 +1,4 @@
-// Repeats a request while its shard has no leader.
+// Retries a request while its shard has no leader.
 #pragma once
 
 #include "actors/runtime/actor_clock.hpp"
@@ -11,8 +11,9 @@
 
 namespace caucus {
 
-/// Asks until there is an answer, `policy` gives up, or `*stop` is set. Each
-/// try waits at most limits::command_timeout. `stop` must outlive the actor.
+/// Retries until the request succeeds, `policy` gives up or `*stop` is set.
+/// Each attempt times out after limits::command_timeout. `stop` must outlive
+/// the actor.
 template <class Handle, class Message>
 task<answer_t<Handle, Message>>
 ask_with_retries(caf::scheduled_actor* self, Handle target, Message message,

@@ -1,4 +1,4 @@
-// Whether, and when, a command is tried again.
+// Decides whether and when to retry a command.
 #pragma once
 
 #include "actors/runtime/backoff.hpp"
@@ -10,22 +10,23 @@
 
 namespace caucus {
 
-/// What happens if a command runs again although the first try has succeeded.
+/// Whether it is safe to repeat a command that may already have succeeded.
 enum class retry_kind : std::uint8_t {
-  /// No harm: it has a cid or an id, only raises a value, or only reads.
+  /// Safe: the command has an idempotency key or an id, only advances a value,
+  /// or is read-only.
   idempotent,
-  /// Harm: try again only if the first try certainly did nothing.
+  /// Unsafe: retry only if the earlier attempt certainly had no effect.
   once,
 };
 
-/// Decides when to retry one command. Only its first sender retries, and no
-/// actor on the way. Pure logic: the caller passes the time.
+/// The retry state of one command. Only the original sender retries, never an
+/// intermediate actor.
 class retry_policy {
 public:
   explicit retry_policy(mono_ms now, retry_kind kind = retry_kind::idempotent)
     : until_(now + in_ms(limits::command_retry_time)), kind_(kind) {}
 
-  /// How long to wait before the next try; empty: the failure is final.
+  /// Returns the delay before the next attempt, or nullopt to give up.
   template <class Rng>
   std::optional<std::chrono::milliseconds> next(errc why, mono_ms now,
                                                 Rng& rng) {
@@ -38,9 +39,9 @@ public:
     return wait;
   }
 
-  /// What the caller must hear if `why` was the last error. `unavailable` and
-  /// `rate_limited` mean that nothing was done, but an earlier try may have
-  /// succeeded.
+  /// Returns the error to report after the last attempt failed with `why`.
+  /// `unavailable` and `rate_limited` promise that the command had no effect,
+  /// so they become `timeout` if an earlier attempt may have succeeded.
   [[nodiscard]] errc outcome(errc why) const noexcept {
     return unknown_ && (is_transient(why) || why == errc::rate_limited)
              ? errc::timeout
@@ -56,7 +57,7 @@ private:
   mono_ms until_;
   backoff delay_{limits::command_retry_min, limits::command_retry_max};
   retry_kind kind_;
-  bool unknown_ = false; // the outcome of an earlier try
+  bool unknown_ = false; // an earlier attempt had an unknown outcome
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// What all actors of a node share.
+// State shared by all actors of a node.
 #pragma once
 
 #include "actors/runtime/audit_log.hpp"
@@ -21,13 +21,14 @@ struct node_services {
   node_metrics metrics;
   node_status status;
   wall_clock now;
-  /// Events for the operator. Actors report here and never write to the log.
+  /// Operational events. Actors report them here instead of logging directly.
   mutable event_log events;
   audit_log audit;
-  /// The bytes of uploaded files. The store keeper tells it where they are.
+  /// Stores uploaded files. The store monitor actor sets its location.
   const std::shared_ptr<files::guarded_store> file_store
     = std::make_shared<files::guarded_store>();
-  /// The content of `token.key`. Links and the controller add to it.
+  /// The signing keys from `token.key`. Cluster links and the controller merge
+  /// in new keys.
   const std::shared_ptr<auth::key_ring> token_keys
     = std::make_shared<auth::key_ring>();
 };

@@ -1,4 +1,4 @@
-// Spreads the cluster's map, collects the nodes' reports, and places shards.
+// Distributes the cluster map, collects node reports and places shards.
 #include "actors/cluster/control/controller.hpp"
 
 #include "actors/cluster/control/node_addresses.hpp"
@@ -22,7 +22,7 @@ namespace {
 
 constexpr auto interval = in_ms(limits::control_interval);
 
-/// How long a client that is sent away waits before it connects elsewhere.
+/// How long a drained client waits before it reconnects to another node.
 constexpr std::uint32_t come_elsewhere_ms = 200;
 
 class controller_state : public controller_core {
@@ -45,7 +45,7 @@ public:
       },
       [this](const store_token_keys& keys) -> caf::result<void> {
         const auto why = token_keys_.take(keys.file);
-        // An error in answer to a plain message would end its sender.
+        // In CAF, an error response to a one-way message terminates the sender.
         if (why && self_->current_message_id().is_request())
           return why;
         return caf::unit;
@@ -59,7 +59,8 @@ public:
   }
 
 private:
-  /// It leads, and its map has all that was committed before.
+  /// Whether this controller is the leader, and its cluster map reflects all
+  /// earlier commits.
   [[nodiscard]] bool ready() const noexcept { return leads_ && caught_up_; }
 
   void tick() {
@@ -68,7 +69,7 @@ private:
       return;
     const auto now = mono_now(self_);
     if (report_at_ == 0)
-      share_map_here(); // the first tick: the map from disk
+      share_map_here(); // on the first tick, publish the map from disk
     watch_absences(now);
     ask_who_leads();
     drain(now);
@@ -86,7 +87,7 @@ private:
       publish();
   }
 
-  // -- the map ------------------------------------------------------------
+  // -- cluster map ------------------------------------------------------------
 
   void take_map(const cluster_map& heard) override {
     if (ended_ || !cluster::replaces(heard, map_))
@@ -112,7 +113,8 @@ private:
       return;
     }
     share_map_here();
-    // The last report may list groups as settled that must now move.
+    // Report again: the last report may show Raft groups as correctly placed
+    // that the new map moves.
     if (!ended_)
       report();
     start_quick_reports();
@@ -120,8 +122,8 @@ private:
       publish();
   }
 
-  /// From here on, this node refuses the keys that are gone. Then it ends their
-  /// sessions, so that none can begin in between.
+  /// Updates the API keys, and closes the connections of removed keys. The
+  /// update comes first, so that a removed key cannot connect in between.
   void take_keys() {
     const auto all_gone = deps_.keys->take(map_.keys);
     for (const auto& gone : all_gone)
@@ -130,14 +132,15 @@ private:
                                            auth::rule_against(all_gone)});
   }
 
-  /// A node without links cannot miss a map.
+  /// Extends the time for which this node trusts its cluster map. A standalone
+  /// node cannot miss an update, so its lease never expires.
   void renew_lease() {
     if (deps_.keeper)
       deps_.services->settings.map_lease_end
         = mono_now(self_) + in_ms(limits::map_lease);
   }
 
-  /// Gives the map to this node's actors.
+  /// Passes the cluster map to this node's actors.
   void share_map_here() {
     if (map_.version == 0)
       return;
@@ -165,18 +168,20 @@ private:
       return start_quick_reports();
     }
     token_keys_.on_link_up(change.peer);
-    report_at_ = std::min(report_at_, mono_now(self_)); // with the next tick
+    // Send a status report on the next tick.
+    report_at_ = std::min(report_at_, mono_now(self_));
     if (const auto link = deps_.services->actors.links.find(change.peer);
         link && ready())
       self_->send(link, map_);
   }
 
-  /// Leaders or replicas are about to move.
+  /// Reports on every tick for a while, because leaders or replicas are about
+  /// to move.
   void start_quick_reports() {
     quick_reports_until_ = mono_now(self_) + in_ms(limits::quick_reports_time);
   }
 
-  // -- nodes that stay away ---------------------------------------------------
+  // -- nodes that stay down ---------------------------------------------------
 
   std::set<node_id> reachable_nodes() const {
     std::set<node_id> found;
@@ -213,9 +218,10 @@ private:
       "re-replicated; it can rejoin at any time");
   }
 
-  // -- reports of nodes -------------------------------------------------------
+  // -- node status reports ----------------------------------------------------
 
-  /// Reports to the leading controller. If it is unknown, to all that may lead.
+  /// Sends this node's status to the leading controller, or to all control
+  /// group members if the leader is unknown.
   void report() {
     reported_files_ = deps_.files();
     self_
@@ -243,11 +249,12 @@ private:
             self_->send(link, mine);
         },
         [](const caf::error&) {
-          // The rebalancer is going down, and this node with it.
+          // The rebalancer fails only when the node is shutting down.
         });
   }
 
-  /// A link to an older program drops a report that has any newer field.
+  /// Includes only the fields that the cluster version allows. A link to an
+  /// older node would drop the whole report if it had a newer field.
   void fit_to_version(node_report& report) const {
     if (deps_.services->settings.cluster_version() < version_1_0) {
       for (auto& replica : report.replicas)
@@ -272,7 +279,8 @@ private:
     lags_.heard(report, mono_now(self_));
   }
 
-  /// Tells all nodes, so that the curves survive the failure of any of them.
+  /// Broadcasts an activity sample, so that the admin charts survive the loss
+  /// of any node.
   void share_activity() {
     if (!deps_.activity_totals)
       return;
@@ -299,7 +307,7 @@ private:
     return found;
   }
 
-  // -- clients that leave -----------------------------------------------------
+  // -- draining clients -------------------------------------------------------
 
   void drain(mono_ms now) {
     const auto self = deps_.services->actors.node;
@@ -324,7 +332,8 @@ private:
                                  static_cast<std::uint32_t>(share)});
   }
 
-  /// The URL of another active node that can be reached, in turn. Empty: none.
+  /// Returns the client URL of a reachable active peer, round-robin. Empty if
+  /// there is none.
   std::string next_client_url() {
     std::vector<const node_row*> found;
     for (const auto& row : map_.nodes)
@@ -335,7 +344,7 @@ private:
                          : found[turn_++ % found.size()]->client_url;
   }
 
-  // -- the work of the leading controller -------------------------------------
+  // -- leader tasks -----------------------------------------------------------
 
   /// Asks whether this node leads the control group.
   void ask_who_leads() {
@@ -354,11 +363,11 @@ private:
           term_ = seen.term;
           do_next_duty();
         },
-        // The replica goes down, and the node with it.
+        // The replica fails only when the node is shutting down.
         [this](const caf::error&) { asked_ = false; });
   }
 
-  /// Writes one command at a time.
+  /// Commits the next required control group command, one at a time.
   void do_next_duty() {
     if (!leads_ || busy_ || ended_)
       return;
@@ -373,8 +382,8 @@ private:
       do_duty(*next).detach();
   }
 
-  /// The first command of a term repeats the cluster's id: once that is
-  /// applied, so is all that was committed before.
+  /// Writes the cluster id again as a barrier at the start of a term. Once this
+  /// command is applied, so are all earlier commits.
   task<> catch_up(log_term term) {
     busy_ = true;
     const auto id = std::to_string(deps_.cluster.value());
@@ -399,8 +408,8 @@ private:
     busy_ = false;
     if (result.error != errc::none)
       co_return;
-    plan_soon(); // there may be more
-    // Nodes that want to join wait for the first plan.
+    plan_soon(); // more commands may be due
+    // Continue immediately, because joining nodes wait for the first placement.
     if (map_.placement.empty())
       do_next_duty();
   }
@@ -418,7 +427,7 @@ private:
     if (result.error == errc::none || result.error == errc::unavailable) {
       const auto found
         = AWAIT_RESULT(ask(self_, actors.background_reader, read_cluster{}));
-      if (found) // else the next duty reads the map again
+      if (found) // on failure, the next write reloads the map
         take_map(*found);
     }
     co_return result;
@@ -488,7 +497,8 @@ private:
       addresses_.claim_address(*request.wanted, request.cluster_address);
     if (!ready())
       return pass_on<join_answer>(request);
-    if (operators_.raises_version()) // the check above is soon out of date
+    // The upgrade would invalidate the compatibility check above.
+    if (operators_.raises_version())
       return error_with(errc::unavailable,
                         "a cluster version upgrade is in progress; try again");
     return respond_with(self_, admission_.admit(request));
@@ -504,7 +514,7 @@ private:
   node_admission admission_{*this};
   signing_key_manager token_keys_{*this};
   operator_commands operators_{*this, token_keys_};
-  node_jobs work_; // of this node
+  node_jobs work_; // this node's background jobs
   cluster::absence_tracker absences_;
   cluster::activity_meter meter_;
   cluster::client_drain client_drain_;
@@ -514,15 +524,15 @@ private:
   std::size_t turn_ = 0; // round robin, for requests and for clients
   bool ended_ = false;
 
-  // the control group, as its replica on this node described it last
+  // Control group state, as last reported by the local replica.
   bool asked_ = false;
   bool leads_ = false;
   log_term term_;
   replica_id leader_;
 
-  // while it leads
+  // Used only on the leader.
   bool caught_up_ = false;
-  bool busy_ = false; // with a duty, or with catching up
+  bool busy_ = false; // `do_duty` or `catch_up` is in flight
 };
 
 } // namespace

@@ -1,4 +1,4 @@
-// Manages the cluster's nodes and the placement of shards.
+// The controller actor, which manages cluster membership and shard placement.
 #pragma once
 
 #include "actors/runtime/fatal.hpp"
@@ -14,60 +14,66 @@ struct controller_deps {
   services_ptr services;
   cluster_id cluster;
   std::string cluster_name;
-  /// Where this node is now.
+  /// Returns this node's current addresses.
   std::function<cluster::node_address()> address;
-  /// join_request::attempt of this data folder: proves which node it is.
+  /// The join_request::attempt stored in the data directory, which proves this
+  /// node's identity.
   std::uint64_t attempt = 0;
-  /// The newest map from before the restart. Version 0: none.
+  /// The cluster map persisted by the previous run. Version 0 if there is none.
   cluster_map kept;
-  /// Stores a newer map on disk. Blocks. Answers empty, or a text for people.
+  /// Persists a cluster map. Blocks. Returns an error message, or "" on
+  /// success.
   std::function<std::string(const cluster_map&)> keep;
-  /// The same for the content of `token.key`.
+  /// Like `keep`, for the signing keys in `token.key`.
   std::function<std::string(const std::string&)> keep_token_keys;
   /// The number of client connections now. Thread safe.
   std::function<std::uint32_t()> connections;
-  /// Gets each report of this node, with the map at that time. Null: nobody
-  /// listens.
+  /// Called with each status report of this node and the current cluster map.
+  /// May be null.
   std::function<void(const node_report&, const cluster_map&)> on_report;
-  link_manager_actor keeper; // null: this node has no links
-  dialer_actor dialer;       // null: this node has no links
-  /// Finds further addresses, for nodes that have moved. Null: finds none.
+  link_manager_actor keeper; // null without a cluster port
+  dialer_actor dialer;       // null without a cluster port
+  /// Runs peer discovery, to find nodes whose address has changed. May be null.
   std::function<std::vector<std::string>()> addresses;
   /// Called when the disk failed, or holds another cluster's control group.
   fatal_handler fatal;
   /// Called once when this node was removed from the cluster: the node must
   /// stop. Thread safe.
   std::function<void()> on_removed;
-  /// The same, if this program does not fit the cluster any more.
+  /// Like `on_removed`, for when this binary is no longer compatible with the
+  /// cluster.
   std::function<void(const std::string& reason)> on_incompatible;
-  /// Gets the service keys of each newer map.
+  /// Updated with the API keys from each new cluster map.
   std::shared_ptr<auth::key_registry> keys
     = std::make_shared<auth::key_registry>();
-  /// What this node sees of the file store. Thread safe.
+  /// Returns the file store's status as seen by this node. Thread safe.
   std::function<std::optional<store_report>()> files
     = [] { return std::nullopt; };
-  /// Gets each newer map, and obeys its settings before it returns.
+  /// Called with each new cluster map. Must apply its settings before
+  /// returning.
   std::function<void(const cluster_map&)> on_map = [](const cluster_map&) {};
-  /// The settings that this node was given as options.
+  /// Returns the server settings given to this node as startup options.
   std::function<setting_rows()> options = [] { return setting_rows{}; };
-  /// Gets the options of the nodes, and returns `duty_facts::settings`.
+  /// Computes `duty_facts::settings` from the startup options of all nodes.
   std::function<std::string(const std::map<node_id, setting_rows>&)>
     find_settings = [](const auto&) { return std::string{}; };
-  /// What this node has done since its start. Null: it takes no samples.
+  /// Returns this node's activity counters since startup. Null disables
+  /// sampling.
   std::function<cluster::activity_sample()> activity_totals;
-  /// Gets the samples of all nodes, including this one.
+  /// Called with the activity samples of all nodes, including this one.
   std::function<void(const cluster::activity_sample&)> on_activity
     = [](const cluster::activity_sample&) {};
 };
 
-/// The leading controller commits what cluster/control_duty decides, admits
-/// nodes, does what operators ask, and publishes the map. The others keep the
-/// newest map, forward requests, and report to the leading one. Each controller
-/// sends clients away while its node is draining.
+/// The controller on the control group's leader commits the commands chosen by
+/// cluster/control_duty, admits nodes, runs admin requests and publishes the
+/// cluster map. The other controllers store the latest map, and send their
+/// requests and status reports to the leader. Every controller disconnects
+/// clients while its node is draining.
 ///
-/// Lives as long as the node. Starts to work at its first tick, which the node
-/// sends once, when `services` is complete. Writes maps to disk, which blocks,
-/// so it has a thread of its own.
+/// The actor lives as long as the node. It starts work on the first tick, which
+/// the node sends once `services` is initialised. It has a dedicated thread,
+/// because persisting the map blocks.
 controller_actor spawn_controller(caf::actor_system& system,
                                   controller_deps deps);
 

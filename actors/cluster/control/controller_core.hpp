@@ -1,4 +1,4 @@
-// What the parts of the controller share.
+// State shared by the controller's components.
 #pragma once
 
 #include "actors/cluster/control/controller.hpp"
@@ -8,8 +8,8 @@
 
 namespace caucus {
 
-/// The controller's state, as its parts see it. Only the actor's thread uses
-/// it.
+/// The controller's interface for its components. Use only on the actor's
+/// thread.
 class controller_core : public actor_scoped {
 public:
   controller_core(controller_actor::pointer self, controller_deps deps)
@@ -25,24 +25,24 @@ public:
   bool is_up(node_id node) const { return services().actors.reaches(node); }
   virtual cluster::node_programs reported_programs() const = 0;
 
-  /// Commits to the control group, and ends when `map()` is up to date. Never
-  /// fails: the result has the error.
+  /// Commits a command to the control group, then refreshes `map()`. The task
+  /// never fails; errors are returned in the result.
   virtual task<apply_result> write(command change) = 0;
 
-  /// Keeps the map if it is newer.
+  /// Adopts a cluster map if it is newer than the current map.
   virtual void take_map(const cluster_map& heard) = 0;
 
   /// Stops this node, because it was removed from the cluster.
   virtual void leave_cluster() = 0;
 
-  /// Looks for the next duty at the next tick.
+  /// Runs the planner on the next tick, without waiting for the usual interval.
   void plan_soon() { plan_at_ = 0; }
 
 protected:
   controller_actor::pointer self_;
   controller_deps deps_;
-  cluster_map map_;      // the newest one
-  node_reports reports_; // this node's, too
+  cluster_map map_;      // the latest known map
+  node_reports reports_; // includes this node's own report
   lag_table lags_;
   mono_ms plan_at_ = 0;
 };

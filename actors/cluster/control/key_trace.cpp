@@ -1,5 +1,4 @@
-// Finds what a service key has made, and revokes it: webhooks, and ways
-// into accounts.
+// Lists or revokes the webhooks and account access created with an API key.
 #include "actors/cluster/control/key_trace.hpp"
 
 #include "actors/services/requests.hpp"
@@ -11,8 +10,8 @@ namespace caucus {
 
 namespace {
 
-/// No request has a time limit, because the sessions of a revocation must end
-/// however late it is committed.
+/// The context of one trace. Its requests have no timeout, because connections
+/// must be closed after a revocation however late it commits.
 struct key_tracer : key_trace_request {
   caf::scheduled_actor* self;
   services_ptr services;
@@ -20,7 +19,8 @@ struct key_tracer : key_trace_request {
   router_actor router;
 };
 
-/// Somebody else may have removed the key, webhook or user in the meantime.
+/// Ignores "not found": the key, webhook or user may have been removed
+/// concurrently.
 template <class T>
 task<> unless_gone(task<T> removal) {
   const auto result = AWAIT_RESULT(std::move(removal));
@@ -28,7 +28,7 @@ task<> unless_gone(task<T> removal) {
     AWAIT(failed_task(result.error()));
 }
 
-/// Returns when the key was created. 0: it was gone already.
+/// Removes the API key. Returns its creation time, or 0 if it was already gone.
 task<unix_ms> remove_traced_key(key_tracer job) {
   const auto answer = AWAIT(ask(job.self, job.controller, admin_call{}));
   const auto key = std::ranges::find(answer.keys, job.key, &service_key::name);
@@ -39,8 +39,9 @@ task<unix_ms> remove_traced_key(key_tracer job) {
   co_return key->created_ms;
 }
 
-/// A mistyped name must not look like a key that has made nothing. The user
-/// of a key outlives it.
+/// Fails if no API key ever had this name, so that a typo does not look like a
+/// key that created nothing. Checks the key's service account, which outlives
+/// the key.
 task<> check_key_name(key_tracer job) {
   const auto row = AWAIT_RESULT(
     ask(job.self, job.router, read_credentials{user_id{job.key}}));
@@ -51,7 +52,8 @@ task<> check_key_name(key_tracer job) {
                                  "no API key has ever been named " + job.key)));
 }
 
-/// The key goes first, because that works even while a shard has no leader.
+/// Removes the API key, then makes every shard reject commands derived from it.
+/// The removal comes first, because it works even while a shard has no leader.
 task<> remove_and_fence_key(key_tracer job) {
   const auto created_ms = AWAIT(remove_traced_key(job));
   AWAIT(check_key_name(job));
@@ -77,7 +79,8 @@ task<std::vector<webhook>> trace_webhooks(key_tracer job) {
   co_return found;
 }
 
-/// Sessions end if their token is revoked. Those of admins ask for the role.
+/// Revokes the account access granted with the API key. Connections with a
+/// revoked token are closed, and admin connections reload their role.
 task<> revoke_traced_account(key_tracer job, user_id user) {
   AWAIT(commit_command(job.self, job.router, shard_of(user),
                        revoke_grants{user, job.key, job.services->now()}));

@@ -1,4 +1,4 @@
-// Finds what a service key has made, and revokes it.
+// Lists or revokes the webhooks and account access created with an API key.
 #pragma once
 
 #include "actors/runtime/task.hpp"
@@ -9,14 +9,15 @@
 namespace caucus {
 
 struct key_trace_request {
-  std::string key;   // its name; the key may have been removed
-  std::string after; // the `next` of the page before; empty: from the start
+  std::string key;   // key name; the key may have been removed
+  std::string after; // the previous page's `next`, or empty
   bool revokes = false;
 };
 
-/// Makes one page. With `revokes`, the key and everything on the page are gone
-/// by then. The actor must live until the task ends, because that closes
-/// sessions. After an error it is safe to repeat the request.
+/// Returns one page of what the API key has created. With `revokes`, the key
+/// and everything on the page are revoked first. The calling actor must outlive
+/// the task, which also closes the affected connections. Safe to retry after an
+/// error.
 task<key_trace> trace_key(caf::scheduled_actor* self, services_ptr services,
                           key_trace_request request);
 

@@ -6,18 +6,19 @@
 
 namespace caucus {
 
-/// How long to dial a claimed address: a link that has just begun to dial the
-/// old address must still get to the new one.
+/// How long an announced address stays valid. A link that has just started
+/// dialling the old address must have time to fail and try the new one.
 constexpr auto claim_time
   = in_ms(limits::link_retry_max + limits::link_connect_timeout
           + limits::link_hello_timeout);
 
-/// Of two nodes the one with the higher number dials. If this node has moved,
-/// those nodes would dial its old address for ever, so it reports the new
-/// one. If all nodes have moved at once, only `addresses` can find them.
-/// A node that hears no controller asks all: they may have forgotten it.
+/// In each pair of nodes, the higher-numbered node dials. After this node's
+/// address changes, those peers would dial the old address for ever, so the new
+/// one is announced to them. If all addresses changed at once, only discovery
+/// can find the peers. A node that has lost contact with the leading controller
+/// contacts all peers, because it may have been dropped from the cluster map.
 void node_addresses::introduce() {
-  // A quarantined node must not be readmitted after healing has replaced it.
+  // A quarantined node must not be readmitted after self-healing replaced it.
   if (core_.services().status.rollback.is_quarantined())
     return;
   const auto self = core_.services().actors.node;
@@ -44,10 +45,10 @@ void node_addresses::introduce() {
   if (address.empty())
     return;
   introducing_ = true;
-  // The links log any problem, as "msg=link_down".
+  // Errors are ignored here, because the links log them as "msg=link_down".
   introduce_at(address).then([this](const caf::expected<void>&) {
     introducing_ = false;
-    if (!addresses_to_try_.empty()) // else the next tick goes on
+    if (!addresses_to_try_.empty()) // otherwise, continue on a later tick
       introduce();
   });
 }
@@ -73,7 +74,8 @@ task<> node_addresses::introduce_at(std::string address) {
     core_.leave_cluster();
 }
 
-/// The next address to report to. Empty: there is none now.
+/// Returns the next address to contact, alternating between known and
+/// discovered addresses. Empty if there is none.
 std::string
 node_addresses::next_address(const std::vector<std::string>& known) {
   const auto now = mono_now(core_.self());
@@ -100,20 +102,22 @@ bool node_addresses::is_up_at(const std::string& address) const {
   });
 }
 
-/// Links dial a claimed address before it is committed: without them the
-/// control group may have no majority to commit it. A claim expires soon, and
-/// serves only for dialing: the hello proves who the node is.
+/// An announced address is dialled before it is committed, because the control
+/// group may need that link for a quorum. This is safe: the address soon
+/// expires and is used only for dialling, and the handshake verifies the node's
+/// identity.
 void node_addresses::claim_address(node_id node, const std::string& address) {
   const auto* row = cluster::find_node(core_.map(), node);
   if (row == nullptr || row->cluster_address == address
       || address.size() > limits::address_bytes_max || core_.is_up(node))
     return;
   claims_[node] = {address, mono_now(core_.self()) + claim_time};
-  if (!keeper_at_) // else the keeper gets it soon
+  if (!keeper_at_) // otherwise, an update is already scheduled
     tell_keeper();
 }
 
-/// A removed node must still get this map, so its link ends a bit later.
+/// The update is delayed if it would close the link to a removed node, which
+/// must first receive the map to learn of its removal.
 void node_addresses::share_map() {
   keeper_at_ = mono_now(core_.self()) + in_ms(limits::control_interval);
   if (std::ranges::none_of(core_.map().nodes, [this](const auto& row) {

@@ -5,25 +5,25 @@
 
 namespace caucus {
 
-/// A part of every controller. Tells other nodes this node's address, and the
-/// link keeper theirs.
+/// A component of every controller. Announces this node's address to its peers,
+/// and passes their addresses to the link manager.
 class node_addresses : actor_scoped {
 public:
   explicit node_addresses(controller_core& core) : core_(core) {}
 
-  /// Reports this node's address to a node that is out of reach, if any is.
+  /// If any peer is unreachable, tries to send it this node's address.
   void introduce();
 
-  /// Another node says that it has moved.
+  /// Records a new address that a peer has announced.
   void claim_address(node_id node, const std::string& address);
 
-  /// Gives the link keeper the new map.
+  /// Passes the new cluster map to the link manager.
   void share_map();
 
   void tick(mono_ms now);
 
 private:
-  /// The address that a node says it has moved to. Dialed until `until`.
+  /// A peer's announced, not yet committed address. Expires at `until`.
   struct claim {
     std::string address;
     mono_ms until = 0;
@@ -35,12 +35,13 @@ private:
   void tell_keeper();
 
   controller_core& core_;
-  std::optional<mono_ms> keeper_at_; // when to send the map to the link keeper
+  // When to send the cluster map to the link manager.
+  std::optional<mono_ms> keeper_at_;
   std::map<node_id, claim> claims_;
   bool introducing_ = false;
-  std::size_t introductions_ = 0; // tries so far
+  std::size_t introductions_ = 0; // attempts so far
   std::vector<std::string> addresses_to_try_;
-  mono_ms discover_at_ = 0; // when to ask `addresses` for more
+  mono_ms discover_at_ = 0; // when to run discovery again
 };
 
 } // namespace caucus

@@ -8,7 +8,7 @@ namespace caucus {
 
 namespace {
 
-/// The address is the one that the node advertises, so it is quoted.
+/// The address comes from the joining node and is untrusted, so it is quoted.
 audit_event make_join_event(std::string action, const join_request& request) {
   audit_event event{.role = "node", .action = std::move(action)};
   append_string(event.address, request.cluster_address);
@@ -27,12 +27,14 @@ caf::error node_admission::reject(const join_request& request, errc code,
 }
 
 task<join_answer> node_admission::admit(join_request request) {
-  // The first node's number counts as free until the node is in the map.
+  // Until the first node is in the cluster map, its number looks unused and
+  // could be assigned twice.
   if (cluster::find_node(core_.map(), core_.services().actors.node) == nullptr)
     co_return error_with(errc::unavailable,
                          "the cluster is still bootstrapping; try again");
-  // Apply knows a member by its attempt. For an unknown one, a number that is
-  // taken makes it refuse.
+  // The state machine recognises a member by `attempt`. Request a node number
+  // that is already taken, so that an unrecognised member is rejected instead
+  // of being admitted as a new node.
   if (request.is_member)
     request.wanted = core_.services().actors.node;
   auto result = joins_.find(request.attempt, request.wanted);
@@ -44,7 +46,8 @@ task<join_answer> node_admission::admit(join_request request) {
     joins_.keep(request.attempt, request.wanted, *result);
   }
   auto outcome = result->error;
-  // A single node needs no votes, so nothing else would stop it.
+  // An unknown member shows that this single-node data directory is outdated. A
+  // single node is its own quorum, so nothing else would stop it from serving.
   if (request.is_member && outcome == errc::node_taken
       && core_.map().nodes.size() == 1)
     core_.deps().fatal(
@@ -52,18 +55,20 @@ task<join_answer> node_admission::admit(join_request request) {
       "from before other nodes joined the cluster: move it aside and restart\"",
       false);
   if (result->fresh)
-    core_.plan_soon();            // a new node for replicas
-  else if (outcome == errc::none) // `attempt` shows that it has joined before
+    core_.plan_soon();            // replicas can now move to the new node
+  else if (outcome == errc::none) // the node has joined before
     outcome
       = AWAIT(update_address(result->as<admission_result>()->node, request));
   if (outcome != errc::none)
     co_return reject(request, outcome, describe(outcome));
-  // A start takes a member that the map on disk lacks as proof of an old copy.
+  // Respond only once the persisted map includes the new node. At startup, a
+  // member that is missing from this map indicates an outdated data directory.
   const auto node = result->as<admission_result>()->node;
   if (cluster::find_node(core_.map(), node) == nullptr)
     co_return error_with(errc::unavailable,
                          "the new cluster map is not stored yet; try again");
-  if (!request.is_member) // members ask again and again while a peer is down
+  // Do not audit members, which repeat the request while a peer is down.
+  if (!request.is_member)
     core_.services().audit.add(
       make_join_event("op=node.join node=" + std::to_string(node.value()),
                       request),
@@ -76,7 +81,7 @@ task<errc> node_admission::update_address(node_id node, join_request request) {
   if (!cluster::may_speak(core_.map(), node))
     co_return errc::node_removed;
   if (cluster::find_node(core_.map(), node) == nullptr) {
-    forget(node); // it has left the map in the meantime, and will ask again
+    forget(node); // the node was dropped from the map, and will retry
     co_return errc::unavailable;
   }
   const auto change = cluster::find_address_change(

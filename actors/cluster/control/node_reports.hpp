@@ -1,4 +1,4 @@
-// What the reports of all nodes say about the shards.
+// Derives the state of the shards from the nodes' status reports.
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -29,8 +29,8 @@ using node_reports = std::map<node_id, node_report>;
   });
 }
 
-/// The groups that have a leader. Of two that claim it, the one that has
-/// committed more counts.
+/// Returns the Raft groups that have a leader. If two nodes claim leadership,
+/// the higher commit index wins.
 [[nodiscard]] inline std::map<shard_id, cluster::led_group>
 led_groups(const node_reports& reports) {
   std::map<shard_id, cluster::led_group> found;
@@ -45,7 +45,7 @@ led_groups(const node_reports& reports) {
   return found;
 }
 
-/// The background work that is under way, by shard.
+/// Returns the background jobs in progress on shard leaders, ordered by shard.
 [[nodiscard]] inline std::vector<job_brief>
 jobs_of_leaders(const node_reports& reports) {
   std::vector<job_brief> found;
@@ -58,7 +58,7 @@ jobs_of_leaders(const node_reports& reports) {
   return found;
 }
 
-/// A node that has sent a report lacks the replica that the map places on it.
+/// Whether a node's report lacks the replica that `row` assigns to that node.
 [[nodiscard]] inline bool lacks_replica(const placement_row& row,
                                         const node_reports& reports) {
   return std::ranges::any_of(row.nodes, [&](node_id node) {
@@ -67,7 +67,7 @@ jobs_of_leaders(const node_reports& reports) {
   });
 }
 
-/// How many groups do not have their replicas where the map wants them.
+/// Counts the Raft groups whose replicas do not match the cluster map.
 [[nodiscard]] inline std::uint16_t unsettled(const cluster_map& map,
                                              const node_reports& reports) {
   std::vector<bool> settled(limits::raft_group_count);
@@ -76,7 +76,7 @@ jobs_of_leaders(const node_reports& reports) {
       if (replica.leads && replica.settled
           && replica.shard.value() < settled.size())
         settled[replica.shard.value()] = true;
-  // A leader may have judged by an older map, so check the replicas as well.
+  // A leader's report may be based on an older map, so check the replicas too.
   for (const auto& row : map.placement)
     if (row.shard.value() < settled.size() && lacks_replica(row, reports))
       settled[row.shard.value()] = false;
@@ -84,16 +84,17 @@ jobs_of_leaders(const node_reports& reports) {
     std::count(settled.begin(), settled.end(), false));
 }
 
-/// Counts the committed entries that a node's replicas have not applied. Nodes
-/// report at different times, so a replica is compared with the position that
-/// its leader reported the time before. A replica that keeps up therefore has
-/// no lag, however much is written. One that falls behind is noticed one
-/// limits::control_interval later. Not thread safe.
+/// Tracks each node's replication lag: the committed entries that its replicas
+/// have not applied. Nodes report at different times, so a replica is compared
+/// with the commit index in its leader's previous report. A replica that keeps
+/// up therefore shows no lag at any write rate. Real lag appears one
+/// limits::control_interval late. Not thread safe.
 class lag_table {
 public:
-  /// Takes a node's report. The order of nodes does not matter.
+  /// Records a node's report. Nodes may report in any order.
   void heard(const node_report& report, mono_ms now) {
-    // Reports after a new link or a new map come too soon.
+    // The extra reports after a link or map change are too close together to
+    // serve as a baseline.
     constexpr auto apart = in_ms(limits::control_interval / 2);
     std::uint64_t lag = 0;
     for (const auto& replica : report.replicas) {
@@ -113,7 +114,8 @@ public:
     lags_[report.node] = lag;
   }
 
-  /// How many entries the node's replicas lacked together at its last report.
+  /// Returns the total lag of the node's replicas at its last report, in
+  /// entries.
   [[nodiscard]] std::uint64_t of(node_id node) const {
     const auto i = lags_.find(node);
     return i == lags_.end() ? 0 : i->second;
@@ -121,7 +123,7 @@ public:
 
 private:
   struct group {
-    log_index before{}; // as of the report before `last`
+    log_index before{}; // commit index in the report before `last`
     log_index last{};
     mono_ms last_at = 0;
   };

@@ -1,4 +1,4 @@
-// Changes nodes, service keys, settings and the cluster version for operators.
+// Admin commands that change nodes, API keys, settings and the cluster version.
 #include "actors/cluster/control/operator_commands.hpp"
 
 #include "cluster/key_rules.hpp"
@@ -43,7 +43,8 @@ task<admin_answer> operator_commands::run(admin_call call) {
 }
 
 task<admin_answer> operator_commands::change_node(admin_call call) {
-  // One at a time: its checks depend on the result of the last one.
+  // Node operations run one at a time, because each is validated against the
+  // result of the previous one.
   if (changes_node_)
     co_return error_with(errc::unavailable,
                          "another node operation is in progress; try again");
@@ -62,8 +63,8 @@ task<admin_answer> operator_commands::change_node(admin_call call) {
   co_return AWAIT(answer(result.error));
 }
 
-/// Changes of keys and of nodes do not wait for each other: the shard of the
-/// key's user may have no leader until an operator removes a node.
+/// API key changes must not block node operations: the shard of the key's
+/// service account may have no leader until an operator removes a node.
 task<admin_answer> operator_commands::change_key(admin_call call) {
   if (const auto no
       = cluster::validate_key_change(call.op, call.key, core_.map());
@@ -74,7 +75,8 @@ task<admin_answer> operator_commands::change_key(admin_call call) {
   if (call.op != admin_op::add_key) {
     const auto result
       = AWAIT(core_.write(cluster::change_key(call.op, call.key, core_.map())));
-    // A conflict: the key's row has just changed, so a retry will work.
+    // A conflict means that the key was changed concurrently, so report a
+    // retryable error.
     const auto code
       = result.error == errc::conflict ? errc::unavailable : result.error;
     co_return AWAIT(answer(code));
@@ -88,7 +90,7 @@ task<admin_answer> operator_commands::change_key(admin_call call) {
   co_return AWAIT(commit(cluster::store_key(call.key)));
 }
 
-/// In the answer, a node is `up` only if it has stored the new key.
+/// In the response, a node is `up` only if it has stored the new signing key.
 task<admin_answer> operator_commands::rotate_token_key(bool ends_older) {
   if (core_.map().format.version < version_1_0)
     co_return error_with(errc::upgrade_pending);
@@ -99,9 +101,9 @@ task<admin_answer> operator_commands::rotate_token_key(bool ends_older) {
   co_return state;
 }
 
-/// Creates the user that the key's program acts as. Only a key can log in as
-/// this user. It outlives the key, because messages may name it, so an earlier
-/// key may have created it already.
+/// Creates the service account for an API key. Only an API key can authenticate
+/// as this user. The account outlives the key, because messages may refer to
+/// it, so it may already exist from an earlier key.
 task<errc> operator_commands::make_key_user(service_key key) {
   const user_id user{key.name};
   const create_user row{.user = user,

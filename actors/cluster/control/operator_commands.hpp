@@ -1,4 +1,4 @@
-// Changes nodes, service keys, settings and the cluster version for operators.
+// Admin commands that change nodes, API keys, settings and the cluster version.
 #pragma once
 
 #include "actors/cluster/control/controller_core.hpp"
@@ -6,13 +6,13 @@
 
 namespace caucus {
 
-/// A part of the leading controller.
+/// Runs admin commands on the leading controller.
 class operator_commands : actor_scoped {
 public:
   operator_commands(controller_core& core, signing_key_manager& token_keys)
     : core_(core), token_keys_(token_keys) {}
 
-  /// Answers with the state of the cluster afterwards.
+  /// Runs the command, and returns the resulting cluster state.
   task<admin_answer> run(admin_call call);
 
   [[nodiscard]] bool raises_version() const { return raises_version_; }

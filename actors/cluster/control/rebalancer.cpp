@@ -1,4 +1,4 @@
-// Moves the replicas of the groups led here to the nodes that the map names.
+// Moves replicas to the nodes that the cluster map assigns them to.
 #include "actors/cluster/control/rebalancer.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -20,13 +20,13 @@ namespace caucus {
 
 namespace {
 
-/// Every group is looked at once in this many ticks.
+/// Every Raft group is polled at least once in this many ticks.
 constexpr std::size_t ticks_per_round = 4;
 
 using step_kind = cluster::step::kind;
 
-/// A number that changes when a move makes progress: with the members, their
-/// votes, and the entries that standbys have.
+/// Returns a value that changes whenever a replica move makes progress: when
+/// the membership changes, or a standby's match index advances.
 std::uint64_t progress_mark(const replica_status& seen) {
   std::uint64_t mark = 0;
   for (const auto& one : seen.members)
@@ -35,7 +35,7 @@ std::uint64_t progress_mark(const replica_status& seen) {
   return mark;
 }
 
-/// Empty for a follower, which may have missed a change.
+/// Returns no voters for a follower, whose view of the membership may be stale.
 std::vector<node_id> voters_of(const replica_status& seen) {
   std::vector<node_id> voters;
   for (const auto& one : seen.members)
@@ -74,18 +74,21 @@ private:
     mono_ms seen_at = -1;
     bool asked = false;
     bool asks_soon = false;
-    /// The nodes that owe an answer, this one too. With a stuck disk, it may
-    /// never come, so it must not hold back steps on other nodes.
+    /// Nodes with a request in flight, possibly including this node. A node
+    /// with a stalled disk may never respond, and must not block steps on other
+    /// nodes.
     std::multiset<node_id> awaited{};
     mono_ms not_before = 0;
     mono_ms search_at = 0;
     mono_ms reopen_at = 0;
     backoff delay{limits::move_retry_min, limits::move_retry_max};
-    /// Replicas that other nodes opened, for the next change of members only.
+    /// Replicas just created on other nodes. Valid only for the next membership
+    /// change.
     std::map<node_id, replica_id> opened{};
     bool settled = false;
   };
-  /// A group and its term when a request was sent: see `find`.
+  /// A Raft group and its term at the time of a request, so that `find` can
+  /// discard stale responses.
   struct group_term {
     shard_id shard;
     log_term term;
@@ -94,9 +97,10 @@ private:
 
   [[nodiscard]] group& at(shard_id shard) { return groups_.at(shard.value()); }
 
-  // -- looking ----------------------------------------------------------------
+  // -- polling ----------------------------------------------------------------
 
-  /// A group with another placement is not settled until it is looked at again.
+  /// Adopts a newer cluster map. A Raft group whose placement changed counts as
+  /// rebalancing until it is polled again.
   void take_map(const cluster_map& map) {
     if (map.version <= map_.version)
       return;
@@ -140,7 +144,8 @@ private:
             [this, shard](const caf::error&) { at(shard).asked = false; });
   }
 
-  /// Asks again before the next tick, because other groups wait for the slot.
+  /// Polls before the next tick, because concurrency is limited and other Raft
+  /// groups are waiting for this one to finish.
   void ask_soon(group& work) {
     if (std::exchange(work.asks_soon, true))
       return;
@@ -151,7 +156,7 @@ private:
                        });
   }
 
-  /// The replica's answer: takes the next step.
+  /// Takes the next rebalancing step, based on the replica's status.
   void handle_status(const replica_status& status) {
     auto& work = at(status.shard);
     work.asked = false;
@@ -159,7 +164,7 @@ private:
       work.opened.clear();
       work.not_before = 0;
       work.search_at = 0;
-      work.awaited.clear(); // answers to another term do not count
+      work.awaited.clear(); // ignore responses from an earlier term
     }
     work.seen = status;
     work.seen_at = mono_now(self_);
@@ -170,7 +175,7 @@ private:
     } else if (leaving_.has(status.shard, work.seen_at)) {
       ask_soon(work);
     } else if (work.seen_at < work.not_before) {
-      return; // a hand-over is under way, or a step has failed
+      return; // a leadership transfer or a retry backoff is pending
     } else if (const auto to = find_due_successor(work); to != replica_id{}) {
       hand_over({status.shard, status.term}, to,
                 name_of(unfit_.at(services_->actors.node)));
@@ -179,10 +184,10 @@ private:
     }
   }
 
-  /// A new leader waits until it serves, because its log may have newer
-  /// members. A slow or low disk does not stop a change, because a new replica
-  /// may be the only successor. On an exhausted one, the write could fail and
-  /// end the node.
+  /// A new leader must first apply its log, which may contain a newer
+  /// membership. A slow or nearly full disk does not block a change, because a
+  /// new replica may be the only possible successor. A completely full disk
+  /// does, because a failed write would terminate the node.
   [[nodiscard]] bool may_change_members(const group& work) const {
     return work.seen.serves && !quiesce_since_
            && !work.awaited.contains(services_->actors.node)
@@ -215,9 +220,10 @@ private:
     return found;
   }
 
-  // -- balance ----------------------------------------------------------------
+  // -- leader balancing -------------------------------------------------------
 
-  /// Gives the group to the leader that the map names. False: that is not due.
+  /// Transfers leadership to the preferred leader in the cluster map. Returns
+  /// false if no transfer is due.
   bool balance(const group& work, const cluster::step_facts& known) {
     const auto preferred = known.wanted.front();
     if (preferred == services_->actors.node || !known.reachable(preferred)
@@ -235,7 +241,8 @@ private:
   // -- stopping ---------------------------------------------------------------
 
   caf::result<std::uint32_t> on_quiesce() {
-    // Otherwise the new leaders would give the groups back at once.
+    // Mark this node as unfit, or the new leaders would transfer leadership
+    // straight back.
     on_fitness({services_->actors.node, lead_obstacle::stopping});
     if (!quiesce_since_)
       quiesce_since_ = mono_now(self_);
@@ -256,9 +263,10 @@ private:
     return best.id;
   }
 
-  /// The replica that should take over. 0 if this node may lead or finds none.
-  /// Prefers the successor that the map names. Any other one would give the
-  /// group back at once, so it gets the group only if this node stops.
+  /// Returns the replica that should take over from an unfit leader, or 0 if
+  /// this node is fit or there is no candidate. Prefers the successor in the
+  /// cluster map. Any other voter would transfer leadership straight back, so
+  /// it is chosen only during shutdown.
   [[nodiscard]] replica_id find_due_successor(const group& work) const {
     if (may_lead(services_->actors.node))
       return {};
@@ -273,7 +281,7 @@ private:
     bool more = false;
     for (const auto& work : groups_) {
       if (work.seen_at < *quiesce_since_)
-        more = true; // not looked at yet
+        more = true; // not polled since the shutdown began
       if (!work.seen.leads())
         continue;
       ++led;
@@ -306,11 +314,12 @@ private:
     if (!may_lead(services_->actors.node))
       for (const auto& work : groups_)
         if (work.seen.leads())
-          ask_status(work.seen.shard); // now, not with the next tick
+          ask_status(work.seen.shard); // do not wait for the next tick
   }
 
-  /// A peer that should not lead says so again when its link is back, maybe
-  /// before we hear of the link. So only the loss of a link clears its entry.
+  /// A peer's unfit status is cleared only when its link goes down. The peer
+  /// resends the status on reconnecting, possibly before the link-up
+  /// notification arrives here.
   void on_link(const link_changed& change) {
     balance_.link_changed(change.peer, change.up, mono_now(self_));
     if (!change.up) {
@@ -328,12 +337,12 @@ private:
     return !unfit_.contains(node);
   }
 
-  // -- one step of one group --------------------------------------------------
+  // -- rebalancing steps ------------------------------------------------------
 
   void advance(group& work) {
     const auto known = facts(work);
     if (known.wanted.empty())
-      return; // no plan yet
+      return; // no placement yet
     const auto step = cluster::next_step(view(work), known);
     work.settled = step.action == step_kind::settled;
     const auto shard = work.seen.shard;
@@ -372,8 +381,9 @@ private:
     }
   }
 
-  /// An earlier leader may have closed the standby as an orphan. Opening it
-  /// again gives the id of the replica that its node really has.
+  /// Waits for a standby to catch up. An earlier leader may have deleted it as
+  /// an orphan, so open_replica is repeated periodically to get the current
+  /// replica id.
   void await_standby(group& work, node_id node) {
     if (mono_now(self_) < work.reopen_at)
       ask_soon(work);
@@ -381,7 +391,7 @@ private:
       open_on_node({work.seen.shard, work.seen.term}, node);
   }
 
-  /// A slot is free: another group may move now.
+  /// Polls the Raft groups that are waiting to move, in case one can start now.
   void ask_unsettled() {
     for (const auto& work : groups_)
       if (work.seen.leads() && !work.settled)
@@ -412,7 +422,8 @@ private:
     for (const auto& one : members)
       request.members.push_back({one.id, one.voter});
     if (members.size() < work.seen.members.size())
-      work.search_at = 0; // a member leaves: look for its replica soon
+      // A member is being removed, so check for its orphaned replica soon.
+      work.search_at = 0;
     const auto node = services_->actors.node;
     work.awaited.insert(node);
     self_
@@ -423,7 +434,8 @@ private:
         [this, where, node](const caf::error&) { step_failed(where, node); });
   }
 
-  /// Does nothing if too many are under way: the next look tries again.
+  /// Starts a leadership transfer. If too many are in flight, does nothing, and
+  /// the next poll retries.
   void hand_over(group_term where, replica_id to, std::string_view why) {
     if (!leaving_.enter(where.shard, mono_now(self_)))
       return;
@@ -448,7 +460,7 @@ private:
         });
   }
 
-  /// This node no longer leads the group.
+  /// Frees a finished leadership transfer's slot, so that another can start.
   void end_transfer(shard_id shard) {
     if (!leaving_.leave(shard))
       return;
@@ -462,7 +474,7 @@ private:
     auto* work = find(where);
     if (work == nullptr)
       return;
-    work->awaited.extract(node); // only one
+    work->awaited.extract(node); // unlike `erase`, removes only one
     work->delay.reset();
     ask_status(where.shard);
   }
@@ -471,14 +483,14 @@ private:
     auto* work = find(where);
     if (work == nullptr)
       return;
-    work->awaited.extract(node); // only one
+    work->awaited.extract(node); // unlike `erase`, removes only one
     work->not_before = mono_now(self_) + work->delay.next(rng_).count();
     services_->events.add(log_level::info, "move_delayed",
                           {"shard", where.shard.value()},
                           "a rebalancing step failed and will be retried");
   }
 
-  // -- replicas that no group needs any more ----------------------------------
+  // -- orphaned replicas ------------------------------------------------------
 
   [[nodiscard]] bool may_keep_replica(const group& work, node_id node) const {
     const auto wanted = cluster::nodes_of(map_, work.seen.shard);
@@ -518,7 +530,8 @@ private:
     const auto link = services_->actors.links.find(node);
     if (work == nullptr || link == nullptr || may_keep_replica(*work, node))
       return;
-    // The replica refuses until it misses its leader.
+    // Check again after an election timeout: the replica rejects deletion until
+    // it notices that the leader's heartbeats have stopped.
     work->search_at = mono_now(self_) + in_ms(limits::raft_election);
     work->awaited.insert(node);
     self_
@@ -537,7 +550,7 @@ private:
   cluster::move_slots slots_;
   cluster::leader_balance balance_;
   cluster::leadership_transfer_slots leaving_;
-  /// Nodes that should not lead now, and why; this one too.
+  /// Nodes that are unfit to lead, with the reason. May include this node.
   lead_obstacles unfit_;
   std::size_t ticks_ = 0;
   std::optional<mono_ms> quiesce_since_;

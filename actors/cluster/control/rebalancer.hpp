@@ -1,21 +1,21 @@
-// Moves the replicas of the groups led here to the nodes that the map names.
+// Moves replicas to the nodes that the cluster map assigns them to.
 #pragma once
 
 #include "actors/services/services.hpp"
 
 namespace caucus {
 
-/// Looks at every replica of the node once per second, and at moving ones at
-/// each tick. Takes one small step of a group at a time; cluster/ decides which
-/// one. Steps can be repeated and are not stored: the rebalancer of a new
-/// leader sees from the group how far it is.
+/// Rebalances the Raft groups that this node leads. Polls each local replica
+/// once per second, or on every tick during a move. Each group advances one
+/// step at a time, as chosen by the logic in cluster/. Steps are idempotent and
+/// not persisted: a new leader derives the progress from the group's state.
 ///
-/// The leader's rebalancer opens and closes replicas on other nodes. A node
-/// that was away may still have a replica that its group has dropped. So the
-/// rebalancer asks the nodes outside of a group for such replicas. Thread:
-/// CAF's pool.
+/// The leader's rebalancer also creates and deletes replicas on other nodes. A
+/// returning node may hold an orphaned replica that its group has dropped, so
+/// the rebalancer checks non-member nodes for orphans. Runs in the actor pool.
 ///
-/// `kept`: the map that the last run stored; `seed`: for the retries' jitter.
+/// `kept` is the cluster map from the previous run. `seed` seeds the retry
+/// jitter.
 [[nodiscard]] rebalancer_actor spawn_rebalancer(caf::actor_system& system,
                                                 services_ptr services,
                                                 cluster_map kept,

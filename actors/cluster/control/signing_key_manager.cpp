@@ -1,4 +1,4 @@
-// Makes new keys of tokens, stores them, and gives them to the other nodes.
+// Rotates, persists and distributes the token signing keys.
 #include "actors/cluster/control/signing_key_manager.hpp"
 
 #include "model/limits/accounts.hpp"
@@ -22,7 +22,7 @@ task<std::vector<node_id>> signing_key_manager::rotate(bool ends_older) {
     co_return error_with(
       errc::too_large,
       "there are too many signing keys (see docs/guides/secrets.md)");
-  // The disk comes first: a crash must not lose a key that has encrypted a row.
+  // Persist before use: a crash must not lose a key that has encrypted a row.
   if (auto why = store(*file))
     co_return why;
   if (auto why = take(*file))
@@ -49,14 +49,17 @@ caf::error signing_key_manager::take(const std::string& file) {
   const auto merged = ring_.encode();
   if (const auto before = std::exchange(announced_, merged); before != merged) {
     const auto& actors = core_.services().actors;
-    // The sender may have died before it reached all nodes.
+    // Rebroadcast, because the sender may have died before it reached all
+    // nodes.
     actors.links.each([&](node_id, const link_actor& link) {
       core_.self()->send(link, store_token_keys{merged});
     });
-    // At time 0, only those keys have ended that an operator has ended at once.
+    // Evaluating at time 0 ignores normal expiry, and so detects only keys that
+    // an operator has revoked.
     if (auth::key_ring{before}.oldest_valid_id(0) != ring_.oldest_valid_id(0))
       for (const auto& relay : actors.relays)
-        core_.self()->send(relay, resync_clients{}); // sessions check their key
+        // Makes each connection recheck its token's signing key.
+        core_.self()->send(relay, resync_clients{});
   }
   return store(merged);
 }

@@ -1,4 +1,4 @@
-// Makes new keys of tokens, stores them, and gives them to the other nodes.
+// Rotates, persists and distributes the token signing keys.
 #pragma once
 
 #include "actors/cluster/control/controller_core.hpp"
@@ -8,22 +8,24 @@
 
 namespace caucus {
 
-/// A part of every controller. The keys never enter a log, so no copy of the
-/// store has them.
+/// A component of every controller. Signing keys are never written to a Raft
+/// log, so a copy of the database does not contain them.
 class signing_key_manager : actor_scoped {
 public:
   explicit signing_key_manager(controller_core& core);
 
-  /// Returns the nodes that have stored the new key. Fails with errc::too_large
-  /// if there are too many keys, or as `take` does.
+  /// Creates a signing key, and returns the nodes that have stored it. Fails
+  /// with errc::too_large if there are too many keys, or with the errors of
+  /// `take`.
   task<std::vector<node_id>> rotate(bool ends_older);
 
-  /// Adds the keys in `file`, and stores the ring. errc::conflict: they are of
-  /// another cluster. errc::internal: the disk failed, and the keys hold only
-  /// until a restart.
+  /// Merges the keys in `file` into the key ring, and persists it. Fails with
+  /// errc::conflict if they belong to another cluster. errc::internal means
+  /// that the write failed, so the keys are lost on restart.
   caf::error take(const std::string& file);
 
-  /// The link's handshake may have brought keys, or missed the newest one.
+  /// Persists any keys received in the link handshake, and sends the key ring
+  /// to the peer in case the handshake missed the latest key.
   void on_link_up(node_id peer);
 
 private:
@@ -32,8 +34,8 @@ private:
 
   controller_core& core_;
   auth::key_ring& ring_;
-  std::string stored_;    // on disk
-  std::string announced_; // to the other nodes, and to the sessions
+  std::string stored_;    // the key ring as last persisted
+  std::string announced_; // as last announced to peers and connections
 };
 
 } // namespace caucus

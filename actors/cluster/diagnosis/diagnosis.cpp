@@ -1,4 +1,4 @@
-// Answers an operator's questions that need facts from many nodes.
+// Diagnostic queries for operators that collect data from many nodes.
 #include "actors/cluster/diagnosis/diagnosis.hpp"
 
 #include "actors/runtime/actor_clock.hpp"
@@ -11,7 +11,8 @@ namespace caucus {
 
 namespace {
 
-/// Asks `local`, or the same actor of another node.
+/// Sends a request to the actor `local`, or to its counterpart on a remote
+/// `node`.
 template <class Actor, class Request, class Answer = answer_t<Actor, Request>>
 task<Answer> ask_at_node(caf::scheduled_actor* self,
                          const actor_registry& actors, node_id node,
@@ -47,7 +48,8 @@ task<replica_survey> survey_once(caf::scheduled_actor* self,
   co_return survey;
 }
 
-/// Ignores the response: the next round shows the effect.
+/// Makes the leader commit an empty entry. The response is ignored, because the
+/// next polling round shows the result.
 void send_probe(caf::scheduled_actor* self, const actor_registry& actors,
                 const replica_status& leader) {
   ask_at_node(self, actors, node_of(leader.self),

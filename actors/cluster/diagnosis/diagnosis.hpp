@@ -1,4 +1,4 @@
-// Answers an operator's questions that need facts from many nodes.
+// Diagnostic queries for operators that collect data from many nodes.
 #pragma once
 
 #include "actors/cluster/diagnosis/replica_survey.hpp"
@@ -8,21 +8,21 @@
 
 namespace caucus {
 
-/// Asks every replica now: the controller's reports are seconds old. One that
-/// takes longer than limits::diagnosis_step_time counts as down.
-/// Waits up to limits::replica_lag_max for replicas that are behind. With
-/// `probes`, each idle shard commits an empty entry. Uses only messages that
-/// nodes of all releases understand.
+/// Queries every replica directly, because the controller's reports are seconds
+/// old. A replica that does not respond within limits::diagnosis_step_time
+/// counts as down. Waits up to limits::replica_lag_max for lagging replicas.
+/// With `probes`, each idle shard commits an empty entry. Uses only messages
+/// that all releases support.
 task<replica_survey> survey_replicas(caf::scheduled_actor* self,
                                      const actor_registry& actors,
                                      bool probes = false);
 
-/// One page of members, with all that is known about a message's way to them.
+/// A message's delivery status for one page of conversation members.
 struct delivery_report {
   node_id leader{};
   cluster::raft_group_voters replicas{};
   receipt_page page{};
-  /// Without members whose shards do not answer.
+  /// Omits members whose shard did not respond.
   std::map<user_id, recipient_facts> recipients{};
 };
 
@@ -32,7 +32,8 @@ task<delivery_report> explain_delivery(caf::scheduled_actor* self,
                                        const actor_registry& actors,
                                        read_receipts query);
 
-/// Asks the leaders of all shards. The count is partial if one is missing.
+/// Sums the counts from all shard leaders. The result is marked partial if a
+/// leader is missing or does not respond.
 task<expired_count> count_expired_everywhere(caf::scheduled_actor* self,
                                              const actor_registry& actors,
                                              count_expired query);

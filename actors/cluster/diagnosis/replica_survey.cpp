@@ -1,4 +1,4 @@
-// What all replicas that can be reached say about themselves.
+// Evaluates the status responses of all reachable replicas.
 #include "actors/cluster/diagnosis/replica_survey.hpp"
 
 #include "model/limits.hpp"

@@ -1,4 +1,4 @@
-// What all replicas that can be reached say about themselves.
+// Evaluates the status responses of all reachable replicas.
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -8,9 +8,10 @@
 
 namespace caucus {
 
-/// Measures lag in time. The first round of responses sets a target for each
-/// shard: the end of its leader's log. Later rounds show who has applied it. A
-/// replica applies only what is committed and synced to its own disk.
+/// Measures replication lag by time. The first polling round sets a target for
+/// each shard: the last index in its leader's log. Later rounds show which
+/// replicas have applied it. A replica applies only entries that are committed
+/// and synced to its own disk.
 class replica_survey {
 public:
   using responses = std::vector<std::pair<node_id, replica_status>>;
@@ -18,28 +19,28 @@ public:
   /// With `probes`, the target of an idle shard is one entry beyond its log.
   explicit replica_survey(bool probes = false) : probes_(probes) {}
 
-  /// Replaces the shard's previous round.
+  /// Records the latest status responses for a shard, replacing earlier ones.
   void add_round(shard_id shard, const responses& round);
 
-  /// Whether a later round may find more voters at the target.
+  /// Whether to poll again, because more voters may yet reach the target index.
   [[nodiscard]] bool is_pending(shard_id shard) const;
 
   /// Whether the shard's leader needs a probe write to reach the target. Never
   /// true while a write is pending, so probes do not pile up on a stalled disk.
   [[nodiscard]] bool needs_probe(shard_id shard) const;
 
-  /// The status of the shard's newest leader that serves. Null: there is none.
+  /// Returns the status of the serving leader with the highest term, or null.
   [[nodiscard]] const replica_status* find_leader(shard_id shard) const;
 
-  /// The voters are those that the leader names. Without a leader, they come
-  /// from the replica that has applied most.
+  /// Returns a Raft group's health. The list of voters comes from the leader,
+  /// or otherwise from the replica with the highest applied index.
   [[nodiscard]] cluster::group_condition
   find_group(shard_id shard, const lead_obstacles& obstacles = {}) const;
 
   [[nodiscard]] cluster::group_conditions
   find_groups(const lead_obstacles& obstacles = {}) const;
 
-  /// Null: the node has no such replica, or did not answer.
+  /// Returns null if the node has no such replica, or did not respond.
   [[nodiscard]] const replica_status* find_replica(shard_id shard,
                                                    node_id node) const;
 
@@ -50,7 +51,8 @@ private:
 
   bool probes_;
   std::map<shard_id, responses> rounds_;
-  std::map<shard_id, log_index> targets_; // of shards that have had a leader
+  // Target index of each shard for which a leader has been seen.
+  std::map<shard_id, log_index> targets_;
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// The link, which carries messages to another node.
+// The cluster link actor, which carries messages to and from one peer node.
 #include "actors/cluster/link/link.hpp"
 
 #include "actors/cluster/link/link_items.hpp"
@@ -46,13 +46,13 @@ public:
       if (session_ && message.source == remote_)
         down("the connection was lost", true);
     });
-    // One handler serves all messages of link_actor: it sends them to the peer.
+    // A single handler forwards all link_actor messages to the peer.
     handle_all_of<link_actor>(self_, [this] { carry(); });
     self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
   }
 
   link_core_actor::behavior_type make_behavior() {
-    // CAF's mailbox gauge misses a message that the constructor sends.
+    // Not in the constructor, where CAF's mailbox gauge would miss the message.
     if (is_dialer())
       self_->send(self_, caf::connect_atom_v);
     deps_.services->actors.links.add_link(peer_.node, self_as<link_actor>());
@@ -80,7 +80,7 @@ public:
     };
   }
 
-  /// Called when the actor ends. Answers everyone who still waits.
+  /// Called when the actor terminates. Fails all pending requests.
   void end() {
     ended_ = true;
     deps_.services->actors.links.remove_link(peer_.node, self_as<link_actor>());
@@ -89,7 +89,8 @@ public:
       caf::anon_send_exit(deps_.dialer, caf::exit_reason::user_shutdown);
   }
 
-  /// Whether a request id stands for a request of the peer, not one of CAF.
+  /// Whether a request id belongs to a request forwarded from the peer, rather
+  /// than to an ordinary CAF request.
   [[nodiscard]] static bool is_from_peer(std::uint64_t request) noexcept {
     return (request >> number_bits) != 0;
   }
@@ -137,7 +138,8 @@ private:
     return errc::none;
   }
 
-  /// Returns the item's size. 0: it is refused, and the link stays up.
+  /// Adds a message to the current batch, and returns its encoded size. Returns
+  /// 0 if the message cannot be sent; the link stays up.
   std::size_t add_item(link_item_kind kind, std::uint64_t number,
                        const caf::message& message) {
     const auto bytes = writer_.add(kind, number, message,
@@ -168,8 +170,8 @@ private:
         must_resync_ |= !heads_.dropped(message.get_as<fan_out>(0));
         return;
       }
-      // All else is sent even without credit: changes of sessions, of leaders
-      // and of a group's members must not get lost while the link is up.
+      // Everything else bypasses flow control: connection, leadership and group
+      // membership changes must not be lost while the link is up.
     }
     if (const auto bytes = add_item(link_item_kind::post, 0, message);
         bytes != 0)
@@ -202,14 +204,15 @@ private:
   void send_batch() {
     requests_.all_sent();
     const auto seq = session_->next_batch();
-    // The log positions are read last, so they cover all that the items tell.
+    // Read the log positions last, so that they cover every item in the batch.
     link_batch batch{session_->epoch(), seq, writer_.take(),
                      floor_told_.take(deps_.services->status.reads)};
     rollback_.stamp(batch);
     send_to_peer(caf::make_message(std::move(batch)));
   }
 
-  /// Tells the peer's clients what they have missed while there was no credit.
+  /// Recovers from frames dropped by flow control: sends the peer's clients the
+  /// latest seq of each affected conversation, or makes them resync.
   void send_heads() {
     if (std::exchange(must_resync_, false)) {
       heads_ = {};
@@ -222,8 +225,9 @@ private:
     }
   }
 
-  /// Another node serves the shard now. Clients' commands get errc::timeout at
-  /// once, so that they are retried. Proposals wait: not all may be repeated.
+  /// The shard has a new leader. Pending client commands fail immediately with
+  /// errc::timeout, so that they are retried. Raft proposals keep waiting,
+  /// because not all of them are idempotent.
   void on_shard_moved(shard_id shard) {
     const auto waiting = requests_.take_if(
       [shard](const requester& one) { return one.shard == shard; });
@@ -239,11 +243,12 @@ private:
     answer(to, caf::make_message(caf::make_error(why)));
   }
 
-  // -- from the peer to here --------------------------------------------------
+  // -- receiving from the peer ------------------------------------------------
 
-  /// Notes a sign of life. False if the message belongs to a connection that we
-  /// gave up, or should have: after a long pause, the socket still has messages
-  /// that are out of date, for example about who leads a shard. Ignore them.
+  /// Records that the peer is alive. Returns false if the message must be
+  /// ignored, because its connection was closed or has timed out. After a long
+  /// pause, the socket can still hold stale messages, such as old leadership
+  /// announcements.
   [[nodiscard]] bool note_sign_of_life(std::uint64_t epoch) {
     if (!is_current(epoch))
       return false;
@@ -293,8 +298,9 @@ private:
       send_heads();
   }
 
-  /// The link stays up, because the item would come again after a restart. But
-  /// whoever waits for the item gets an error.
+  /// Handles a message that this version cannot decode, and fails the request
+  /// that waits for it. The link stays up, because the peer would send the
+  /// message again after reconnecting.
   void refuse_unknown(const link_item& item) {
     deps_.services->events.add(log_level::error, "link_item_unknown",
                                {"node", peer_.node.value()},
@@ -347,7 +353,7 @@ private:
 
   void on_answer(const link_answer& answer) {
     if (!session_ || (answer.number >> number_bits) != tag_)
-      return; // the link broke, and the peer knows it
+      return; // the link broke, so the peer has already failed the request
     const auto number = answer.number & number_mask;
     const auto& message = answer.message;
     if (message.match_elements<caf::error>()) {
@@ -423,7 +429,8 @@ private:
     report(text.empty() ? to_string(why) : text,
            to_errc(why) == errc::node_removed);
     dial_later();
-    // After the first failure only dials again: the peer may be restarting.
+    // Try relaying only after a second failure: the peer may just be
+    // restarting.
     if (++failures_ >= 2)
       seek_third_node();
   }
@@ -438,12 +445,13 @@ private:
       report(why);
       return caf::make_error(errc::incompatible, std::move(why));
     }
-    // A peer of 1.0.0 would take any welcome for a link.
+    // Reject explicitly: a 1.0.0 peer treats any link_welcome as success.
     if (!hello.disks && deps_.services->status.rollback.is_quarantined())
       return caf::make_error(errc::forbidden,
                              std::string{"the peer is quarantined"});
     down("the peer opened a new link");
-    // The peer needs the welcome in any case, to reach the same decision.
+    // Send link_welcome even on rejection: the peer needs its disk report to
+    // reach the same decision.
     if (auto why = rollback_.find_refusal(hello.disks); !why.empty())
       report(why);
     else
@@ -454,7 +462,7 @@ private:
             self_as<link_peer_actor>()};
   }
 
-  /// Why the peer must not have this link. Empty: it may.
+  /// Returns why the peer's version is incompatible, or an empty string.
   [[nodiscard]] std::string find_refusal(const program_format& program,
                                          const cluster_format& heard) const {
     const auto& here = *deps_.services;
@@ -463,8 +471,9 @@ private:
       {peer_.node, program, heard});
   }
 
-  /// The peer may have gone back to an older program just before the cluster
-  /// version rose. It must not get log entries that it cannot apply.
+  /// The peer may have been downgraded just before the cluster version was
+  /// raised. Disconnect it, so that it receives no log entries that it cannot
+  /// apply.
   void drop_outdated_peer() {
     if (session_
         && peer_program_.highest
@@ -472,10 +481,10 @@ private:
       down(find_refusal(peer_program_, {}));
   }
 
-  /// `greeting`: the peer's link_hello or link_welcome.
+  /// Brings the link up. `greeting` is the peer's link_hello or link_welcome.
   void up(const link_peer_actor& remote, const auto& greeting,
           std::uint64_t epoch, std::optional<node_id> via = {}) {
-    // The controller stores the keys, or reports that they do not fit.
+    // The controller later persists the signing keys, or reports a mismatch.
     (void)deps_.services->token_keys->merge(greeting.token_keys);
     constexpr std::uint64_t tags = 0xfffff; // 20 bits, above number_bits
     tag_ = tag_ % tags + 1;
@@ -495,7 +504,7 @@ private:
     if (via_) {
       distrust_until_ = up_at_ + distrust_.next(rng_).count();
       if (is_dialer())
-        dial_later(); // keeps trying the direct way
+        dial_later(); // keep trying to connect directly
     } else {
       self_->monitor(remote_);
     }
@@ -554,7 +563,8 @@ private:
       send_via_all(ping);
   }
 
-  /// `removed`: the peer says that this node was removed from the cluster.
+  /// Reports the link state to the link manager. `removed` means that,
+  /// according to the peer, this node was removed from the cluster.
   void report(const std::string& problem, bool removed = false) {
     if (deps_.keeper)
       self_->send(deps_.keeper,
@@ -563,8 +573,8 @@ private:
                               removed, via_});
   }
 
-  /// The broker hears of it first: the router makes the peer's clients sync,
-  /// and no frame after that may be routed by what was known before.
+  /// Notifies the broker before the router. The router makes the peer's clients
+  /// resync, and no later frame may be routed with stale subscriptions.
   void announce_change(bool is_up, bool was_closed = false) {
     const link_changed change{peer_.node, peer_boot_, is_up, was_closed};
     if (const auto& broker = deps_.services->actors.broker)
@@ -657,7 +667,8 @@ private:
     }
   }
 
-  /// If the ping came by another way than the link's, the peer may not hear us.
+  /// A ping over a route other than the link's own indicates that the peer is
+  /// not receiving this node's traffic.
   void on_relayed_ping(node_id via, const link_ping& ping) {
     if (via_ == via)
       return (void)note_sign_of_life(ping.epoch);
@@ -689,14 +700,14 @@ private:
     }
     if (session_ && greeting.boot == peer_boot_
         && greeting.epoch <= session_->epoch())
-      return; // arrived through another node before
+      return; // a duplicate that took another route
     down("the peer opened a new link");
     up({}, greeting, greeting.epoch, via);
     send_to_peer(caf::make_message(hello(greeting.epoch)));
   }
 
-  /// Bits of a request's number. The bits above them hold a tag of the current
-  /// epoch, so that no answer is sent in a later epoch.
+  /// Width of a request number. The higher bits hold a tag for the current
+  /// epoch, so that a late response is never sent after a reconnect.
   static constexpr unsigned number_bits = 40;
   static constexpr std::uint64_t number_mask = (1ull << number_bits) - 1;
 
@@ -705,8 +716,8 @@ private:
   node_row peer_;
   link_rollback_check rollback_{*deps_.services, peer_.node};
   backoff wait_;
-  /// How long to wait before dialing again after a direct connection broke.
-  /// Grows if they keep breaking, because each change makes clients resync.
+  /// How long to stay on a relayed route before dialling directly again. Grows
+  /// if the direct connection flaps, because each switch makes clients resync.
   backoff distrust_{limits::link_retry_max, limits::link_distrust_max};
   mono_ms distrust_until_ = 0;
   mono_ms up_at_ = 0;
@@ -714,13 +725,14 @@ private:
   std::uint64_t next_epoch_;
   bool dialing_ = false;
   bool dial_due_ = false;
-  bool awaits_welcome_ = false; // has sent a hello to the peer's gate
+  bool awaits_welcome_ = false; // a direct link_hello is in flight
   std::uint32_t failures_ = 0;  // failed dials since the last success
   link_pulse pulse_;
   bool ended_ = false;
-  /// From here on: the state of one epoch. Empty while the link is down.
+  /// The members below are per-epoch state, and are empty while the link is
+  /// down.
   std::optional<link_session> session_;
-  link_peer_actor remote_; // null while a third node is in between
+  link_peer_actor remote_; // null while the link is relayed
   std::optional<node_id> via_;
   boot_id peer_boot_;
   program_format peer_program_;
@@ -728,7 +740,8 @@ private:
   link_requests<requester> requests_;
   link_items_writer writer_;
   dropped_frames heads_;
-  bool must_resync_ = false; // heads cannot replace all dropped frames
+  // A frame was dropped that `heads_` cannot cover, so clients must resync.
+  bool must_resync_ = false;
   told_positions floor_told_;
   bool flush_due_ = false;
 };

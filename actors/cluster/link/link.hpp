@@ -1,27 +1,25 @@
-// The link, which carries messages to another node.
+// The cluster link actor, which carries messages to and from one peer node.
 #pragma once
 
 #include "actors/services/services.hpp"
 
 namespace caucus {
 
-/// What a link needs to know when it starts.
 struct link_deps {
   cluster_id cluster;
   boot_id boot;
   services_ptr services;
   link_manager_actor keeper;
-  /// Belongs to this link and ends with it. Null on the node with the lower
-  /// number, which never dials.
+  /// Owned by this link. Null on the lower-numbered node, which never dials.
   dialer_actor dialer;
 };
 
-/// Carries messages to one other node and back. The node with the higher number
-/// dials. While the link is up (one epoch), items travel in batches, in order
-/// and at most once. When it breaks, requests are answered errc::timeout, or
-/// errc::unavailable if they were not sent, and both ends start again.
+/// Spawns the cluster link to `peer`. The higher-numbered node dials. Within
+/// one connection (an epoch), messages are batched and delivered in order, at
+/// most once. When the link breaks, pending requests fail with errc::timeout,
+/// or errc::unavailable if they were not sent, and the nodes reconnect.
 ///
-/// Lives as long as the other node is in the cluster map. Runs in the pool.
+/// Runs in the actor pool for as long as the peer is in the cluster map.
 [[nodiscard]] link_core_actor spawn_link(link_manager_actor::pointer parent,
                                          link_deps deps, node_row peer);
 

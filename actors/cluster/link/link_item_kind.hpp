@@ -8,7 +8,7 @@ namespace caucus {
 
 /// Numbers are on the wire: never renumber.
 enum class link_item_kind : std::uint8_t {
-  post = 1,    // no answer wanted
+  post = 1,    // one-way message
   request = 2, // answered by `answer` or `error` of the same number
   answer = 3,
   error = 4, // errc and text instead of a message

@@ -1,10 +1,10 @@
-// Encodes and decodes the items of a link's batch. The link does this, not
-// CAF's network thread, so it knows the size before it sends, and a malformed
-// item ends only the link.
+// Encodes and decodes the items in a cluster link batch. The link actor does
+// this instead of CAF's network thread, so that sizes are known before sending
+// and a malformed item closes only that link.
 //
-// An item is its kind (u8), its number (u64), the version that it needs (u8),
-// and its content with the length in front (u32). This frame never changes, so
-// a node can skip an item that it does not know.
+// Layout: kind (u8), request number (u64), required version (u8), content
+// length (u32), content. This framing never changes, so a node can skip items
+// that it does not support.
 #pragma once
 
 #include "actors/cluster/link/link_item_kind.hpp"
@@ -25,10 +25,10 @@ namespace caucus {
 
 struct link_item {
   link_item_kind kind = link_item_kind::post;
-  std::uint64_t number = 0; // 0: a post
-  caf::message message;     // in `error`: a caf::error
-  /// This node does not know the kind, or a type, value or field of the
-  /// message. Then `message` is empty.
+  std::uint64_t number = 0; // 0 for a one-way message
+  caf::message message;     // a caf::error if `kind` is `error`
+  /// The item has a kind, type, value or field that this node does not support.
+  /// `message` is then empty.
   bool is_unknown = false;
 };
 
@@ -36,11 +36,11 @@ struct link_item {
 class link_items_writer {
 public:
   link_items_writer() = default;
-  /// `version`: the highest one that both ends know.
+  /// `version` is the highest version that both nodes support.
   explicit link_items_writer(version_number version) : version_(version) {}
 
-  /// Adds an item and returns its size in bytes. Returns 0 and adds nothing if
-  /// the peer could not take it: see `refusal`.
+  /// Appends an item and returns its size in bytes. If the peer could not
+  /// accept the item, appends nothing and returns 0; see `refusal`.
   std::size_t add(link_item_kind kind, std::uint64_t number,
                   const caf::message& message,
                   std::size_t bytes_max = limits::link_item_bytes_max) {
@@ -91,14 +91,14 @@ private:
 
   version_number version_ = newest_version;
   errc refusal_ = errc::none;
-  std::string content_; // of the newest item
+  std::string content_; // scratch buffer for the current item
   std::string bytes_;
 };
 
 /// Decodes items. The bytes come from another node, so all of it is checked.
 class link_items_reader {
 public:
-  /// `version`: the highest one that this node knows.
+  /// `version` is the highest version that this node supports.
   explicit link_items_reader(const std::string& bytes,
                              version_number version = newest_version)
     : source_(bytes), version_(version) {}

@@ -1,4 +1,4 @@
-// Keeps a link to each other node.
+// Maintains a cluster link to each peer.
 #include "actors/cluster/link/link_manager.hpp"
 
 #include "actors/cluster/link/link.hpp"
@@ -114,7 +114,8 @@ private:
       deps_.on_removed();
   }
 
-  /// Why a hello is refused for good. Empty if it is valid.
+  /// Validates a handshake. Returns a permanent error, or no error if it is
+  /// valid.
   caf::error problem_of(const link_hello& hello) const {
     const auto no = [](std::string text, errc code = errc::forbidden) {
       return caf::make_error(code, std::move(text));

@@ -1,5 +1,4 @@
-// Keeps a link to each other node, and has the gate through which other nodes
-// connect.
+// Maintains a cluster link to each peer, and accepts incoming connections.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -14,34 +13,36 @@ struct link_manager_deps {
   cluster_id cluster;
   boot_id boot;
   services_ptr services;
-  /// Starts a dialer for one link. That link also ends the dialer.
+  /// Spawns a dialer for one link, which takes ownership of it.
   std::function<dialer_actor()> new_dialer;
   /// Called on every change of a link, for the log. Any thread.
   std::function<void(const link_report&)> on_report;
-  /// Called when a peer says that this node was removed from the cluster: the
-  /// node must stop. Any thread.
+  /// Called on any thread when a peer reports that this node was removed from
+  /// the cluster. The node must stop.
   std::function<void()> on_removed;
 };
 
-/// Has a link to each other node of the newest cluster map, and ends the links
-/// to nodes that are no longer in it. Restarts a link that has crashed.
+/// Maintains a link to each peer in the latest cluster map, closes links to
+/// nodes that have left, and restarts crashed link actors.
 ///
-/// Lives as long as the node, and ends all links with it. Runs in the pool.
+/// Runs in the actor pool for the node's lifetime, and stops all links on exit.
 link_manager_actor spawn_link_manager(caf::actor_system& system,
                                       link_manager_deps deps);
 
-/// Where the gate passes messages. The actors are null until the node runs.
+/// The handlers for requests on the cluster port. The actors are null until the
+/// node has started.
 struct gate_parts {
   link_manager_actor keeper{};
   join_actor join{};
   cluster_id member_of{};
-  /// Returns this node's greeting, or nothing to refuse the visitor.
+  /// Returns this node's cluster identity or bootstrap vote, or nullopt to
+  /// reject the peer.
   std::function<std::optional<cluster::greeting>(const cluster::greeting&)>
     greet{};
 };
 
-/// The only actor that a node can reach before it has a link to this one. It
-/// calls `find_parts` for each message.
+/// Spawns the entry point on the cluster port: the only actor that a peer can
+/// reach before a link is established. Calls `find_parts` for each message.
 gate_actor spawn_gate(caf::actor_system& system,
                       std::function<gate_parts()> find_parts);
 

@@ -9,8 +9,9 @@
 
 namespace caucus {
 
-/// Fills and checks the disk histories in a link's handshakes and batches. The
-/// node's status shows a refusal until the peer is accepted or leaves the map.
+/// Exchanges and verifies disk histories in a link's handshakes and batches, to
+/// detect a rolled-back data directory. A rejection stays in the node's status
+/// until the peer is accepted or leaves the cluster map.
 class link_rollback_check {
 public:
   link_rollback_check(node_services& services, node_id peer)
@@ -19,14 +20,16 @@ public:
   link_rollback_check(const link_rollback_check&) = delete;
   link_rollback_check& operator=(const link_rollback_check&) = delete;
 
-  /// For a handshake. A peer of 1.0.0 ignores it, and sends none.
+  /// Returns the disk report for a handshake. A 1.0.0 peer ignores the report,
+  /// and sends none.
   [[nodiscard]] std::optional<cluster::disk_report> make_report() const {
     if (!detector_.has_started())
       return std::nullopt;
     return detector_.report();
   }
 
-  /// Takes the peer's handshake. Returns why there must be no link, or "".
+  /// Checks the disk report from the peer's handshake. Returns the reason to
+  /// reject the link, or an empty string.
   [[nodiscard]] std::string
   find_refusal(const std::optional<cluster::disk_report>& peer) {
     const auto problem = peer ? detector_.check_peer(*peer) : std::nullopt;
@@ -48,7 +51,7 @@ public:
     peer_disk_.reset();
   }
 
-  /// Call it after the batch has all its items.
+  /// Adds this node's disk sync position. Call after the batch is complete.
   void stamp(link_batch& batch) {
     const auto synced = detector_.synced();
     if (synced == sent_)
@@ -58,7 +61,7 @@ public:
       batch.disk = detector_.report().own;
   }
 
-  /// False: deliver none of the items, and close the link.
+  /// If this returns false, discard the batch and close the link.
   [[nodiscard]] bool accept(const link_batch& batch) {
     if (detector_.is_quarantined())
       return false;

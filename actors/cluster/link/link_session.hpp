@@ -1,5 +1,5 @@
-// The state of one link while it is up: what may be sent, what has arrived, and
-// who waits for an answer.
+// Per-connection state of a cluster link: flow control, liveness and pending
+// requests.
 #pragma once
 
 #include "model/limits.hpp"
@@ -15,10 +15,11 @@
 
 namespace caucus {
 
-/// Tracks order, credit and signs of life in one epoch. Time is monotonic.
+/// Tracks ordering, flow-control credit and liveness for one connection
+/// (epoch). All times are monotonic.
 ///
-/// Batches are numbered 1, 2, 3, ... in each direction. This shows when one is
-/// lost or repeated, so that each item arrives at most once and in order.
+/// Batches are numbered 1, 2, 3, ... in each direction. This detects loss and
+/// duplication, so each item is delivered in order and at most once.
 class link_session {
 public:
   link_session(std::uint64_t epoch, mono_ms now) noexcept
@@ -34,7 +35,7 @@ public:
     ++items_;
   }
 
-  /// Bytes that the peer has not confirmed, including those not sent yet.
+  /// Unacknowledged bytes, including those not sent yet.
   [[nodiscard]] std::size_t waiting_bytes() const noexcept {
     return on_their_way_ + gathered_;
   }
@@ -43,7 +44,7 @@ public:
     return waiting_bytes() < limits::link_credit_bytes;
   }
 
-  /// Whether so much waits that the link must be closed and started again.
+  /// Whether the backlog is so large that the link must be reset.
   [[nodiscard]] bool overrun() const noexcept {
     return waiting_bytes() > limits::link_bytes_hard;
   }
@@ -53,16 +54,16 @@ public:
            || gathered_ >= limits::link_batch_bytes_max;
   }
 
-  /// Whether to send the next batch now. If many batches are unconfirmed, it
-  /// waits until it is full or one of them is confirmed. So batches fill up
-  /// under load, and nothing waits otherwise.
+  /// Whether to send the current batch now. With many batches in flight, it is
+  /// held until it is full or an acknowledgement arrives. Batches therefore
+  /// grow under load, and add no latency otherwise.
   [[nodiscard]] bool batch_due() const noexcept {
     return batch_full()
            || (items_ != 0
                && sent_.size() < limits::link_batches_in_flight_max);
   }
 
-  /// Ends the batch gathered so far, and returns its number.
+  /// Closes the current batch, and returns its sequence number.
   [[nodiscard]] std::uint64_t next_batch() {
     sent_.push_back(gathered_);
     on_their_way_ += gathered_;
@@ -71,7 +72,8 @@ public:
     return ++last_sent_;
   }
 
-  /// The peer has confirmed batches up to `seq`. False if `seq` was not sent.
+  /// Records an acknowledgement up to `seq`. Returns false if `seq` was never
+  /// sent.
   [[nodiscard]] bool taken(std::uint64_t seq) {
     if (seq > last_sent_)
       return false;
@@ -84,7 +86,7 @@ public:
 
   // -- receiving -------------------------------------------------------------
 
-  /// A batch of this size has arrived. False if it is not the next one.
+  /// Records a received batch. Returns false if it is out of sequence.
   [[nodiscard]] bool arrived(std::uint64_t seq,
                              std::size_t bytes = 0) noexcept {
     if (seq != last_arrived_ + 1)
@@ -94,8 +96,9 @@ public:
     return true;
   }
 
-  /// The number to confirm, if one is due. A confirmation costs as much as a
-  /// small batch, so one is due only before the peer would have to wait.
+  /// Returns the batch number to acknowledge, if due. An acknowledgement costs
+  /// as much as a small batch, so it is sent only often enough to keep the peer
+  /// from stalling.
   [[nodiscard]] std::optional<std::uint64_t> ack() noexcept {
     if (last_arrived_ - last_confirmed_ < limits::link_batches_in_flight_max / 2
         && unconfirmed_bytes_ < limits::link_batch_bytes_max)
@@ -104,7 +107,7 @@ public:
     return last_confirmed_ = last_arrived_;
   }
 
-  // -- life ------------------------------------------------------------------
+  // -- liveness ---------------------------------------------------------------
 
   void heard(mono_ms now) noexcept { heard_ = now; }
 
@@ -118,7 +121,7 @@ private:
   std::size_t gathered_ = 0;
   std::size_t items_ = 0;
   std::size_t on_their_way_ = 0;
-  std::deque<std::size_t> sent_; // bytes of each unconfirmed batch
+  std::deque<std::size_t> sent_; // size of each unacknowledged batch
   std::uint64_t last_sent_ = 0;
   std::uint64_t last_taken_ = 0;
   std::uint64_t last_arrived_ = 0;
@@ -126,10 +129,10 @@ private:
   std::size_t unconfirmed_bytes_ = 0;
 };
 
-/// Finds out why a link is silent: because of the peer, of the network, or of
-/// this process. Counts ticks without a sign of life from the peer. Time would
-/// mislead: after a pause of this process the peer's messages are still in the
-/// socket, and must be read before the peer is doubted. Not thread safe.
+/// Distinguishes a peer or network failure from a pause of this process. Counts
+/// ticks without traffic instead of elapsed time: after a local pause, the
+/// peer's messages are still in the socket and must be read before the peer is
+/// suspected. Not thread safe.
 class link_pulse {
 public:
   /// Call this every limits::link_ping_interval, when this side sends a ping.
@@ -142,14 +145,14 @@ public:
 
   void heard() noexcept { missed_ = 0; }
 
-  /// Whether the peer has been silent for long, but not long enough to give up.
-  /// A third node may still reach it.
+  /// Whether the peer has missed enough pings to be suspected, although the
+  /// link has not timed out. A third node may still reach the peer.
   [[nodiscard]] bool doubts() const noexcept {
     return missed_ >= limits::link_pings_missed;
   }
 
-  /// Whether this process has sent its pings on time lately. If so, and the
-  /// peer heard none, the network is broken. If not, this process was paused.
+  /// Whether this process has sent its recent pings on time. If so, pings that
+  /// the peer missed indicate a network failure rather than a local pause.
   [[nodiscard]] bool steady(mono_ms now) const noexcept {
     return now - ticked_ <= late
            && now - steady_since_ >= limits::link_pings_missed * interval;
@@ -164,8 +167,8 @@ private:
   mono_ms steady_since_ = 0;
 };
 
-/// Remembers who waits for an answer from the peer. Numbers rise and are unique
-/// in an epoch. They also show which requests have been sent.
+/// Tracks requests that await a response from the peer. Request numbers
+/// increase within an epoch, so one number separates sent from unsent requests.
 template <class CancelToken>
 class link_requests {
 public:
@@ -183,7 +186,8 @@ public:
   /// All requests added so far have been sent.
   void all_sent() noexcept { sent_ = last_; }
 
-  /// Removes a request and returns who asked. Empty if nobody waits for it.
+  /// Removes a request and returns its requester, or nullopt if it is not
+  /// pending.
   [[nodiscard]] std::optional<CancelToken> take(std::uint64_t number) {
     auto found = waiting_.extract(number);
     if (!found)
@@ -206,7 +210,7 @@ public:
 
   struct leftovers {
     std::vector<CancelToken> sent;   // outcome unknown
-    std::vector<CancelToken> unsent; // nothing was done
+    std::vector<CancelToken> unsent; // certainly had no effect
   };
 
   /// The link broke: removes and returns all requesters. Numbers start at 1

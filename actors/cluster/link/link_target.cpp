@@ -1,4 +1,5 @@
-// Finds the local actor for an item. Has a case for each message of link_actor.
+// Dispatches messages from peers to local actors. Every link_actor message
+// needs a case here.
 #include "actors/cluster/link/link_target.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -35,7 +36,7 @@ const T& as(const caf::message& message) {
   return message.get_as<T>(0);
 }
 
-/// For a message that names no shard's actor and no replica.
+/// Dispatches messages that are addressed to neither a shard nor a replica.
 link_target to_actor_of_node(const actor_registry& actors,
                              const caf::message& message) {
   switch (message.type_at(0)) {

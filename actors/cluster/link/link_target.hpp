@@ -1,4 +1,4 @@
-// Finds the local actor for an item from another node.
+// Finds the local target actor for a message from another node.
 #pragma once
 
 #include "actors/services/actor_registry.hpp"
@@ -7,13 +7,14 @@
 
 namespace caucus {
 
-/// Which local actor gets an item; see the comments of link_actor.
+/// The local recipient of a message from a peer, as documented in link_actor.
 struct link_target {
-  caf::strong_actor_ptr one; // null: nobody, or all relays
+  caf::strong_actor_ptr one; // null if there is none, or with `relays`
   bool relays = false;
 };
 
-/// Finds the receiver. Only a link_forward goes on to another node from there.
+/// Returns the local recipient. No message except link_forward is passed on to
+/// a further node.
 [[nodiscard]] link_target target_of(const actor_registry& actors,
                                     const caf::message& message);
 

@@ -1,15 +1,16 @@
-// Connects nodes with CAF's BASP inside mutual TLS.
+// Connects nodes using CAF's wire protocol (BASP) over mutual TLS.
 //
-// Problems of CAF 0.18.7, and what we do about them:
-// - Whoever reaches a plain BASP port may spawn and kill actors: we use TLS
-//   with the cluster's secret or CA, or listen on loopback only.
-// - CAF's own TLS has bugs: we use ours, see middleman.cpp.
-// - Automatic connections open a plain port on all interfaces: turned off.
-// - A handshake is cut if a tick of CAF's heartbeat comes during it: links try
-//   again, and our middlemen close the socket.
-// - Messages that CAF's I/O thread has not read at shutdown leak: end_remoting
+// Workarounds for CAF 0.18.7:
+// - Anyone who reaches a plaintext BASP port can spawn and kill actors. We
+//   require TLS with the cluster secret or CA, or listen on loopback only.
+// - CAF's TLS module has bugs. middleman.cpp replaces it.
+// - Automatic connections open a plaintext port on all interfaces, so they are
+//   disabled.
+// - CAF aborts a handshake that coincides with its heartbeat tick.
+//   middleman.cpp closes the socket, and the link retries.
+// - Messages that CAF's I/O thread has not read at shutdown leak. end_remoting
 //   waits for the thread.
-// - connect(2) blocks, and a handshake has no time limit: `dial` limits both.
+// - connect(2) blocks, and handshakes have no timeout. `dial` bounds both.
 #include "actors/cluster/link/remoting.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -30,11 +31,11 @@ namespace caucus {
 
 namespace {
 
-/// What a gate says about itself. CAF would list the C++ names of its messages,
-/// which may change from one version to the next.
+/// The interface name advertised on the cluster port. By default CAF advertises
+/// C++ message type names, which can change between versions.
 constexpr const char* gate_name = "caucus.gate";
 
-/// Checks that `found` is a gate.
+/// Checks that the remote actor is a Caucus gate_actor.
 expected<gate_actor, dial_problem>
 to_gate(const std::string& address, caf::strong_actor_ptr found,
         const std::set<std::string>& speaks) {
@@ -142,7 +143,8 @@ expected<std::uint16_t> open_gate(caf::actor_system& system,
 
 void close_gate(caf::actor_system& system, const gate_actor& gate,
                 std::uint16_t port) {
-  // All ports belong to CAF's one broker. An error means: closed already.
+  // CAF's single BASP broker owns all ports. An error only means that the port
+  // is already closed.
   (void)system.middleman().unpublish(gate, port);
 }
 
@@ -176,7 +178,7 @@ expected<gate_actor, dial_problem> dial(caf::actor_system& system,
         result = to_gate(address, found, speaks);
       },
       [&, tls = over_tls](const caf::error& why) {
-        // Only CAF experts know CAF's error texts.
+        // Replace CAF's cryptic error with a hint for the operator.
         const auto* hint
           = why == caf::sec::request_timeout ? " in time"
             : tls ? " (check that both nodes use the same cluster secret or CA)"

@@ -1,5 +1,5 @@
-// Connects the actor systems of the nodes, with CAF's BASP inside mutual TLS.
-// remoting.cpp lists CAF's problems and our workarounds.
+// Connects the nodes' actor systems, using CAF's wire protocol (BASP) over
+// mutual TLS. remoting.cpp lists the workarounds for CAF's problems.
 #pragma once
 
 #include "actors/messages/interfaces/link.hpp"
@@ -24,18 +24,19 @@ struct remoting_options {
   handshake_failure_handler on_handshake_failure{};
 };
 
-/// Returns why a node must not start with these options, or nothing. Without
-/// TLS it may listen on loopback only: whoever connects is taken for a node.
+/// Validates the options. Returns an error message, or "" if they are valid.
+/// Without TLS only loopback is allowed, because every peer would be trusted as
+/// a cluster member.
 [[nodiscard]] std::string problem_of(const remoting_options& options);
 
-/// Adds CAF's I/O to the configuration. Call it before creating the actor
-/// system. Returns an error text if the TLS files cannot be used: then the node
-/// must not open its gate.
+/// Adds CAF's I/O module to the configuration. Call before creating the actor
+/// system. Returns an error message if the TLS files are unusable, in which
+/// case the node must not open its cluster port.
 [[nodiscard]] std::string configure_remoting(caf::actor_system_config& config,
                                              const remoting_options& options);
 
-/// Ends CAF's servers that let strangers spawn actors and change settings. Call
-/// it after creating the actor system, and before `open_gate`.
+/// Stops CAF's built-in services that let remote peers spawn actors and change
+/// settings. Call after creating the actor system, and before `open_gate`.
 void lock_down(caf::actor_system& system);
 
 /// Listens for other nodes. Returns the port, or an error text.
@@ -47,35 +48,37 @@ open_gate(caf::actor_system& system, const gate_actor& gate,
 void close_gate(caf::actor_system& system, const gate_actor& gate,
                 std::uint16_t port);
 
-/// Why a node could not be reached or did not accept us. `text` is for people.
+/// Why a peer was unreachable or rejected a request. `text` is human-readable.
 struct dial_problem {
   errc code = errc::unavailable;
   std::string text;
-  /// True if the gate was reached: it gave this error, or no answer in time.
+  /// True if the connection succeeded, and the request then failed or timed
+  /// out.
   bool answered = false;
 };
 
-/// Connects to the gate at HOST:PORT. Blocks for the name lookup, and then for
-/// at most limits::link_connect_timeout and limits::link_hello_timeout.
+/// Connects to the cluster port at HOST:PORT. Blocks for the DNS lookup, and
+/// then for at most limits::link_connect_timeout plus
+/// limits::link_hello_timeout.
 [[nodiscard]] expected<gate_actor, dial_problem>
 dial(caf::actor_system& system, const std::string& address);
 
-/// Asks the node at `address` to admit this one, which has no number yet.
-/// Blocks as long as `dial`, and then for at most `limit`. errc::node_taken,
-/// errc::node_removed and errc::incompatible are final. After errc::timeout,
-/// the number may have been given. After other errors try again, at the same
-/// node or at another one.
+/// Asks the node at `address` to admit this node and assign it a node number.
+/// Blocks like `dial`, plus at most `limit`. errc::node_taken,
+/// errc::node_removed and errc::incompatible are permanent. After
+/// errc::timeout, a number may have been assigned. Retry other errors on any
+/// node.
 [[nodiscard]] expected<join_answer, dial_problem>
 ask_to_join(caf::actor_system& system, const std::string& address,
             const join_request& request, std::chrono::milliseconds limit);
 
-/// Greets the node at `address`. Blocks as long as `dial`, and then for at most
-/// limits::link_hello_timeout.
+/// Exchanges cluster identity or bootstrap votes with the node at `address`.
+/// Blocks like `dial`, plus at most limits::link_hello_timeout.
 [[nodiscard]] expected<cluster::greeting, dial_problem>
 ask_for_greeting(caf::actor_system& system, const std::string& address,
                  const cluster::greeting& own);
 
-/// A dialer with a thread of its own.
+/// Spawns an actor that runs `dial` on a dedicated thread.
 [[nodiscard]] dialer_actor spawn_dialer(caf::actor_system& system);
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// The messages of the actor that asks checks.
+// Interface of the actor that calls moderation webhooks.
 #pragma once
 
 #include "actors/messages/interfaces/push.hpp"
@@ -12,14 +12,15 @@ struct check_call {
   std::string request; // JSON
 };
 
-/// CHECKER: one per node: asks webhooks whether messages may be stored.
+/// CHECKER: one per node. Calls moderation webhooks before messages are stored.
 using checker_actor = caf::typed_actor<
-  // From a conversation. Answers by the webhook's `on_failure` if the request
-  // fails. errc::unavailable: the webhook was not asked, so try again.
+  // Returns the verdict on a message. If the HTTP request fails, the webhook's
+  // `on_failure` policy decides. errc::unavailable means that the webhook was
+  // not called, and the conversation should retry.
   caf::result<check_verdict>(check_call),
-  // INTERNAL: from the sender's thread: the webhook's answer.
+  // INTERNAL: the webhook's response, from the HTTP client thread.
   caf::result<void>(push_done),
-  // INTERNAL: the list of checks may be late.
+  // INTERNAL: timeout while waiting for the list of moderation webhooks.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

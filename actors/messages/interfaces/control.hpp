@@ -1,4 +1,4 @@
-// The messages of the actors that keep the cluster in shape.
+// Interfaces of the actors for cluster membership, rebalancing and backups.
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -7,66 +7,67 @@
 
 namespace caucus {
 
-/// CONTROLLER: one per node. The one on the control group's leader admits
-/// nodes, plans where replicas go, and publishes the cluster map. The others
-/// keep the newest map and report on their nodes.
+/// CONTROLLER: one per node. The leading controller, on the control group's
+/// leader, admits nodes, plans replica placement and publishes the cluster map.
+/// The others store the latest map and report their node's status.
 using controller_actor = caf::typed_actor<
-  // A map from another node's controller. Kept if it is newer.
+  // A cluster map from a peer. Adopted if it is newer than the local map.
   caf::result<void>(cluster_map),
-  // From the controller of each node, to the leading one.
+  // A node's status report to the leading controller.
   caf::result<void>(node_report),
-  // From the controller of each node, to all others.
+  // Broadcast by each controller to all others.
   caf::result<void>(cluster::activity_sample),
   caf::result<void>(store_token_keys),
   // From an operator, or passed on by another node's controller.
   caf::result<admin_answer>(admin_call),
-  // From the gate, or passed on by another node's controller. Errors: see
-  // join_actor.
+  // From a joining node, or forwarded by a peer. See join_actor for the errors.
   caf::result<join_answer>(join_request),
-  // From the router: another node can be reached, or no longer.
+  // From the router: a peer became reachable or unreachable.
   caf::result<void>(link_changed),
-  // From the maintenance actor: its progress, for the next report.
+  // Background job progress, to include in the next node_report.
   caf::result<void>(node_jobs),
   // INTERNAL: every limits::control_tick.
   caf::result<void>(caf::tick_atom)>;
 
 /// Admits new nodes. The controller implements this.
 using join_actor = caf::typed_actor<
-  // errc::unavailable: try again later. Final: errc::forbidden (this is another
-  // cluster), errc::node_taken (the number is in use) and errc::node_removed.
+  // errc::unavailable can be retried. Permanent errors are errc::forbidden
+  // (wrong cluster), errc::node_taken (node number in use) and
+  // errc::node_removed.
   caf::result<join_answer>(join_request)>;
 
-/// REBALANCER: one per node: moves the replicas of the groups led here to the
-/// nodes that the map names, one small step at a time.
+/// REBALANCER: one per node. For each Raft group that this node leads, moves
+/// replicas step by step to the nodes assigned in the cluster map.
 using rebalancer_actor = caf::typed_actor<
   // From the controller of this node.
   caf::result<void>(cluster_map),
-  // From the router.
+  // From the router: a peer became reachable or unreachable.
   caf::result<void>(link_changed),
-  // Answers the state of the replicas here, as of the last look.
+  // Returns the last polled status of each local replica.
   caf::result<std::vector<replica_brief>>(read_replicas),
-  // Hands over the groups led here. Answers how many are still led here.
+  // Transfers all leaderships away. Returns how many remain on this node.
   caf::result<std::uint32_t>(quiesce),
-  // From the disk guard of this node, and from the others' rebalancers.
+  // Whether a node is fit to lead. Sent by the local disk guard and by peers.
   caf::result<void>(node_fitness),
   // INTERNAL: every limits::rebalancer_tick.
   caf::result<void>(caf::tick_atom)>;
 
-/// BACKUP SOURCE: one per node: lets any node's backup read its shards.
+/// BACKUP SOURCE: one per node. Serves local shards to a node running a backup.
 using backup_source_actor = caf::typed_actor<
-  // Answers which groups the frozen state has.
+  // Takes a read snapshot, and returns the Raft groups that it contains.
   caf::result<store_copy>(freeze_store),
-  // errc::conflict, with a text: the state is gone, or cannot be read.
+  // Reads a page of the snapshot. Fails with errc::conflict and a message if
+  // the snapshot is gone or unreadable.
   caf::result<storage::frozen_page>(read_frozen),
-  // INTERNAL: drops the states whose readers are gone.
+  // INTERNAL: releases snapshots whose reader is unreachable or idle.
   caf::result<void>(caf::tick_atom)>;
 
 /// BACKUP: one per node: backs up the whole cluster.
 using backup_actor = caf::typed_actor<
-  // INTERNAL: the node sends the first one, when `services` is complete.
+  // INTERNAL: the node sends the first tick once `services` is initialised.
   caf::result<void>(caf::tick_atom),
-  // From an operator. Waits for a backup that is under way, and makes another.
-  // errc::conflict, with a text for people: it has failed.
+  // Runs a manual backup, after any backup in progress has finished. Fails with
+  // errc::conflict and a human-readable message.
   caf::result<backup_report>(back_up)>;
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// The messages of the actors that put messages in order.
+// Interfaces of the actors that order chat messages and allocate their ids.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -8,26 +8,28 @@
 
 namespace caucus {
 
-/// CONVERSATION: puts the messages of one conversation in order, and tells its
-/// members about them. Loads its state from disk at the first call.
+/// CONVERSATION: orders one conversation's messages and broadcasts them to its
+/// members. Loads its state from disk on the first call.
 using conversation_actor = caf::typed_actor<
-  // Answers the command's reply. A command that writes is committed first.
+  // Runs a client command. A write is committed before the response is sent.
   caf::result<frame::reply>(conv_call),
   // Reads from disk whether the conversation is blocked.
   caf::result<frame::reply>(block_changed),
-  // From a relay: new entries wait, or get errc::rate_limited.
+  // Backpressure from a relay: delays new writes, or rejects them with
+  // errc::rate_limited.
   caf::result<void>(slow_down),
-  // INTERNAL: from the shard, once per second while idle: ends if it may.
+  // INTERNAL: sent by the shard every second while idle. Stops the actor if
+  // possible.
   caf::result<void>(caf::tick_atom),
   // INTERNAL: the oldest call has waited limits::command_timeout.
   caf::result<void>(caf::timeout_atom)>;
 
 /// SEQUENCER: one per node: leases unique, time-ordered ids.
 using sequencer_actor = caf::typed_actor<
-  // Answers a lease above the floor and above every id leased before, also
-  // before a restart.
+  // Returns ids greater than `floor` and than every id leased earlier, even
+  // across restarts.
   caf::result<id_lease>(lease_ids),
-  // INTERNAL: the clock has passed what an earlier run may have leased.
+  // INTERNAL: the clock has passed the previous run's id high-water mark.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

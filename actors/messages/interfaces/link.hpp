@@ -1,4 +1,4 @@
-// The messages of the actors that connect two nodes.
+// Interfaces of the actors that maintain cluster links between nodes.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -13,10 +13,10 @@
 
 namespace caucus {
 
-/// LINK: carries messages to one other node. There they go to the actor that
-/// would get them on this node. A request is answered errc::unavailable if it
-/// was not sent, and errc::timeout if the link broke before the answer came.
-/// Other messages are lost if the link breaks.
+/// LINK: a proxy for one peer node, which dispatches each message to the
+/// responsible actor there. A request fails with errc::unavailable if it was
+/// not sent, or errc::timeout if the link broke before the response arrived.
+/// One-way messages are lost if the link breaks.
 using link_actor = caf::typed_actor<
   // To the peer's shard.
   caf::result<frame::reply>(conv_call), caf::result<frame::reply>(user_call),
@@ -70,67 +70,71 @@ using link_actor = caf::typed_actor<
   caf::result<void>(store_token_keys), caf::result<admin_answer>(admin_call),
   caf::result<join_answer>(join_request)>;
 
-/// What the two ends of a link send to each other; see link_session.hpp.
+/// The protocol between the two ends of a cluster link; see link_session.hpp.
 using link_peer_actor = caf::typed_actor<
-  // Passes each item of the batch to the local actor that it is for.
+  // Dispatches each item in the batch to its local target actor.
   caf::result<void>(link_batch),
-  // Confirms that batches have arrived, so that more can be sent.
+  // Acknowledges batches, so that more can be sent.
   caf::result<void>(link_ack),
-  // A sign of life.
+  // Heartbeat.
   caf::result<void>(link_ping),
-  // The peer has ended the link.
+  // The peer has closed the link.
   caf::result<void>(link_bye)>;
 
-/// The messages that a link handles instead of carrying them. They come from
-/// the peer's link and from the actors that connect the two. The same actor is
-/// also a `link_actor`.
+/// Control messages that a link actor handles itself instead of forwarding them
+/// to the peer. The same actor also implements `link_actor`.
 using link_core_actor = caf::typed_actor<
   // From the other node's link.
   caf::result<void>(link_batch), caf::result<void>(link_ack),
   caf::result<void>(link_ping), caf::result<void>(link_bye),
-  // A message between two links that travels through a third node. This node is
-  // either the third one, or the receiver.
+  // Link traffic relayed through a third node. This node is either the
+  // intermediary or the destination.
   caf::result<void>(link_forward),
-  // From the gate: the peer has dialed. The link is up now, or errc::forbidden.
+  // Handshake of an incoming connection. Brings the link up, or fails with
+  // errc::forbidden.
   caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
-  // From the keeper: the peer's row in the cluster map, with its address.
+  // From the link manager: the peer's cluster map entry, with its address.
   caf::result<void>(node_row),
-  // From the router: the peer no longer serves the shard. Clients' commands
-  // that wait for it are answered errc::timeout.
+  // From the router: the peer no longer serves the shard. Pending client
+  // commands for the shard fail with errc::timeout.
   caf::result<void>(shard_moved),
-  // INTERNAL: a local actor's answer to the peer's request.
+  // INTERNAL: a local actor's response to the peer's request.
   caf::result<void>(link_answer),
-  // INTERNAL: the mailbox was emptied: sends the items gathered so far.
+  // INTERNAL: sends the current batch after the mailbox has been drained.
   caf::result<void>(caf::flush_atom),
-  // INTERNAL: the next try to reach the peer is due.
+  // INTERNAL: the next connection attempt is due.
   caf::result<void>(caf::connect_atom),
   // INTERNAL: every limits::link_ping_interval.
   caf::result<void>(caf::tick_atom)>;
 
-/// GATE: published on the cluster's port. The only actor that another node can
-/// reach before the two have a link.
+/// GATE: listens on the cluster port. It is the only actor that another node
+/// can reach before a cluster link is established.
 using gate_actor = caf::typed_actor<
-  // To the link of that node. errc::forbidden: another cluster;
-  // errc::incompatible; errc::node_removed; errc::unavailable: not in the map
-  // yet.
+  // Forwarded to the link actor for the sending node. Fails with
+  // errc::forbidden (wrong cluster), errc::incompatible, errc::node_removed or
+  // errc::unavailable (the sender is not in the cluster map yet).
   caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
-  // Answers this node's greeting. errc::forbidden: another cluster name.
+  // Exchanges cluster identity or bootstrap votes with another node. Fails with
+  // errc::forbidden if the cluster names differ.
   caf::result<cluster::greeting>(cluster::greeting),
-  // To the node's own join_actor. errc::forbidden: for another cluster.
+  // Forwarded to the local join_actor. Fails with errc::forbidden if the
+  // request is for another cluster.
   caf::result<join_answer>(join_request)>;
 
 /// DIALER: connects to other nodes. This blocks, so it has its own thread.
 using dialer_actor = caf::typed_actor<
-  // Answers the gate at HOST:PORT, or errc::unavailable and why.
+  // Connects to HOST:PORT and returns that node's gate_actor, or
+  // errc::unavailable with a reason.
   caf::result<gate_actor>(std::string)>;
 
-/// LINK KEEPER: one per node. Has a link to each other node of the map.
+/// LINK MANAGER: one per node. Maintains a link to each peer in the cluster
+/// map.
 using link_manager_actor = caf::typed_actor<
-  // Starts and ends links as the map says. Ignores a map that is older.
+  // Starts and stops links to match the cluster map. Ignores outdated maps.
   caf::result<void>(cluster_map),
-  // From the gate: to the link of that node.
+  // An incoming handshake. Forwarded to the link actor for the sending node.
   caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
-  // One row per other node.
+  // Returns one report per peer.
   caf::result<std::vector<link_report>>(read_links_status),
   // INTERNAL: from a link: its state has changed.
   caf::result<void>(link_report)>;

@@ -1,4 +1,4 @@
-// The messages of the actors that do background work and purge removed text.
+// Interfaces of the actors that run background jobs and purge deleted text.
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -8,39 +8,39 @@
 
 namespace caucus {
 
-/// MAINTENANCE: one per node: runs the background tasks of the shards that are
-/// led here, and knows what is left to do.
+/// MAINTENANCE: one per node. Runs and tracks the background jobs of the shards
+/// that this node leads.
 using maintenance_actor = caf::typed_actor<
-  // From the router: this node serves a shard, or no longer.
+  // From the router: this node started or stopped serving a shard.
   caf::result<void>(leadership),
-  // Answers all that an operator's purge waits for on this node.
+  // Returns this node's outstanding work, which a manual purge must wait for.
   caf::result<node_jobs>(read_jobs),
-  // From the purger.
+  // The purger's latest error.
   caf::result<void>(purge_problem),
-  // For an operator who is about to shorten a time. Removes nothing.
+  // Dry run: counts what a shorter retention period would delete.
   caf::result<expired_count>(count_expired),
   // INTERNAL: every limits::job_poll, and when the next step is due.
   caf::result<void>(caf::tick_atom)>;
 
-/// FILE DELETER: one per node: waits for the file store on a thread of its own,
-/// so that MAINTENANCE never does.
+/// FILE DELETER: one per node. Deletes from the file store on a dedicated
+/// thread, so that the maintenance actor never blocks on the file store.
 using file_deleter_actor = caf::typed_actor<
-  // Removes the object with this name, or answers errc::unavailable. Each try
-  // may be slow, so it repeats an error for limits::collector_retry.
+  // Deletes the named object, or fails with errc::unavailable. Attempts can be
+  // slow, so an error is cached and returned for limits::collector_retry.
   caf::result<void>(std::string)>;
 
-/// PURGER: one per node: takes removed text out of the node's files, when the
-/// tables of a shard say so.
+/// PURGER: one per node. Physically removes deleted text from the node's disk
+/// when a shard has a purge pending.
 using purger_actor = caf::typed_actor<
   // INTERNAL: every limits::job_poll, and when the next step is due.
   caf::result<void>(caf::tick_atom)>;
 
-/// PURGE COORDINATOR: one per node: starts a purge in all shards for an
-/// operator, and waits for the nodes.
+/// PURGE COORDINATOR: one per node. Starts a manual purge on all shards, and
+/// waits for the nodes to finish.
 using purge_coordinator_actor = caf::typed_actor<
-  // Answers when every node is done, has failed or cannot be reached, at the
-  // latest limits::purge_time after its wait for removals.
-  // errc::unavailable: too many are waiting.
+  // Responds once every node has finished, failed or become unreachable. The
+  // deadline is limits::purge_time after the wait for pending account
+  // deletions. Fails with errc::unavailable if too many requests are waiting.
   caf::result<purge_report>(purge_now),
   // INTERNAL: every limits::purge_poll while an operator waits.
   caf::result<void>(caf::tick_atom)>;

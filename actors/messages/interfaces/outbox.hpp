@@ -1,4 +1,4 @@
-// The messages of the outbox worker.
+// Interface of the outbox worker.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -8,14 +8,14 @@
 
 namespace caucus {
 
-/// OUTBOX WORKER: one per node: does the work in the durable outbox of the
-/// shards led here, with retries. Every piece of work is idempotent.
+/// OUTBOX WORKER: one per node. Processes the transactional outbox of each
+/// shard that this node leads, with retries. All outbox work is idempotent.
 using outbox_worker_actor = caf::typed_actor<
   // A shard's outbox has rows.
   caf::result<void>(outbox_ready),
-  // This node begins or ceases to lead a shard.
+  // This node gained or lost leadership of a shard.
   caf::result<void>(leadership),
-  // Does what is due: retries, and trimming the feed by a new setting.
+  // Runs due retries, and trims the event feed after a settings change.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// The messages of the actor that knows whether a user is online.
+// Interface of the presence actor.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -7,21 +7,22 @@
 
 namespace caucus {
 
-/// PRESENCE: one user while online: its sessions, status and last-seen time.
-/// Tells other people when these change.
+/// PRESENCE: one per online user. Tracks the user's connections, status and
+/// last-seen time, and broadcasts changes.
 using presence_actor = caf::typed_actor<
-  // presence_set: answers `done` when the status is on disk.
+  // Handles presence_set. Returns `done` once the status is committed.
   caf::result<frame::reply>(user_call),
-  // Tells others the profile that is on disk, and answers it.
+  // Broadcasts the user's stored profile, and returns it.
   caf::result<frame::reply>(profile_changed),
-  // A session began: the user is online.
+  // A connection opened, so the user is online.
   caf::result<void>(session_up),
-  // A session ended. Soon after the last one the user is offline.
+  // A connection closed. The user goes offline shortly after the last closes.
   caf::result<void>(session_down),
-  // The last leader may not have announced its last change: repeats it.
+  // Broadcasts the status again, in case the previous leader failed to or
+  // overload postponed the broadcast.
   caf::result<void>(caf::flush_atom),
-  // INTERNAL: from the shard: the user is offline, after
-  // limits::presence_linger without a session or a command.
+  // INTERNAL: from the shard: sets the user offline after
+  // limits::presence_linger without a connection or a command.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// The messages of the actor that fetches the cards of links.
+// Interface of the actor that fetches link previews.
 #pragma once
 
 #include "actors/messages/interfaces/push.hpp"
@@ -12,17 +12,17 @@ struct fetch_link {
 };
 
 struct fetched_link {
-  std::optional<link_card> card{}; // its `picture` is still empty
-  std::string picture{};           // the bytes; empty: there is none
+  std::optional<link_card> card{}; // `card->picture` is not set yet
+  std::string picture{};           // image data, or empty
   std::string picture_type{};
   std::string picture_sha256{};
 };
 
-/// PREVIEWER: one per node, on a thread of its own, because it parses pages.
+/// PREVIEWER: one per node. Has a dedicated thread, because it parses HTML.
 using previewer_actor = caf::typed_actor<
-  // From a connection. errc::rate_limited: the user is beyond a limit.
+  // Fetches a preview. Fails with errc::rate_limited if the user is throttled.
   caf::result<fetched_link>(fetch_link),
-  // INTERNAL: from the sender's thread: the answer of a web server.
+  // INTERNAL: a web server's response, from the HTTP client thread.
   caf::result<void>(push_done)>;
 
 } // namespace caucus

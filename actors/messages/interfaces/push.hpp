@@ -1,4 +1,4 @@
-// The messages of the actors that send notifications and webhooks.
+// Interfaces of the actors that send push notifications and webhooks.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -11,33 +11,36 @@
 
 namespace caucus {
 
-/// PUSHER: one per node, on a thread of its own: notifies the devices of users
-/// who are away and lack messages, in the shards led here.
+/// PUSHER: one per node, on a dedicated thread. Sends push notifications to
+/// inactive users who have missed messages, for the shards that this node
+/// leads.
 using pusher_actor = caf::typed_actor<
-  // A shard may have unpushed messages or pushes.
+  // A shard may have new messages to notify about, or queued notifications.
   caf::result<void>(outbox_ready),
-  // This node begins or ceases to lead a shard.
+  // This node gained or lost leadership of a shard.
   caf::result<void>(leadership),
-  // From an operator: how far a message has come, in shards that are led here.
+  // Return a message's delivery status in the shards that this node leads, for
+  // `caucus admin explain`.
   caf::result<receipt_page>(read_receipts),
   caf::result<recipient_list>(read_recipients),
   // From the user's shard: a frame::push_test.
   caf::result<frame::reply>(user_call),
-  // INTERNAL: from the sender's thread: the answer of a push service.
+  // INTERNAL: a push service's response, from the HTTP client thread.
   caf::result<void>(push_done),
   // INTERNAL: it is time to look for work.
   caf::result<void>(caf::tick_atom)>;
 
-/// WEBHOOKS: one per node. The one on the control group's leader sends the
-/// event feed to the webhooks.
+/// WEBHOOKS: one per node. The instance on the control group's leader delivers
+/// the event feed to the webhooks.
 using webhooks_actor = caf::typed_actor<
-  // From the router. errc::unavailable: this node does not lead, or another
-  // change is under way. errc::user_not_found: there is no such webhook.
+  // Manages webhooks. Fails with errc::unavailable if this node is not the
+  // leader or another change is in flight, or with errc::user_not_found if the
+  // webhook does not exist.
   caf::result<webhook_answer>(webhook_call),
-  // From the outbox worker: this node begins or ceases to lead the control
+  // From the outbox worker: this node gained or lost leadership of the control
   // group.
   caf::result<void>(leadership),
-  // INTERNAL: from the sender's thread: the receiver's answer.
+  // INTERNAL: the endpoint's response, from the HTTP client thread.
   caf::result<void>(push_done),
   // INTERNAL: it is time for the next step of a webhook.
   caf::result<void>(caf::tick_atom)>;

@@ -1,4 +1,4 @@
-// The messages of the readers.
+// Interface of the disk reader actors.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -9,8 +9,8 @@
 
 namespace caucus {
 
-/// READER: reads from disk and blocks. A few per node, each with a thread.
-/// disk_messages.hpp says what each query answers.
+/// READER: performs blocking disk reads. A node has several, each with its own
+/// thread. disk_messages.hpp documents the queries.
 using reader_actor
   = caf::typed_actor<caf::result<conv_snapshot>(read_conversation),
                      caf::result<frame::reply>(read_history),
@@ -34,8 +34,8 @@ using reader_actor
                      caf::result<std::vector<user_id>>(read_hidden_users),
                      caf::result<cluster_map>(read_cluster),
                      caf::result<setting_value>(read_setting),
-                     // INTERNAL: all earlier messages are answered or queued:
-                     // reads the next client's page.
+                     // INTERNAL: runs the next queued client read, after all
+                     // earlier mailbox messages have been handled or queued.
                      caf::result<void>(caf::flush_atom)>;
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// The messages of the actor that passes frames to sessions.
+// Interface of the relay actor, which fans frames out to local connections.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -9,43 +9,43 @@
 
 namespace caucus {
 
-/// RELAY: one per I/O thread, and runs on it. Knows the thread's sessions by
-/// user and passes frames to them. Monitors its connections, so that a session
-/// always ends with its connection, even after a crash.
+/// RELAY: one on each I/O thread. Indexes the thread's connections by user, and
+/// fans frames out to them. Monitors the connection actors, so that a
+/// connection is unregistered even if its actor crashes.
 using relay_actor = caf::typed_actor<
-  // A new connection, before its `hello`, so that go_away reaches it too.
+  // Registers a connection before its `hello`, so that go_away reaches it too.
   caf::result<void>(caf::open_atom, connection_actor),
-  // Subscribes to the user's channel and large groups, until the connection
-  // ends.
+  // Subscribes to the pub/sub channels of the user and the user's large groups
+  // until the connection closes.
   caf::result<void>(expect_session, connection_actor),
-  // The connection's user is known: from now on it gets the user's frames.
-  // Tells the user's shard about the session. A repeat changes only
-  // `is_active`.
+  // The connection has authenticated, and receives the user's frames from now
+  // on. Also notifies the user's shard. A repeat only updates `is_active`.
   caf::result<void>(session_up, connection_actor),
-  // A frame for every session of some users. If the thread is behind, it waits
-  // for its conversation's turn.
+  // Delivers a frame to all connections of the given users. If the thread is
+  // backlogged, frames are queued and served round-robin by conversation.
   caf::result<void>(fan_out),
-  // Replaces the list of users whose presence the connection watches. This and
-  // the next are answered when the changes reach this node.
+  // Replaces the list of users whose presence the connection watches. Like
+  // watch_group, responds once this node is subscribed to the updates.
   caf::result<void>(watch_list, connection_actor),
   // Starts or stops watching a group. errc::too_large beyond the limit.
   caf::result<void>(watch_group, connection_actor),
-  // Sends the router all sessions of the shard's users, then sessions_told.
+  // Reports all connections of the shard's users to the router, followed by
+  // sessions_told.
   caf::result<void>(announce_sessions),
-  // Passed to the user's sessions, including those that are just starting.
+  // Forwarded to the user's connections, including those still authenticating.
   caf::result<void>(revoke_sessions),
-  // Tells every session that it may have missed something.
+  // Notifies every client that it may have missed events.
   caf::result<void>(resync_clients),
   // INTERNAL: a connection asks to be woken after some time.
   caf::result<void>(wake_me, connection_actor),
-  // INTERNAL: the connections have taken the frames of the last turn.
+  // INTERNAL: the connections have processed the previous round of frames.
   caf::result<void>(caf::flush_atom),
   // INTERNAL: a wake-up, or a batch of presence changes, is due.
   caf::result<void>(caf::tick_atom),
-  // Passed to the thread's connections. If `clients` is 0, later ones get it
-  // too.
+  // Forwarded to the thread's connections, and to future ones if `clients` is
+  // 0.
   caf::result<void>(go_away),
-  // Answers true when no connection is left. A stopping node waits for this.
+  // Returns true once all connections have closed. Shutdown waits for this.
   caf::result<bool>(caf::join_atom)>;
 
 } // namespace caucus

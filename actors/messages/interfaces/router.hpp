@@ -1,4 +1,4 @@
-// The messages of the router.
+// Interface of the router actor.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -10,33 +10,34 @@
 
 namespace caucus {
 
-/// ROUTER: one per node. Forwards each message to the node and the actor that
-/// own its shard. errc::unavailable: the shard has no known leader, and nothing
-/// was done.
+/// ROUTER: one per node. Forwards each message to the responsible actor on its
+/// shard's leader. errc::unavailable means that the shard has no known leader,
+/// and the request had no effect.
 using router_actor = caf::typed_actor<
-  // To the conversation's shard. A history is read on this node if its tables
-  // are new enough. Answers the command's reply.
+  // Routed to the conversation's shard. History reads are served locally if the
+  // local replica is recent enough.
   caf::result<frame::reply>(conv_call),
-  // To the user's shard. Answers the command's reply.
+  // Routed to the user's shard.
   caf::result<frame::reply>(user_call), caf::result<void>(session_up),
   caf::result<void>(session_down), caf::result<frame::reply>(profile_changed),
-  // To the conversation's shard.
+  // Routed to the conversation's shard.
   caf::result<void>(slow_down), caf::result<frame::reply>(block_changed),
-  // To the shard's leader. Answers the command's result after it was applied.
-  // errc::unavailable: nothing was done; errc::timeout: unknown outcome.
+  // Routed to the shard's leader. Returns the result once applied. After
+  // errc::unavailable the command had no effect; after errc::timeout its
+  // outcome is unknown.
   caf::result<apply_result>(propose), caf::result<apply_result>(read_barrier),
-  // Asks the nodes that lead the users' shards. Answers who does not exist.
+  // Queries the leaders of the users' shards. Returns the unknown users.
   caf::result<std::vector<user_id>>(find_users),
-  // Asks all shards. errc::unavailable if one has no known leader.
+  // Queries all shards. Fails with errc::unavailable if any has no leader.
   caf::result<frame::reply>(read_list),
-  // These four ask every shard concerned, and merge the answers.
+  // These four query every relevant shard and merge the responses.
   caf::result<std::vector<frame::presence_row>>(presence_query),
   caf::result<std::vector<frame::conv_summary>>(read_summaries),
   caf::result<sync_rows>(read_sync),
   caf::result<std::vector<user_id>>(read_members),
   // To a reader on the node that leads the conversation's shard.
   caf::result<conv_snapshot>(read_conversation),
-  // Asks all shards for their events. Answers a frame::event_page.
+  // Returns a frame::event_page with events from all shards.
   caf::result<frame::reply>(list_events),
   // To the node that leads the control group.
   caf::result<webhook_answer>(webhook_call),
@@ -48,12 +49,12 @@ using router_actor = caf::typed_actor<
   caf::result<void>(leadership),
   // From another node's router: which shards that node leads.
   caf::result<void>(leader_change), caf::result<void>(leader_report),
-  // From a link of this node. Passed to shards, replicas, controller and
-  // rebalancer.
+  // A cluster link went up or down. Forwarded to the shards, replicas,
+  // controller and rebalancer.
   caf::result<void>(link_changed),
-  // INTERNAL: from a relay: it has sent all its sessions of a shard.
+  // INTERNAL: a relay has reported all its connections for a shard.
   caf::result<void>(sessions_told),
-  // INTERNAL: from a relay: a frame that readers of the event feed wait for.
+  // INTERNAL: from a relay: an event for long-polling event feed consumers.
   caf::result<void>(delivery)>;
 
 } // namespace caucus

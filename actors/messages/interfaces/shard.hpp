@@ -1,4 +1,4 @@
-// The messages of a shard.
+// Interface of the shard actor.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -17,24 +17,25 @@ using shard_actor = caf::typed_actor<
   caf::result<frame::reply>(conv_call),
   // To the conversation, if it has an actor.
   caf::result<void>(slow_down), caf::result<frame::reply>(block_changed),
-  // Answers the command's reply. A command that writes is committed first.
+  // Runs a client command. A write is committed before the response is sent.
   caf::result<frame::reply>(user_call),
   // To the user's presence actor, which is started if needed.
   caf::result<void>(session_up), caf::result<void>(session_down),
   caf::result<frame::reply>(profile_changed),
-  // Answers the users' presence. Reads offline users from disk.
+  // Returns the users' presence. Offline users are read from disk.
   caf::result<std::vector<frame::presence_row>>(presence_query),
-  // INTERNAL: from the replica. Tells the router whether the shard is served.
+  // INTERNAL: the replica's role changed. The shard notifies the router.
   caf::result<void>(leadership),
-  // A node has reported all its sessions of this shard's users.
+  // A node has finished reporting the connections of this shard's users.
   caf::result<void>(sessions_told),
-  // INTERNAL: from the router: a node is cut off, so its sessions may be gone.
+  // INTERNAL: from the router: a peer is unreachable, so its client connections
+  // may be gone.
   caf::result<void>(link_changed),
-  // INTERNAL: from an idle conversation. Answers whether it may end.
+  // INTERNAL: returns whether an idle conversation actor may stop.
   caf::result<bool>(retire),
-  // INTERNAL: from a presence actor: a new status, or it asks to end.
+  // INTERNAL: a presence actor reports a new status, or asks to stop.
   caf::result<void>(presence_changed),
-  // INTERNAL: once per second: looks for idle actors and for nodes cut off.
+  // INTERNAL: checks every second for idle actors and unreachable nodes.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// The messages of the actors that move the bytes of files.
+// Interfaces of the actors that handle file uploads and downloads.
 #pragma once
 
 #include "net/transfer/file_service.hpp"
@@ -17,23 +17,24 @@ struct download_step {
   net::file_service::on_answer done;
 };
 
-/// TRANSFERS: one per node. Owns the parts of unfinished uploads, and gives
-/// callers turns at the disk, the file store and the links.
+/// TRANSFERS: one per node. Owns partial uploads, and shares the disk, the file
+/// store and the cluster links fairly between callers.
 using transfers_actor = caf::typed_actor<
-  // From a client of this node. The part may be on another one.
+  // From a local client. The partial upload may be stored on another node.
   caf::result<void>(upload_step), caf::result<void>(download_step),
-  // From another node, about a part that is here.
+  // A peer's request for a partial upload stored on this node.
   caf::result<part_offset>(part_call),
-  // Answers `node_jobs::parts_unchecked_ms`.
+  // Returns the value for `node_jobs::parts_unchecked_ms`.
   caf::result<mono_ms>(caf::get_atom),
-  // INTERNAL: every limits::part_check_interval, while there are parts.
+  // INTERNAL: every limits::part_check_interval while partial uploads exist.
   caf::result<void>(caf::tick_atom)>;
 
 struct file_work {
   std::function<void()> run;
 };
 
-/// FILE WORKER: blocks for TRANSFERS, on a thread of its own.
+/// FILE WORKER: does blocking I/O for the transfers actor on a dedicated
+/// thread.
 using file_worker_actor = caf::typed_actor<caf::result<void>(file_work)>;
 
 } // namespace caucus

@@ -24,17 +24,18 @@ namespace {
 
 constexpr std::size_t secret_file_bytes_max = 4096;
 
-/// A pre-shared key belongs to one hash, so both ends must choose this suite.
+/// A pre-shared key is bound to one hash, so both ends must use this cipher
+/// suite.
 constexpr const char* psk_suite_name = "TLS_AES_128_GCM_SHA256";
 constexpr unsigned char psk_suite_id[]{0x13, 0x01};
-/// OpenSSL needs a name for sessions if it also verifies certificates.
+/// OpenSSL requires a session id context if it also verifies certificates.
 constexpr unsigned char psk_session_name[] = "caucus";
 
 const unsigned char* as_openssl_bytes(std::string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
-/// 32 bytes by HKDF with SHA-256. Empty: OpenSSL has failed.
+/// Derives 32 bytes with HKDF-SHA256. Returns an empty string if OpenSSL fails.
 std::string derive_from_secret(std::string_view secret,
                                std::string_view purpose) {
   const std::unique_ptr<EVP_PKEY_CTX, freed_by<&EVP_PKEY_CTX_free>> hkdf{
@@ -71,8 +72,8 @@ SSL_SESSION* new_psk_session(SSL* connection, std::string_view key) {
 
 } // namespace
 
-/// OpenSSL calls these in a handshake. They choose a key and note the socket
-/// under one lock, so that `load` misses no connection.
+/// OpenSSL handshake callbacks. They select a key and register the socket under
+/// one lock, so that a concurrent `load` misses no connection.
 struct cluster_secrets::callbacks {
   /// Null if the node has only certificates.
   static cluster_secrets* secrets_of(const SSL* connection) {
@@ -87,7 +88,8 @@ struct cluster_secrets::callbacks {
     const std::lock_guard lock{self.mutex_};
     const auto& key = self.keys_.front();
     const auto& noted = self.identities_[SSL_get_fd(connection)] = key.identity;
-    *identity = as_openssl_bytes(noted); // unlike `key`, it outlives a `load`
+    // Unlike `key`, `noted` stays valid across a `load`.
+    *identity = as_openssl_bytes(noted);
     *size = noted.size();
     *session = new_psk_session(connection, key.bytes);
     return *session != nullptr;
@@ -102,7 +104,7 @@ struct cluster_secrets::callbacks {
                           &shared_key::identity);
     *session = nullptr;
     if (key == self.keys_.end())
-      return 1; // the handshake now needs certificates at both ends
+      return 1; // fall back to mutual certificate authentication
     self.identities_[SSL_get_fd(connection)] = key->identity;
     *session = new_psk_session(connection, key->bytes);
     return *session != nullptr;
@@ -110,7 +112,7 @@ struct cluster_secrets::callbacks {
 };
 
 std::string cluster_secrets::load() {
-  // The errors leave the name out: somebody may have given the secret itself.
+  // Errors omit the file name, in case the secret itself was passed by mistake.
   const std::string option = "--cluster-secret-file ";
   const std::string advice = "; generate one with `caucus admin secret`";
   std::error_code error;
@@ -135,14 +137,15 @@ std::string cluster_secrets::load() {
   keys_ = std::move(keys);
   for (const auto& [socket, identity] : identities_)
     if (std::ranges::count(keys_, identity, &shared_key::identity) == 0)
-      ::shutdown(socket, SHUT_RDWR); // its owner reads the end, and closes it
+      ::shutdown(socket, SHUT_RDWR); // the owner sees EOF and closes it
   return {};
 }
 
 bool cluster_secrets::attach(SSL_CTX* context) {
   SSL_CTX_set_psk_use_session_callback(context, &callbacks::offer_key);
   SSL_CTX_set_psk_find_session_callback(context, &callbacks::find_key);
-  // A stolen secret must not open recorded traffic, whatever openssl.cnf says.
+  // Enforce forward secrecy regardless of openssl.cnf: a stolen secret must not
+  // decrypt recorded traffic.
   SSL_CTX_clear_options(context, SSL_OP_ALLOW_NO_DHE_KEX);
   return SSL_CTX_set_app_data(context, this)
          && SSL_CTX_set_ciphersuites(context, psk_suite_name)

@@ -1,4 +1,4 @@
-// The secrets of `--cluster-secret-file`, as pre-shared keys of TLS 1.3.
+// Uses the secrets in `--cluster-secret-file` as TLS 1.3 pre-shared keys.
 #pragma once
 
 #include <map>
@@ -12,16 +12,16 @@ struct ssl_st;
 
 namespace caucus {
 
-/// A node offers the first secret when it dials, and accepts each of them. Both
-/// ends prove that they know it (RFC 8446, 2.2, with a key exchange). Thread
-/// safe.
+/// A node uses the first secret for outgoing connections, and accepts any of
+/// the secrets on incoming ones. Both ends prove possession of the secret (PSK
+/// with key exchange, RFC 8446, section 2.2). Thread safe.
 class cluster_secrets {
 public:
   explicit cluster_secrets(std::string file) : file_(std::move(file)) {}
 
-  /// Reads the file, and ends the connections whose secret is no longer in it.
-  /// If the file is unusable or a secret is weak, changes nothing and returns
-  /// one line for people.
+  /// Reloads the file, and closes connections whose secret was removed. If the
+  /// file is unusable or a secret is weak, changes nothing and returns an error
+  /// message.
   [[nodiscard]] std::string load();
 
   /// Makes `context` use the secrets. Call it after a successful `load`. This

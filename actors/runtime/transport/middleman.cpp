@@ -1,12 +1,12 @@
-// CAF's remoting with our own sockets. It replaces CAF's own middleman_actor,
-// which leaks sockets (see leave_loop) and waits for ever for a peer that hangs
-// (see give_up_in_time). With TLS it also replaces caf-openssl 0.18.7:
-// - A failed handshake ends other connections (see tls_stream).
-// - It reads the key files again for each accepted connection, and throws on
-//   the I/O thread if it cannot. So a stranger could end the process by opening
-//   connections until there are no descriptors left.
-// - It keeps any number of silent connections for ever.
-// - It reads messages of up to 4 GiB.
+// Replaces CAF's middleman_actor, which leaks sockets (see leave_loop) and
+// waits for ever on a hung peer (see give_up_in_time). With TLS it also
+// replaces caf-openssl 0.18.7, which has these problems:
+// - A failed handshake closes unrelated connections (see tls_stream).
+// - It rereads the key files for each accepted connection, and throws on the
+//   I/O thread if that fails. An unauthenticated client could crash the process
+//   by exhausting its file descriptors.
+// - It keeps unlimited idle connections open for ever.
+// - It accepts messages of up to 4 GiB.
 #include "actors/runtime/transport/middleman.hpp"
 
 #include "actors/runtime/blocking.hpp"
@@ -58,10 +58,10 @@ mux::default_multiplexer& loop_of(caf::actor_system& system) {
   return dynamic_cast<mux::default_multiplexer&>(system.middleman().backend());
 }
 
-/// Limits how long a socket to another node waits for a peer that hangs.
-/// Sockets accepted on a port inherit this from the port. Without it a node
-/// could not stop: CAF's loop closes no connection that still has bytes to
-/// write, and the actor system waits for the loop.
+/// Sets a TCP timeout for unacknowledged data. Accepted sockets inherit it from
+/// the listener. Without it, a hung peer would block shutdown: CAF's event loop
+/// never closes a connection with unsent data, and the actor system waits for
+/// the loop.
 void give_up_in_time(int socket) {
   const auto max = static_cast<unsigned>(
     std::chrono::milliseconds{limits::remoting_timeout}.count());
@@ -69,10 +69,10 @@ void give_up_in_time(int socket) {
   (void)::setsockopt(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, &max, sizeof max);
 }
 
-/// For a scribe's `remove_from_loop`. If a socket is added to the loop of CAF
-/// 0.18.7 and removed in the same round, CAF skips both and reports no removal.
-/// The scribe would then keep itself and its socket for ever. This happens when
-/// a handshake coincides with a heartbeat.
+/// Implements `remove_from_loop` for a scribe (CAF's connection object). If a
+/// socket is added and removed in the same event loop iteration, CAF 0.18.7
+/// skips both and reports no removal, which leaks the scribe and its socket.
+/// This happens when a handshake coincides with a heartbeat.
 void leave_loop(mux::stream& stream) {
   stream.passivate();
   if ((stream.eventbf() & mux::input_mask) == 0)
@@ -100,23 +100,22 @@ void block_sigpipe() {
   (void)blocked;
 }
 
-/// What all connections of a node share.
+/// TLS state shared by all of a node's cluster connections.
 struct shared_tls {
   tls_context context; // null: no TLS
   handshake_failure_handler on_failure;
-  /// An accepted socket is here until its handshake is done.
+  /// Accepted sockets whose handshake has not finished.
   pending_handshakes pending{limits::remoting_handshakes_max};
 };
 
-/// TLS on a non-blocking socket. It is a policy for CAF's stream_impl, which
-/// prescribes the names. It does not own the socket.
+/// TLS on a non-blocking socket, which this class does not own. It is a policy
+/// for CAF's stream_impl, which dictates the method names.
 ///
-/// Unlike CAF's own TLS, it empties OpenSSL's error queue before each call. The
-/// queue belongs to the thread, and one thread serves all connections. With
-/// CAF's own TLS, a stranger's failed handshake ended the next connection that
-/// was read.
+/// Clears OpenSSL's error queue before each call. The queue is per thread, and
+/// one thread serves all connections. CAF's own TLS omits this, so any client's
+/// failed handshake closed the next connection to be read.
 ///
-/// Thread: CAF's I/O thread; the destructor: any.
+/// Use only on CAF's I/O thread. The destructor may run on any thread.
 class tls_stream {
 public:
   using rw_state = mux::rw_state;
@@ -126,7 +125,8 @@ public:
              tls_side side)
     : tls_(std::move(tls)), ssl_(SSL_new(tls_->context.get()), &SSL_free),
       socket_(socket) {
-    // After a failure the kernel may no longer know it.
+    // Look up the peer address now, because it may be unavailable after a
+    // failure.
     if (auto peer = mux::remote_addr_of_fd(socket))
       peer_ = peer->starts_with("::ffff:") ? peer->substr(7) : *peer; // IPv4
     if (side == tls_side::server)
@@ -159,7 +159,8 @@ public:
                [&](int max) { return SSL_write(ssl_.get(), from, max); });
   }
 
-  /// Whether at least `threshold` decrypted bytes wait, which no poll reports.
+  /// Whether OpenSSL has buffered at least `threshold` decrypted bytes, which
+  /// polling the socket would not report.
   bool must_read_more(native_socket, std::size_t threshold) {
     return ssl_
            && static_cast<std::size_t>(SSL_pending(ssl_.get())) >= threshold;
@@ -211,7 +212,7 @@ private:
   void report_failure() const {
     const auto error = ERR_peek_error();
     const auto* reason = ERR_reason_error_string(error);
-    // A `dial` closes its socket unused if it has a connection already.
+    // EOF is normal here: `dial` closes its socket unused if already connected.
     if (tls_->on_failure && reason != nullptr
         && ERR_GET_REASON(error) != SSL_R_UNEXPECTED_EOF_WHILE_READING)
       tls_->on_failure(peer_, reason);
@@ -283,7 +284,7 @@ struct connection_maker {
   }
 };
 
-/// A port that accepts connections.
+/// A listening socket, which CAF calls a doorman.
 class doorman : public mux::doorman_impl {
 public:
   doorman(mux::default_multiplexer& loop, int socket, connection_maker make)
@@ -344,8 +345,8 @@ protected:
     give_up_in_time(*socket);
     auto made = caf::make_counted<doorman>(loop_of(system()), *socket, make_);
 #ifdef __SANITIZE_ADDRESS__
-    // If the process stops at once, CAF 0.18.7 can lose the port's last
-    // reference with the messages of its broker (see end_remoting).
+    // On immediate shutdown, CAF 0.18.7 can leak the listener's last reference
+    // in its broker's mailbox (see end_remoting).
     __lsan_ignore_object(made.get());
 #endif
     return made;
@@ -364,7 +365,7 @@ public:
     : system_(system), make_(std::move(make)) {}
 
   void start() override {
-    // Detached, because opening a port may look up a name.
+    // Use a dedicated thread, because opening a port may block on DNS.
     actor_ = system_.spawn<with_named_thread<middleman_impl>,
                            caf::detached + caf::hidden>(
       system_.middleman().named_broker<caf::io::basp_broker>("BASP"), make_);

@@ -1,4 +1,4 @@
-// CAF's remoting with our own sockets, with TLS or without.
+// A replacement for CAF's network layer (its "middleman"), with optional TLS.
 #pragma once
 
 #include "actors/runtime/transport/tls_context.hpp"
@@ -32,9 +32,10 @@ struct own_middleman {
 [[nodiscard]] caf::io::scribe_ptr plain_connection(caf::actor_system& system,
                                                    int socket);
 
-/// The middleman never connects by itself: it has one thread, so a host that
-/// drops packets would stall every link. Give it a connected socket before each
-/// `connect_atom`, and keep the result until the answer. Any thread.
+/// Supplies a connected socket for the next `connect_atom`. Keep the returned
+/// pointer until the response arrives. The middleman never connects by itself:
+/// it has one thread, so a host that drops packets would stall every cluster
+/// link. Thread safe.
 [[nodiscard]] std::shared_ptr<const fd>
 offer_socket(const caf::io::middleman_actor& middleman, const host_port& peer,
              fd socket);

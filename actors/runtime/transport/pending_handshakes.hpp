@@ -1,4 +1,4 @@
-// Limits how many sockets strangers can occupy on the cluster's port.
+// Limits the number of unauthenticated connections on the cluster port.
 #pragma once
 
 #include <sys/socket.h>
@@ -10,12 +10,12 @@
 
 namespace caucus {
 
-/// Sockets whose peer has not finished its handshake. If there are too many,
-/// the oldest is closed: a real node finishes its handshake long before that,
-/// and a peer that says nothing does not. Thread safe.
+/// Sockets with an unfinished TLS handshake. At the limit, the oldest is
+/// closed. This evicts idle clients, because a real node finishes its handshake
+/// long before it becomes the oldest. Thread safe.
 class pending_handshakes {
 public:
-  /// For at most `max` sockets, 1 or more.
+  /// `max` must be at least 1.
   explicit pending_handshakes(std::size_t max) : max_(max) {}
 
   /// A socket was accepted. Call `done` for it before you close it.
@@ -29,7 +29,7 @@ public:
     sockets_.push_back(socket);
   }
 
-  /// The peer has proved to be a member, or the socket will be closed now.
+  /// Call when the peer has authenticated, or before closing the socket.
   void done(int socket) {
     std::lock_guard lock{mutex_};
     std::erase(sockets_, socket);

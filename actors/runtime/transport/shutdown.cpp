@@ -1,4 +1,4 @@
-// Ends CAF's broker, and waits for the threads that may still use it.
+// Stops CAF's network broker, and waits for the threads that may still use it.
 #include "actors/runtime/transport/shutdown.hpp"
 
 #include <caf/all.hpp>
@@ -43,7 +43,8 @@ void end_remoting(caf::actor_system& system) {
   self->send_exit(broker, caf::exit_reason::kill);
   self->wait_for(broker);
   wait_for_workers(system);
-  // Closed sockets leave the I/O loop when a round ends: wait for the next one.
+  // Closed sockets are removed at the end of an event loop iteration, so wait
+  // for the next iteration.
   std::promise<void> round;
   middleman.backend().post([&round] { round.set_value(); });
   round.get_future().wait();

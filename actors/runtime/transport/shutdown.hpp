@@ -1,4 +1,4 @@
-// Ends CAF's remoting without leaking messages.
+// Shuts down CAF's remoting without leaking messages.
 #pragma once
 
 #include <caf/actor_system.hpp>

@@ -15,7 +15,7 @@ expected<tls_context> failed(const std::string& problem) {
   return unexpected{net::openssl_failure(problem)};
 }
 
-/// Why other nodes would refuse our certificate; empty if they accept it.
+/// Returns why peers would reject this node's certificate, or an empty string.
 std::string verdict_of_others(SSL_CTX* context) {
   for (const auto end : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> judge{
@@ -66,7 +66,8 @@ expected<tls_context> load_tls(const tls_files& files) {
       return unexpected{std::move(error)};
     if (!files.secrets->attach(raw))
       return failed("cannot set up TLS");
-    if (!files.has_certificates()) // without a CA, it refuses all certificates
+    // Without a CA, the context rejects all certificates.
+    if (!files.has_certificates())
       return context;
   }
   SSL_CTX_set_default_passwd_cb(raw, &no_passphrase);

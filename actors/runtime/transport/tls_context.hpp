@@ -1,5 +1,5 @@
-// How nodes prove to each other that they are members: by the cluster's secret,
-// or by certificates.
+// Mutual TLS between nodes, authenticated by the cluster secret or
+// certificates.
 #pragma once
 
 #include "actors/runtime/transport/cluster_secrets.hpp"
@@ -14,11 +14,11 @@ struct ssl_ctx_st;
 namespace caucus {
 
 struct tls_files {
-  // In PEM. All three or none.
-  std::string ca{}; // the cluster's own: its certificates prove a node
+  // Paths of PEM files. Set all three or none.
+  std::string ca{}; // any certificate from this CA is trusted as a node
   std::string certificate{};
   std::string key{};
-  std::shared_ptr<cluster_secrets> secrets{}; // null: none
+  std::shared_ptr<cluster_secrets> secrets{}; // may be null
 
   [[nodiscard]] bool has_certificates() const noexcept {
     return !ca.empty() || !certificate.empty() || !key.empty();
@@ -32,14 +32,14 @@ struct tls_files {
 /// OpenSSL's settings for both ends of all connections. Thread safe.
 using tls_context = std::shared_ptr<ssl_ctx_st>;
 
-/// Is told the peer's IP address and OpenSSL's reason, on CAF's I/O thread.
+/// Called on CAF's I/O thread with the peer's IP address and OpenSSL's error.
 using handshake_failure_handler
   = std::function<void(const std::string& peer, const std::string& reason)>;
 
-/// Reads the files once, for all connections. These use TLS 1.3, and both ends
-/// must know a secret, or else show a certificate of the CA, whatever its
-/// names. Fails if a file cannot be used, or if other nodes would refuse the
-/// certificate now.
+/// Loads the files once for all connections, which use TLS 1.3. Both ends must
+/// have a cluster secret or a certificate signed by the CA; host names are not
+/// checked. Fails if a file is unusable, or if peers would reject this node's
+/// certificate.
 [[nodiscard]] expected<tls_context> load_tls(const tls_files& files);
 
 } // namespace caucus
