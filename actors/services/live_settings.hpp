@@ -61,7 +61,7 @@ struct live_settings : synchronized<server_settings> {
     return time < map_lease_end;
   }
 
-  /// 2FA stays optional during an upgrade from rc.1, because users cannot enrol
+  /// 2FA stays optional below cluster version 3, because users cannot enrol
   /// yet.
   [[nodiscard]] second_factor_rule second_factor() const noexcept {
     return cluster_version() < version_1_0 ? second_factor_rule::optional
