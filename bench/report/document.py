@@ -93,12 +93,12 @@ def with_table(text, heading, rows):
 
 def document(text, run):
     for heading, rows in (
-        ("A day of real clients", day_rows(run)),
-        ("The figures", figure_rows(run)),
-        ("Other servers in the same room", peers_in_short(run)),
+        ("Concurrent users per core", day_rows(run)),
+        ("Benchmark results", figure_rows(run)),
+        ("Other servers", peers_in_short(run)),
         ("How cost grows", curve_rows(run)),
-        ("What ten million users need", need_rows(run, 10e6)),
-        ("What a hundred million users need", need_rows(run, 100e6)),
+        ("Estimate for ten million users", need_rows(run, 10e6)),
+        ("Estimate for a hundred million users", need_rows(run, 100e6)),
     ):
         text = with_table(text, heading, rows)
     return text
