@@ -68,7 +68,7 @@ export const attacks = {
     return { probe: () => times(5, () => register(bystander)) };
   },
 
-  "heads and chunks": ({ bystander }) => ({
+  "HTTP headers and chunks": ({ bystander }) => ({
     async flood(who) {
       const post = chunks => who.askRaw("POST /hooks/x", `Transfer-Encoding: chunked\r\n\r\n${chunks}0\r\n\r\n`);
       assert.equal(await post(`1${";a".repeat(15_000)}\r\na\r\n`), 400);
@@ -99,7 +99,7 @@ export const attacks = {
     probe: () => expect(200, bystander.ask("GET", "/")),
   }),
 
-  "sockets without hello": ({ bystander }) => ({
+  "unauthenticated WebSockets": ({ bystander }) => ({
     flood: who =>
       times(3, async () => {
         const client = await who.connect();
@@ -145,7 +145,7 @@ export const attacks = {
     };
   },
 
-  "operators' requests": ({ node, bystander }) => ({
+  "operator requests": ({ node, bystander }) => ({
     flood: who =>
       times(8, () =>
         each(["/metrics", "/api/v1/admin/cluster", "/api/v1/webhooks"], path =>
@@ -193,7 +193,7 @@ export const attacks = {
     };
   },
 
-  async checks({ t, node, shop, attackers, bystander, conv }) {
+  async "moderation webhooks"({ t, node, shop, attackers, bystander, conv }) {
     const receiver = await WebhookReceiver.start();
     t.after(() => receiver.stop());
     receiver.decide = ({ from }) => (from === bystander.user ? { action: "allow" } : never());
@@ -216,7 +216,7 @@ export const attacks = {
     return { probe: async () => assert((await bystander.client.send(conv, "hi")).checked) };
   },
 
-  "the index": ({ bystander }) => ({
+  "search indexing": ({ bystander }) => ({
     flood: ({ client, own }) =>
       times(8, () =>
         codeOf(client.send(own, String.fromCharCode(...Array.from({ length: 5400 }, () => randomInt(0x4e00, 0x9fa5))))),
@@ -230,7 +230,7 @@ export const attacks = {
     },
   }),
 
-  async hooks({ node, attackers, bystander }) {
+  async "incoming webhooks"({ node, attackers, bystander }) {
     await each([...attackers, bystander], async who => {
       who.hook = (await who.client.ask("hook.create", { conv: who.own, name: "Alerts" })).path;
     });
@@ -270,7 +270,7 @@ export const attacks = {
     return { probe: () => times(5, () => expect(200, bystander.ask("GET", pathname))) };
   },
 
-  async pushes({ t, shop, attackers, bystander, conv }) {
+  async "push notifications"({ t, shop, attackers, bystander, conv }) {
     const receiver = await Receiver.start();
     t.after(() => receiver.stop());
     receiver.answer = path => (path === "/hook" ? 201 : never());

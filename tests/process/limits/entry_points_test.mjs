@@ -16,7 +16,7 @@ import { Visitor, visitorArgs } from "./visitor.mjs";
 /// Less than the 15 s after which commands and push notifications time out and release their slots.
 const patienceMs = 12_000;
 
-const ways = /^\| way in .*\n.*\n((?:\|.*\n)+)/m
+const ways = /^\| Entry point .*\n.*\n((?:\|.*\n)+)/m
   .exec(readText("docs/internals/entry_points.md"))[1]
   .trim()
   .split("\n")
