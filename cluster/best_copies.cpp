@@ -1,4 +1,4 @@
-// Finds the best copy of each Raft group for a backup.
+// Selects the most up-to-date replica of each Raft group for a backup.
 #include "cluster/best_copies.hpp"
 
 #include "model/limits.hpp"
@@ -10,8 +10,8 @@ namespace caucus::cluster {
 std::vector<best_copy>
 best_copies(const std::vector<std::vector<raft_group_copy>>& copies) {
   struct terms {
-    log_term newest; // of any replica
-    log_term led;    // of a replica that leads; 0: no leader
+    log_term newest; // highest term of any replica
+    log_term led;    // highest term of a leader; 0 if there is none
   };
   std::vector<best_copy> found(limits::raft_group_count);
   std::vector<terms> seen(limits::raft_group_count);

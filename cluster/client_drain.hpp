@@ -1,5 +1,5 @@
-// Sends the clients of a draining node away, a few at a time, so that they do
-// not overload the other nodes.
+// Disconnects the clients of a draining node in small batches, so that their
+// reconnects do not overload the other nodes.
 #pragma once
 
 #include "model/limits.hpp"
@@ -11,18 +11,19 @@
 
 namespace caucus::cluster {
 
-/// What the node knows about itself.
+/// The node's current state, as input to `client_drain`.
 struct drain_facts {
   bool draining = false; // the cluster map lists this node as `draining`
   std::size_t leaders = 0;
   std::size_t connections = 0;
 };
 
-/// Spreads the departure of clients over limits::drain_spread. It starts when
-/// the node leads no shard any more. Clients that connect later must leave too.
+/// Spreads client disconnects over limits::drain_spread, starting when the node
+/// no longer leads any shard. Clients that connect later are disconnected too.
 class client_drain {
 public:
-  /// How many clients to send away now. Call it every limits::control_tick.
+  /// Returns how many clients to disconnect now. Call it every
+  /// limits::control_tick.
   [[nodiscard]] std::size_t next(const drain_facts& facts, mono_ms now) {
     if (!facts.draining) {
       began_.reset();

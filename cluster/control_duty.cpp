@@ -1,4 +1,4 @@
-// Picks the next command that the leading controller proposes.
+// Picks the next Raft command that the control group's leader proposes.
 #include "cluster/control_duty.hpp"
 
 #include "cluster/key_rules.hpp"
@@ -11,8 +11,9 @@ namespace caucus::cluster {
 
 namespace {
 
-/// The rules that rc.1 lacks protect data and accounts, so they do not wait for
-/// `upgrade finish`. It was never published, so nobody needs a way back.
+/// An rc.1 cluster is upgraded without waiting for `upgrade finish`, because
+/// rc.1 lacks rules that protect data and accounts. rc.1 was never published,
+/// so no downgrade path is needed.
 bool may_leave_rc1(const cluster_map& map, const duty_facts& facts) {
   const auto is_up
     = [&facts](node_id node) { return facts.plan.reachable.contains(node); };
@@ -21,8 +22,10 @@ bool may_leave_rc1(const cluster_map& map, const duty_facts& facts) {
          && validate_upgrade(map, facts.programs, is_up).code == errc::none;
 }
 
-/// The placement alone is no proof: during a move the data is still at the old
-/// place. So the leader of every group must have reported its voters.
+/// Whether a dead node can be dropped from the cluster map. Checking the
+/// planned placement is not enough, because the old node still holds the data
+/// while a replica moves. So every Raft leader must have reported its actual
+/// voters.
 bool may_forget(node_id node, const cluster_map& map, const plan_facts& facts) {
   const auto votes_in = [node](const auto& group) {
     return std::ranges::count(group.second.voters, node) > 0;

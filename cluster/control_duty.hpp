@@ -1,4 +1,4 @@
-// Picks the next command that the leading controller proposes.
+// Picks the next Raft command that the control group's leader proposes.
 #pragma once
 
 #include "cluster/placement_planner.hpp"
@@ -11,7 +11,7 @@
 
 namespace caucus::cluster {
 
-/// Where a node says that it is.
+/// The addresses and zone that a node advertises.
 struct node_address {
   std::string cluster_address{};
   std::string client_url{};
@@ -20,35 +20,38 @@ struct node_address {
   bool operator==(const node_address&) const = default;
 };
 
-/// Empty until the cluster version knows zones.
+/// Returns `zone`, or an empty string if the cluster version predates zones.
 [[nodiscard]] std::string storable_zone(const cluster_map& map,
                                         const std::string& zone);
 
-/// The command that stores what a node says of itself, if that is news. None
-/// for a node that is removed or not in the map.
+/// Returns the command that stores a node's advertised addresses and zone.
+/// Returns nullopt if the map is up to date, or the node is removed or unknown.
 [[nodiscard]] std::optional<set_node_address>
 find_address_change(const cluster_map& map, node_id node, node_address said);
 
-/// What the controller must know besides the cluster map.
+/// The inputs to `next_duty` other than the cluster map.
 struct duty_facts {
   node_id self{};
-  std::uint64_t attempt = 0;              // identifies this node's join
-  std::map<node_id, node_address> said{}; // includes `self`
+  std::uint64_t attempt = 0;              // id of this node's join request
+  std::map<node_id, node_address> said{}; // advertised; includes `self`
   plan_facts plan{};
   unix_ms now = 0;
-  std::vector<service_key> used_keys{}; // as the nodes report them
+  std::vector<service_key> used_keys{}; // API key use reported by nodes
   program_format program = this_program();
   node_programs programs{};
-  std::string settings{}; // a new value of `setting_server`; empty: none
+  std::string settings{}; // new value of `setting_server`, if any
 };
 
-/// The next command for the control group. Gives a new cluster the highest
-/// version of its first node, and raises that of rc.1. Then stores the
-/// settings, so that every node that joins finds them. Then adds this node to
-/// the map, then updates changed addresses, then the placement. Then forgets
-/// overdue nodes that hold nothing any more. Then stores the last use of
-/// service keys. Returns nothing if the map is up to date. Each of these
-/// commands is safe to repeat.
+/// Returns the next command for the control group, or nullopt if the cluster
+/// map is up to date. Each command is idempotent. In order of priority:
+///
+/// 1. Set a new cluster's version to the highest that its first node supports,
+///    or raise the version of an rc.1 cluster.
+/// 2. Store the settings, so that every joining node finds them.
+/// 3. Add this node to the map.
+/// 4. Update changed node addresses, then the replica placement.
+/// 5. Drop nodes that have been down too long and no longer hold data.
+/// 6. Record when API keys were last used.
 [[nodiscard]] std::optional<command> next_duty(const cluster_map& map,
                                                const duty_facts& facts);
 

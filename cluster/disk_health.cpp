@@ -1,4 +1,5 @@
-// Decides whether a node's disk is fit to lead and to take writes.
+// Decides whether a node's disk is healthy enough to lead shards and accept
+// writes.
 #include "cluster/disk_health.hpp"
 
 #include "model/limits.hpp"

@@ -1,4 +1,5 @@
-// Decides whether a node's disk is fit to lead and to take writes.
+// Decides whether a node's disk is healthy enough to lead shards and accept
+// writes.
 #pragma once
 
 #include "model/ids.hpp"
@@ -13,7 +14,8 @@
 
 namespace caucus {
 
-/// Why a node should not lead now. Nodes send these numbers: never renumber.
+/// Why a node should not be a Raft leader now. The values are sent between
+/// nodes: never renumber them.
 enum class lead_obstacle : std::uint8_t {
   none = 0,
   slow_disk = 1, // a write has taken limits::disk_slow or longer
@@ -26,13 +28,13 @@ constexpr auto added_values(lead_obstacle) {
   return std::array{added_value{lead_obstacle::stopping, 3}};
 }
 
-/// Has only the nodes that should not lead.
+/// Contains only the nodes that should not be Raft leaders.
 using lead_obstacles = std::map<node_id, lead_obstacle>;
 
-/// How much room is left on a node's disk.
+/// How much free space is left on a node's disk.
 enum class disk_room : std::uint8_t {
   enough,
-  low, // less than --min-free is free: leaders refuse commands that add data
+  low,       // below --min-free: leaders reject commands that add data
   exhausted, // see limits::free_bytes_min: the node writes nothing
 };
 
@@ -50,14 +52,15 @@ struct disk_facts {
   std::uint64_t free = 0; // bytes that the node may still write
 };
 
-/// Measures unfinished writes, because a write on a stuck disk never finishes.
-/// A slow disk counts as healthy after limits::disk_recovery_min without a slow
-/// write. Each relapse doubles that time, so that leadership does not go back
-/// and forth. A full disk counts as healthy when the free space exceeds the
-/// minimum by a quarter.
+/// Tracks disk latency and free space, with hysteresis. Latency is measured on
+/// in-flight writes, because a write to a stuck disk never completes.
+///
+/// A slow disk is healthy again after limits::disk_recovery_min without a slow
+/// write. Each relapse doubles that time, so that leadership does not flap. A
+/// full disk is healthy again when its free space exceeds the minimum by 25%.
 class disk_health {
 public:
-  /// `min_free` is in bytes. 0 turns the check of free space off.
+  /// `min_free` is in bytes. 0 disables the free space check.
   explicit disk_health(std::uint64_t min_free) noexcept : min_free_(min_free) {}
 
   void look(const disk_facts& seen, mono_ms now) noexcept;
@@ -73,7 +76,7 @@ private:
   bool slow_ = false;
   mono_ms slow_at_ = 0; // when the last slow write was seen
   mono_ms well_at_ = std::numeric_limits<mono_ms>::min() / 2;
-  mono_ms recovery_ = 0; // how long a slow disk must be well
+  mono_ms recovery_ = 0; // time without slow writes needed to recover
   disk_room room_ = disk_room::enough;
 };
 

@@ -1,4 +1,5 @@
-// Remembers the answers to join requests, so that the log stays short.
+// Caches the results of join requests, so that retries do not grow the control
+// group's Raft log.
 #pragma once
 
 #include "model/limits.hpp"
@@ -12,11 +13,12 @@
 
 namespace caucus::cluster {
 
-/// The control group's answers to `admit_node`. They hold while the node is in
-/// the map. So a node that repeats its request adds no entry to the log.
+/// Caches the results of `admit_node`, so that a retried join request adds no
+/// Raft log entry. A result is valid while the node is in the cluster map.
 class join_cache {
 public:
-  /// The answer to a repeated request. Empty if the control group must decide.
+  /// Returns the cached result of a retried request, or nullopt if the request
+  /// must be proposed to the control group.
   [[nodiscard]] std::optional<apply_result>
   find(std::uint64_t attempt, std::optional<node_id> wanted) const {
     if (const auto i = admitted_.find(attempt); i != admitted_.end())
@@ -30,10 +32,10 @@ public:
             const apply_result& said) {
     if (const auto* admitted = said.as<admission_result>();
         admitted != nullptr && attempt != 0) {
-      admitted_[attempt] = admitted->node; // at most one for each node number
+      admitted_[attempt] = admitted->node; // at most one per node id
     } else if (said.error == errc::node_taken) {
       if (refused_.size() >= limits::node_count_max)
-        refused_.clear(); // the control group decides about each once more
+        refused_.clear(); // evicted requests are simply proposed again
       refused_.insert({attempt, wanted});
     }
   }

@@ -1,5 +1,4 @@
-// Decides which service keys may be added and removed, and when their last use
-// is written down.
+// Validates changes to API keys, and decides when to record their last use.
 #include "cluster/key_rules.hpp"
 
 #include "model/limits.hpp"
@@ -15,14 +14,15 @@ std::string setting_of(const std::string& name) {
   return std::string{setting_key_prefix} + name;
 }
 
-/// A change names the stored bytes. So a key without old secrets keeps the
-/// bytes that 1.0.0-rc.1 wrote, which lack the last field.
+/// Updates are a compare-and-swap on the stored bytes. A key without old
+/// secrets must therefore encode exactly as in 1.0.0-rc.1, without the last
+/// field.
 std::string encode_key(const service_key& key) {
   std::string fields;
   encoder{fields}.put_last(key);
   if (key.old_secrets.empty())
     fields.pop_back();
-  return to_bytes(fields); // a struct is its length and its fields
+  return to_bytes(fields); // adds the struct's length prefix
 }
 
 refusal validate_rotation(const service_key& stored, const service_key& given,
@@ -52,7 +52,9 @@ set_setting change_key(admin_op op, const service_key& given,
                        const cluster_map& map) {
   const auto& stored
     = *std::ranges::find(map.keys, given.name, &service_key::name);
-  auto key = stored; // keeps `created_ms`, by which its grants name it
+  // Keep `created_ms`, which credentials issued with this key use to identify
+  // it.
+  auto key = stored;
   if (op == admin_op::retire_key) {
     key.old_secrets.clear();
   } else {

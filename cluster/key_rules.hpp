@@ -1,5 +1,4 @@
-// Decides which service keys may be added and removed, and when their last use
-// is written down.
+// Validates changes to API keys, and decides when to record their last use.
 #pragma once
 
 #include "cluster/operator_rules.hpp"
@@ -16,18 +15,19 @@ namespace caucus::cluster {
 
 [[nodiscard]] set_setting remove_key(const std::string& name);
 
-/// Does `rotate_key` or `retire_key`, which `validate_key_change` has allowed.
-/// A rotation takes the hash of `given`, and its expiry unless that is 0.
+/// Builds the command for a `rotate_key` or `retire_key` that has passed
+/// `validate_key_change`. A rotation uses `given.hash`, and `given.expires_ms`
+/// unless it is 0.
 [[nodiscard]] set_setting change_key(admin_op op, const service_key& given,
                                      const cluster_map& map);
 
-/// Whether this operation on a key is allowed at `key.created_ms`.
+/// Validates an API key operation, using `key.created_ms` as the current time.
 [[nodiscard]] refusal validate_key_change(admin_op op, const service_key& key,
                                           const cluster_map& map);
 
-/// Writes down the last use of the first key that was used on a later day than
-/// the map says. `used`: keys as nodes report them. Changes nothing if the key
-/// was removed or replaced in the meantime.
+/// Returns a command that updates the last-used day of the first API key whose
+/// stored day is out of date. `used` holds the usage that nodes have reported.
+/// The command has no effect if the key is removed or replaced meanwhile.
 [[nodiscard]] std::optional<command>
 next_key_use(const cluster_map& map, const std::vector<service_key>& used,
              unix_ms now);

@@ -1,4 +1,4 @@
-// Decides when a leader hands over to the node that the map prefers.
+// Decides when to transfer leadership to a Raft group's preferred leader.
 #pragma once
 
 #include "model/ids.hpp"
@@ -10,12 +10,13 @@
 
 namespace caucus::cluster {
 
-/// A leader hands over at once, with two exceptions that keep leadership from
-/// going back and forth. Both last for limits::leader_settle:
+/// Leadership is transferred immediately, except in two cases, which delay the
+/// transfer by limits::leader_settle to prevent flapping:
 ///
-/// - The other node has just returned. It may fail again, or still lack links.
-/// - This node has handed the group over by the same map already. So that has
-///   failed, or the other node has another map.
+/// - The target node has just reconnected. It may fail again, or may not yet
+///   have all its cluster links.
+/// - This node has already tried to transfer the group under the same cluster
+///   map version. Either that transfer failed, or the target's map differs.
 class leader_balance {
 public:
   void link_changed(node_id peer, bool up, mono_ms now) {

@@ -1,4 +1,4 @@
-// Looks up nodes and groups in the cluster map.
+// Looks up nodes and Raft groups in the cluster map.
 #include "cluster/map_rules.hpp"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Looks up nodes and groups in the cluster map.
+// Looks up nodes and Raft groups in the cluster map.
 #pragma once
 
 #include "model/cluster/cluster.hpp"
@@ -17,24 +17,25 @@ namespace caucus::cluster {
 /// Sorted by node number.
 [[nodiscard]] std::vector<node_id> active_nodes(const cluster_map& map);
 
-/// The nodes that should hold the group. Empty if the map does not say.
+/// Returns the nodes assigned to the Raft group; empty if it has no placement.
 [[nodiscard]] std::span<const node_id> nodes_of(const cluster_map& map,
                                                 shard_id group);
 
-/// How many groups the map places on the node.
+/// Counts the Raft groups that the map assigns to the node.
 [[nodiscard]] std::size_t placed_on(const cluster_map& map, node_id node);
 
-/// How many of `others` are in the zone of `node`, not counting itself. A node
-/// without a zone shares it with nobody.
+/// Counts the nodes in `others` that share a zone with `node`, excluding `node`
+/// itself. Returns 0 if `node` has no zone.
 [[nodiscard]] std::size_t count_zone_mates(const cluster_map& map, node_id node,
                                            std::span<const node_id> others);
 
-/// Whether `heard` is newer than `known` and of the same cluster. A node
-/// without a map, which has version 0, accepts any cluster's.
+/// Whether the received map `heard` is newer than `known` and belongs to the
+/// same cluster. A node that has no map yet (version 0) accepts the map of any
+/// cluster.
 [[nodiscard]] bool replaces(const cluster_map& heard, const cluster_map& known);
 
-/// Whether to accept messages from `node`. Only removed nodes are refused. An
-/// unknown node may have joined after this map was made.
+/// Whether to accept messages from `node`. Only removed nodes are rejected,
+/// because an unknown node may have joined after this map was created.
 [[nodiscard]] bool may_speak(const cluster_map& map, node_id node);
 
 } // namespace caucus::cluster

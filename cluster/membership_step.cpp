@@ -1,4 +1,5 @@
-// Finds the next step from a group's members to those that the map wants.
+// Computes the next membership change that moves a Raft group towards its
+// planned placement.
 #include "cluster/membership_step.hpp"
 
 #include "cluster/map_rules.hpp"
@@ -25,7 +26,8 @@ bool wants(const step_facts& facts, node_id node) {
   return std::ranges::count(facts.wanted, node) > 0;
 }
 
-/// True if the placement does not want the member, or its node has another one.
+/// True if the member's node is not in the placement, or already hosts another
+/// member of this group.
 bool surplus(const raft_group_view& group, const step_facts& facts,
              const raft_group_member& one) {
   const auto node = node_of(one.id);
@@ -42,7 +44,7 @@ step without(const raft_group_view& group, replica_id gone) {
   return change(std::move(next));
 }
 
-/// Whether the remaining voters that are alive can commit without `gone`.
+/// Whether the reachable voters still form a quorum after removing `gone`.
 bool can_lose(const raft_group_view& group, const step_facts& facts,
               replica_id gone) {
   std::size_t voters = 0;
@@ -56,7 +58,7 @@ bool can_lose(const raft_group_view& group, const step_facts& facts,
   return alive * 2 > voters;
 }
 
-/// Removes unwanted standbys, and unwanted voters of removed nodes.
+/// Removes a surplus standby, or a surplus voter whose node was removed.
 std::optional<step> remove_unneeded(const raft_group_view& group,
                                     const step_facts& facts) {
   for (const auto& one : group.members) {
@@ -75,8 +77,8 @@ bool caught_up(const raft_group_view& group, const raft_group_member& one) {
               >= group.last.value();
 }
 
-/// Removes a voter as soon as the group has one too many: of four voters in
-/// three zones, two fail together.
+/// Removes a voter as soon as the group has one too many. With four voters in
+/// three zones, a zone failure could take out two voters and thus the quorum.
 std::optional<step> remove_replaced(const raft_group_view& group,
                                     const step_facts& facts) {
   std::vector<node_id> voters;
@@ -107,7 +109,7 @@ std::optional<step> remove_replaced(const raft_group_view& group,
   return without(group, gone);
 }
 
-/// The next step that turns a wanted node into a voter.
+/// Returns the next step towards making `node` a voter.
 step bring_in(const raft_group_view& group, const step_facts& facts,
               node_id node) {
   const auto* found = on_node(group.members, node);
@@ -119,7 +121,7 @@ step bring_in(const raft_group_view& group, const step_facts& facts,
     next.push_back({i->second, false, {}});
     return change(std::move(next));
   }
-  if (!facts.reachable(node)) // an unreachable voter only raises the quorum
+  if (!facts.reachable(node)) // it would only increase the quorum size
     return {.action = kind::blocked, .node = node};
   if (found == nullptr)
     return {.action = kind::open, .node = node};
@@ -132,7 +134,8 @@ step bring_in(const raft_group_view& group, const step_facts& facts,
   return {.action = kind::catching_up, .node = node};
 }
 
-/// One node at a time, existing members first. Empty if all wanted nodes vote.
+/// Adds the target nodes one at a time, starting with existing standbys.
+/// Returns nullopt if all target nodes are voters.
 std::optional<step> add_wanted_nodes(const raft_group_view& group,
                                      const step_facts& facts) {
   std::optional<step> waits;
@@ -142,7 +145,8 @@ std::optional<step> add_wanted_nodes(const raft_group_view& group,
       if ((member != nullptr) != begun || (begun && member->voter))
         continue;
       auto next = bring_in(group, facts, node);
-      // A node with a slow or full disk may take no copy: the others go first.
+      // A node with a slow or full disk may be unable to receive a snapshot, so
+      // try the other nodes first.
       const bool unfit = facts.may_lead && !facts.may_lead(node);
       if (next.action != kind::blocked
           && (!unfit || next.action == kind::change))

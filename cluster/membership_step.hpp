@@ -1,4 +1,5 @@
-// Finds the next step from a group's members to those that the map wants.
+// Computes the next membership change that moves a Raft group towards its
+// planned placement.
 #pragma once
 
 #include "model/cluster/cluster.hpp"
@@ -11,16 +12,16 @@
 
 namespace caucus::cluster {
 
-/// A member of a Raft group, as its leader knows it.
+/// The leader's view of one Raft group member.
 struct raft_group_member {
   replica_id id{};
   bool voter = false;
-  log_index match{}; // certainly on its disk up to here; 0: unknown
+  log_index match{}; // last index known to be on its disk; 0 if unknown
 
   bool operator==(const raft_group_member&) const = default;
 };
 
-/// A group, as its leader sees it.
+/// The leader's view of its Raft group.
 struct raft_group_view {
   replica_id self{};
   std::vector<raft_group_member> members{};
@@ -28,27 +29,27 @@ struct raft_group_view {
   log_index commit{};
 };
 
-/// What the decision needs besides the group itself.
+/// The inputs to `next_step` other than the Raft group itself.
 struct step_facts {
   const cluster_map& map;
-  /// Nodes that should hold the group; the first one should lead. Not empty.
+  /// The target nodes of the group, with the preferred leader first. Not empty.
   std::span<const node_id> wanted;
   std::function<bool(node_id)> reachable;
   /// Replicas that other nodes have created at this leader's request.
   const std::map<node_id, replica_id>& opened;
-  /// Whether a reachable node is fit to lead. Empty: all nodes are.
+  /// Whether a reachable node is healthy enough to lead. If unset, all are.
   std::function<bool(node_id)> may_lead{};
 };
 
 struct step {
   enum class kind : std::uint8_t {
-    settled,     // the group has the members that it should have
+    settled,     // the membership matches the placement
     blocked,     // the next step needs a node that cannot be reached
-    catching_up, // a standby is still copying the data
+    catching_up, // a standby (non-voter) is still copying the data
     open,        // create a replica on `node`
-    /// Propose `members`, which differ from the current ones in one place.
+    /// Propose `members`, which adds, removes or promotes exactly one member.
     change,
-    transfer, // hand leadership to `to`, because this node should not lead
+    transfer, // transfer leadership to `to`: this node should not lead
   };
   kind action = kind::settled;
   node_id node{};
@@ -56,20 +57,21 @@ struct step {
   replica_id to{};
 };
 
-/// Finds the next step. New replicas join as standbys, and become voters when
-/// they have nearly all entries. An unwanted member leaves:
+/// Returns the next step. New replicas join as standbys (non-voters), and are
+/// promoted when they have nearly caught up. A surplus member is removed:
 ///
-/// - at once if it is a standby, or its node was removed from the cluster;
-/// - if it does not answer, when its successor has nearly all entries. It would
-///   only raise the quorum;
-/// - otherwise when its successor votes (Ongaro, 4.4) and all voters answer.
+/// - immediately, if it is a standby or its node was removed from the cluster;
+/// - if it is unreachable, once its replacement has nearly caught up, because a
+///   dead voter only increases the quorum size;
+/// - otherwise, once its replacement is a voter (Ongaro, 4.4) and all voters
+///   are reachable.
 ///
-/// The Raft guards (cluster/raft/guards.hpp) may still refuse a step.
+/// The checks in cluster/raft/guards.hpp may still reject a step.
 [[nodiscard]] step next_step(const raft_group_view& group,
                              const step_facts& facts);
 
-/// Picks the next leader: the first voter in `wanted` that is reachable, fit to
-/// lead, and has all committed entries. 0 if only `self` qualifies.
+/// Picks the next leader: the first other voter in `wanted` that is reachable,
+/// healthy, and has all committed entries. Returns 0 if there is none.
 [[nodiscard]] replica_id successor(const raft_group_view& group,
                                    const step_facts& facts);
 

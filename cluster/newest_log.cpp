@@ -1,4 +1,4 @@
-// Chooses the replica from which a Raft group goes on without its majority.
+// Chooses the replica from which to recover a Raft group that lost its quorum.
 #include "cluster/newest_log.hpp"
 
 #include <algorithm>
@@ -12,7 +12,9 @@ std::optional<std::size_t> find_newest_log(std::span<const log_tail> logs) {
   std::pair<log_term, log_index> newest_end;
   for (std::size_t i = 0; i < logs.size(); ++i) {
     const auto last = logs[i].last_index();
-    // Without a majority, a higher term alone proves nothing (Raft, figure 8).
+    // Skip logs that lack an applied entry. Without a quorum, a higher last
+    // term does not prove that a log has all committed entries (Raft, figure
+    // 8).
     if (last < committed->applied
         || logs[i].term_at(committed->applied) != committed->applied_term)
       continue;

@@ -1,4 +1,4 @@
-// Chooses the replica from which a Raft group goes on without its majority.
+// Chooses the replica from which to recover a Raft group that lost its quorum.
 #pragma once
 
 #include "model/ids.hpp"
@@ -10,27 +10,28 @@
 
 namespace caucus::cluster {
 
-/// The end of a stopped replica's log. The default is no copy at all.
+/// The end of a stopped replica's Raft log. The default value means that the
+/// replica is missing.
 struct log_tail {
   log_index applied{};
   log_term applied_term{};
-  /// The terms of the entries after `applied`. A follower learns of a commit
-  /// after the client, so any of them may have been confirmed.
+  /// The terms of the entries after `applied`. Any of these entries may have
+  /// been acknowledged, because followers learn of a commit after the client.
   std::vector<log_term> unapplied{};
 
   [[nodiscard]] log_index last_index() const {
     return log_index{applied.value() + unapplied.size()};
   }
-  /// `index` must be from `applied` to `last_index`.
+  /// `index` must be between `applied` and `last_index()`, inclusive.
   [[nodiscard]] log_term term_at(log_index index) const {
     return index == applied ? applied_term
                             : unapplied.at(index.value() - applied.value() - 1);
   }
 };
 
-/// Returns the position of the log that would win an election (Raft, 5.4.1),
-/// among those that have every entry that any replica has applied. The first
-/// of equal logs wins. Empty: no log has an entry.
+/// Returns the position in `logs` of the log that would win an election (Raft,
+/// 5.4.1). Only logs that contain every entry applied by any replica qualify.
+/// Ties go to the first log. Returns nullopt if all logs are empty.
 [[nodiscard]] std::optional<std::size_t>
 find_newest_log(std::span<const log_tail> logs);
 

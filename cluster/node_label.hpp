@@ -1,4 +1,4 @@
-// Names a node in a text for people.
+// Formats a node id for human-readable messages.
 #pragma once
 
 #include "model/ids.hpp"

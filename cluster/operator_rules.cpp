@@ -1,4 +1,4 @@
-// Decides whether an operator's command for a node is safe now.
+// Checks whether it is safe to drain, undrain or remove a node.
 #include "cluster/operator_rules.hpp"
 
 #include "cluster/map_rules.hpp"
@@ -10,7 +10,7 @@ namespace caucus::cluster {
 
 namespace {
 
-/// Refuses if no other active node could take over.
+/// Rejects the operation if there is no other active node.
 refusal refuse_if_last_active(const operator_facts& facts) {
   const auto active = active_nodes(facts.map);
   if (std::ranges::any_of(active,
@@ -21,7 +21,7 @@ refusal refuse_if_last_active(const operator_facts& facts) {
             + " is the last active node: add another node first"};
 }
 
-/// Whether the shard has no majority of reachable replicas without the node.
+/// Whether the shard needs the node in order to reach a quorum.
 bool needs(const placement_row& row, const operator_facts& facts) {
   const auto others = std::ranges::count_if(row.nodes, [&](node_id one) {
     return one != facts.node && (!facts.reachable || facts.reachable(one));
@@ -30,8 +30,8 @@ bool needs(const placement_row& row, const operator_facts& facts) {
          && 2 * static_cast<std::size_t>(others) <= row.nodes.size();
 }
 
-/// Refuses if a shard has no leader. That shard may need this node, which is
-/// down.
+/// Rejects the removal of a dead node while any shard has no leader, because
+/// that shard may need the node's replica.
 refusal refuse_if_leaderless(const operator_facts& facts) {
   if (facts.led)
     for (const auto& row : facts.map.placement)

@@ -1,4 +1,4 @@
-// Decides whether an operator's command for a node is safe now.
+// Checks whether it is safe to drain, undrain or remove a node.
 #pragma once
 
 #include "model/cluster/cluster.hpp"
@@ -11,23 +11,24 @@
 
 namespace caucus {
 
-/// What an operator may ask for. Sent between nodes: never renumber.
+/// Admin operations. The values are sent between nodes: never renumber them.
 enum class admin_op : std::uint8_t {
   list = 0,    // changes nothing
   drain = 1,   // moves leadership, then clients, then replicas to other nodes
   undrain = 2, // makes a draining node active again
-  /// Removes a node that is drained or down. Its number is never used again.
+  /// Removes a node that is drained or down. Its node id is never reused.
   remove = 3,
-  add_key = 5, // these two are about a service key, not about a node
+  add_key = 5, // adds an API key
   remove_key = 6,
   finish_upgrade = 7,   // raises the cluster version
   change_setup = 8,     // reserves the setup link, or marks it as used
   change_files = 9,     // sets the store_layout
   change_settings = 10, // sets the stored_settings
-  rotate_key = 11,      // gives a service key a new secret beside its old ones
-  retire_key = 12,      // ends the old ones
+  rotate_key = 11,      // adds a secret to an API key; old secrets stay valid
+  retire_key = 12,      // invalidates an API key's old secrets
   rotate_token_key = 13,
-  revoke_token_keys = 14, // also rotates, but ends all older keys at once
+  /// Rotates the signing key and immediately revokes all older signing keys.
+  revoke_token_keys = 14,
   last = revoke_token_keys,
 };
 
@@ -43,34 +44,34 @@ constexpr auto added_values(admin_op) {
 
 namespace caucus::cluster {
 
-/// What the leading controller knows about the node.
+/// The control group leader's view of the node that an operation targets.
 struct operator_facts {
   const cluster_map& map;
   node_id node{};
-  bool up = false; // the node answers now
-  /// How many replicas the node has. Empty if it has not reported since this
-  /// controller became the leader, or since the link came up.
+  bool up = false; // the node is currently reachable
+  /// The node's replica count. Empty if the node has not reported since the
+  /// last control group leader change, or since its cluster link came up.
   std::optional<std::size_t> replicas{};
-  /// Empty: all other nodes can be reached.
+  /// If unset, all other nodes count as reachable.
   std::function<bool(node_id)> reachable{};
-  /// Whether a reachable node leads the group. Empty: all groups have leaders.
+  /// Whether the Raft group has a reachable leader. If unset, all groups do.
   std::function<bool(shard_id)> led{};
 };
 
-/// Why a command is refused, in words. `code` is none if it is allowed.
+/// Why a command is rejected. `code` is `errc::none` if the command is allowed.
 struct refusal {
   errc code = errc::none;
   std::string text{};
 };
 
-/// Whether the operation is allowed now.
+/// Checks whether the operation is allowed now.
 ///
-/// - `drain` needs another active node.
-/// - `remove` needs a drained node without replicas, or one that is down.
-///   Without the latter, every shard must have a leader and a reachable
-///   majority. Otherwise the shard may need this node's data, should the node
-///   return. The placement alone is no proof: it says where replicas should be,
-///   but during a move the data is still at the old place.
+/// - `drain` requires another active node.
+/// - `remove` requires a node that is fully drained or down. If the node is
+///   down, every shard must have a leader and a reachable quorum without it;
+///   otherwise a shard may still need the node's data. Checking the planned
+///   placement is not enough, because the old node still holds the data while a
+///   replica moves.
 [[nodiscard]] refusal judge(admin_op op, const operator_facts& facts);
 
 } // namespace caucus::cluster

@@ -1,4 +1,4 @@
-// Plans which nodes hold each group, and which one leads it.
+// Plans which nodes host each Raft group's replicas, and which node leads it.
 #include "cluster/placement_planner.hpp"
 
 #include "cluster/map_rules.hpp"
@@ -27,7 +27,7 @@ nodes all_but(nodes row, node_id node) {
   return row;
 }
 
-/// The plan while it is being made.
+/// The working state of one `plan_placement` call.
 class planner {
 public:
   planner(const cluster_map& now, const plan_facts& facts)
@@ -72,8 +72,9 @@ private:
     return std::min(max, active_.size());
   }
 
-  /// A large group with its majority in one of three zones would be weaker
-  /// than a small one.
+  /// Whether the control group can have five replicas. With three or more
+  /// zones, no zone may hold a quorum of the five, or the group would be less
+  /// fault-tolerant than with three replicas.
   [[nodiscard]] bool has_room_for_large_control() const {
     nodes counted;
     std::size_t zones = 0;
@@ -102,7 +103,7 @@ private:
     return has(present_, node) && !facts_.low_disks.contains(node);
   }
 
-  /// Every active node answers, or has been replaced.
+  /// Rebalancing requires every active node to be reachable or fully replaced.
   [[nodiscard]] bool may_rebalance() const {
     return std::ranges::all_of(active_, [this](node_id node) {
       return has(present_, node) || (is_overdue(node) && load_.at(node) == 0);
@@ -118,7 +119,8 @@ private:
       row, [this](node_id node) { return active(node); }));
   }
 
-  /// Takes out removed nodes, and draining nodes that have no clients left.
+  /// Drops removed nodes from the row, and draining nodes that have no clients
+  /// left or have been down too long.
   void clear_out(nodes& row) const {
     std::erase_if(row, [this](node_id node) {
       const auto* found = find_node(now_, node);
@@ -152,14 +154,15 @@ private:
     }
   }
 
-  /// The active node that the row misses least. The row must have one.
+  /// Returns the best active node to drop from the row. The row must contain an
+  /// active node.
   [[nodiscard]] node_id find_worst(const nodes& row) const {
     std::optional<node_id> worst;
     const auto rank = [&](node_id node) {
       return std::tuple{!is_reachable(node), is_overdue(node),
                         count_zone_mates(now_, node, row), load_.at(node)};
     };
-    for (auto node : row) // of equals the last, because the first one leads
+    for (auto node : row) // ties go to the last node, to keep the leader
       if (active(node) && (!worst || rank(node) >= rank(*worst)))
         worst = node;
     return worst.value();
@@ -184,9 +187,10 @@ private:
     ++load_[to];
   }
 
-  // -- healing ----------------------------------------------------------------
+  // -- self-healing -----------------------------------------------------------
 
-  /// A copy to a node that cannot take it does not hold up the other groups.
+  /// Whether the group is being re-replicated. A target node that cannot accept
+  /// a replica is ignored, so that it does not block the other groups.
   [[nodiscard]] bool is_copying(shard_id group) const {
     return std::ranges::any_of(rows_.at(group.value()), [&](node_id node) {
       return can_take_copy(node) && !has(facts_.led.at(group).voters, node);
@@ -198,14 +202,15 @@ private:
     for (const auto& entry : facts_.led)
       if (is_copying(entry.first))
         copying.insert(entry.first);
-    // Backwards, so that the control group comes first: all healing needs it.
+    // Iterate backwards to repair the control group first, because all
+    // self-healing depends on it.
     for (auto i = facts_.led.rbegin(); i != facts_.led.rend(); ++i)
       if (copying.size() < limits::heals_at_a_time
           && replace_overdue(rows_.at(i->first.value())))
         copying.insert(i->first);
   }
 
-  /// Replaces one node at most. Returns whether it did.
+  /// Replaces at most one dead node in the row. Returns whether it did.
   bool replace_overdue(nodes& row) {
     const auto lost = find_worst(row);
     if (is_reachable(lost) || !is_overdue(lost))
@@ -217,9 +222,10 @@ private:
     return true;
   }
 
-  // -- balance ----------------------------------------------------------------
+  // -- rebalancing ------------------------------------------------------------
 
-  /// Whether fewer, as many or more pairs of the row share a zone after a move.
+  /// Compares how many replica pairs share a zone after and before moving a
+  /// replica. `less` means that the move improves zone diversity.
   [[nodiscard]] std::strong_ordering
   compare_crowding(const nodes& row, node_id from, node_id to) const {
     return count_zone_mates(now_, to, all_but(row, from))
@@ -240,11 +246,12 @@ private:
 
   void spread_replicas() {
     while (relieve_a_node()) {
-      // This ends, because each move reduces the sum of the squared loads.
+      // The loop terminates: each move reduces the sum of the squared loads.
     }
   }
 
-  /// Moves a replica from the fullest to the emptiest node that zones allow.
+  /// Moves one replica from the most loaded to the least loaded node, subject
+  /// to zone constraints. Returns false if no move helps.
   bool relieve_a_node() {
     auto order = present_;
     std::ranges::sort(order, {}, [this](node_id node) {
@@ -258,7 +265,7 @@ private:
     return false;
   }
 
-  /// Prefers a replica that does not lead, because it is cheaper to move.
+  /// Prefers a follower, which is cheaper to move than a leader.
   bool move_replica(node_id from, node_id to) {
     nodes* best = nullptr;
     for (auto* row : shard_rows())
@@ -272,8 +279,9 @@ private:
     return best != nullptr;
   }
 
-  /// The first node of a row leads, so draining ones go last. If it is away,
-  /// the winner of the election takes its place, which costs no hand-over.
+  /// The first node of a row is the preferred leader, so draining nodes go
+  /// last. If the preferred leader is down, the elected leader takes its place,
+  /// which avoids a leadership transfer.
   void choose_leader(shard_id group) {
     auto& row = rows_[group.value()];
     std::stable_partition(row.begin(), row.end(),
@@ -306,9 +314,9 @@ private:
   const cluster_map& now_;
   const plan_facts& facts_;
   nodes active_;
-  nodes present_; // active, reachable and not overdue
+  nodes present_; // active, reachable and not due for replacement
   std::map<node_id, std::size_t> load_;
-  std::vector<nodes> rows_; // by group
+  std::vector<nodes> rows_; // indexed by Raft group
 };
 
 // -- leaders ------------------------------------------------------------------
@@ -383,7 +391,7 @@ void spread_leaders(const std::vector<std::vector<node_id>*>& rows,
     if (!row->empty() && led.contains(row->front()))
       ++led[row->front()];
   while (improve(rows, led)) {
-    // This ends, because each step reduces the sum of the squared counts.
+    // The loop terminates: each step reduces the sum of the squared counts.
   }
 }
 

@@ -1,4 +1,4 @@
-// Limits how many groups one node changes at a time.
+// Limits a node's concurrent replica moves and leadership transfers.
 #pragma once
 
 #include "model/ids.hpp"
@@ -12,15 +12,16 @@
 
 namespace caucus::cluster {
 
-/// Allows limits::moves_at_a_time groups to move replicas at once, because a
-/// move copies data and syncs disks that clients need too. A group without
-/// progress for limits::move_patience loses its slot to the group that has
-/// waited longest, so stuck groups cannot pass the slots among themselves. A
-/// nearly empty group needs none (limits::small_move_entries_max).
+/// Allows at most limits::moves_at_a_time Raft groups to move replicas at once,
+/// because a move competes with clients for disk I/O. A group that makes no
+/// progress for limits::move_patience loses its slot to the longest-waiting
+/// group, so stuck groups cannot starve the others. A nearly empty group needs
+/// no slot (limits::small_move_entries_max).
 class move_slots {
 public:
-  /// Call it before each step of a group, and while it waits. `mark` is any
-  /// number that changes with progress. Returns whether the group has a slot.
+  /// Acquires or renews a slot, and returns whether the group holds one. Call
+  /// this before each step of a move, and while waiting. `mark` is any number
+  /// that changes when the move makes progress.
   [[nodiscard]] bool enter(shard_id group, std::uint64_t mark, mono_ms now) {
     const auto own = inside_.find(group);
     if (own != inside_.end()) {
@@ -42,8 +43,8 @@ public:
     return true;
   }
 
-  /// Call it when the group has moved, cannot go on, or has another leader.
-  /// False: it had no slot.
+  /// Releases the slot when the move has finished or is blocked, or the leader
+  /// has changed. Returns false if the group held no slot.
   bool leave(shard_id group) {
     end_waiting(group);
     return inside_.erase(group) > 0;
@@ -63,7 +64,7 @@ private:
     mono_ms asked_at = 0;
   };
 
-  /// Also drops the groups that have stopped asking.
+  /// Queues the group, and drops groups that no longer request a slot.
   void note_waiting(shard_id group, mono_ms now) {
     if (const auto i = std::ranges::find(waiting_, group, &waiter::group);
         i != waiting_.end())
@@ -84,10 +85,10 @@ private:
   std::vector<waiter> waiting_; // in the order of their first requests
 };
 
-/// Allows limits::leadership_transfers_max hand-overs at once. Clients of a
-/// group wait while its leader changes, and many changes at once slow each
-/// other down. After limits::leadership_transfer_timeout a hand-over no longer
-/// blocks others.
+/// Allows at most limits::leadership_transfers_max concurrent leadership
+/// transfers. A shard's clients wait during a transfer, and concurrent
+/// transfers slow each other down. A slot expires after
+/// limits::leadership_transfer_timeout.
 class leadership_transfer_slots {
 public:
   /// Takes a slot. Returns false if none is free or the group already has one.
@@ -98,7 +99,8 @@ public:
            && begun_.emplace(group, now).second;
   }
 
-  /// Frees the slot after the hand-over or its failure. False: it had none.
+  /// Releases the slot when the transfer completes or fails. Returns false if
+  /// the group held no slot.
   bool leave(shard_id group) { return begun_.erase(group) > 0; }
 
   [[nodiscard]] bool has(shard_id group, mono_ms now) const {

@@ -1,4 +1,5 @@
-// Decides which nodes may have a link, and when the cluster version may rise.
+// Decides whether two nodes have compatible versions, and when the cluster
+// version may be raised.
 #include "cluster/version_rules.hpp"
 
 #include "cluster/node_label.hpp"

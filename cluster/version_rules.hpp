@@ -1,4 +1,5 @@
-// Decides which nodes may have a link, and when the cluster version may rise.
+// Decides whether two nodes have compatible versions, and when the cluster
+// version may be raised.
 #pragma once
 
 #include "cluster/operator_rules.hpp"
@@ -13,21 +14,23 @@ namespace caucus::cluster {
 struct link_end {
   node_id node{};
   program_format program{};
-  cluster_format cluster{}; // as far as this node has heard
+  cluster_format cluster{}; // the latest cluster format known to the node
 };
 
-/// Why these nodes must not have a link, for people. Empty: they may. Both ends
-/// get the same text.
+/// Returns a human-readable reason why the two nodes are incompatible, or an
+/// empty string if they may connect. Both ends compute the same text.
 [[nodiscard]] std::string find_link_refusal(link_end one, link_end other);
 
-/// The programs of the nodes that have reported since their link came up.
+/// The formats that each node's binary supports. Contains only the nodes that
+/// have reported since their cluster link came up.
 using node_programs = std::map<node_id, program_format>;
 
-/// The highest version that any of these nodes knows.
+/// The highest cluster version that any of these nodes supports.
 [[nodiscard]] version_number highest_version(const node_programs& programs);
 
-/// Whether the cluster may rise to `highest_version`. Every node must answer
-/// and know it: a node that is down may return with an older program.
+/// Checks whether the cluster version may be raised to `highest_version`. Every
+/// node must be up and support that version, because a node that is down might
+/// return with an older binary.
 [[nodiscard]] refusal
 validate_upgrade(const cluster_map& map, const node_programs& programs,
                  const std::function<bool(node_id)>& is_up);

@@ -1,4 +1,4 @@
-// Remembers what the whole cluster has done, for the curves of the admin page.
+// Keeps the cluster's recent activity metrics for the charts on the admin page.
 #include "cluster/activity/activity_history.hpp"
 
 #include "model/limits/node.hpp"
@@ -12,8 +12,8 @@ namespace {
 
 constexpr std::int64_t activity_step_ms = in_ms(limits::activity_step);
 
-/// Joins the fields that follow one rule across both nodes and time. `part` is
-/// a sample or a point.
+/// Merges the fields that are aggregated in the same way across nodes and over
+/// time. `part` is a sample or a point.
 void join_activity(activity_point& point, const auto& part) {
   point.messages += part.messages;
   point.errors += part.errors;
@@ -57,7 +57,8 @@ void activity_history::add(const activity_sample& sample, unix_ms now) {
   }
   auto& step = steps_.back();
   join_activity(step, sample);
-  // A delayed sample may arrive together with the next one.
+  // Count a node's connections once per step: a delayed sample may arrive
+  // together with the next sample.
   if (senders_.insert(sample.node).second)
     step.connections += sample.connections;
   step.nodes = senders_.size();

@@ -1,4 +1,4 @@
-// Turns a node's counters into samples.
+// Converts a node's cumulative counters into per-interval samples.
 #pragma once
 
 #include "cluster/activity/activity_sample.hpp"
@@ -12,11 +12,11 @@
 namespace caucus::cluster {
 
 /// Takes a sample whenever the clock passes a multiple of
-/// limits::activity_step, so that all nodes take theirs together.
+/// limits::activity_step, so that all nodes sample at the same time.
 class activity_meter {
 public:
-  /// `read_totals` counts from the node's start. Returns nothing if no sample
-  /// is due.
+  /// `read_totals` returns the counters accumulated since the node started.
+  /// Returns nullopt if no sample is due.
   [[nodiscard]] std::optional<activity_sample>
   take_sample(unix_ms now,
               const std::function<activity_sample()>& read_totals) {

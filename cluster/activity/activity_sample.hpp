@@ -1,4 +1,4 @@
-// What nodes tell each other for the curves of the admin page.
+// The metrics that nodes exchange for the charts on the admin page.
 #pragma once
 
 #include "model/ids.hpp"
@@ -9,11 +9,11 @@
 
 namespace caucus::cluster {
 
-/// What one node has done since its previous sample, and how it is now.
+/// One node's counter increases since its previous sample, and current gauges.
 struct activity_sample {
   node_id node{};
-  std::uint64_t messages = 0; // stored as a leader
-  std::uint64_t errors = 0;   // commands that failed through the server's fault
+  std::uint64_t messages = 0; // messages stored as shard leader
+  std::uint64_t errors = 0;   // commands that failed with a server error
   /// A histogram: element i counts the deliveries that took up to 2^i ms.
   std::vector<std::uint64_t> deliveries{};
   std::uint64_t connections = 0;

@@ -1,4 +1,4 @@
-// Decides whether an empty node waits, joins a cluster, or founds one.
+// Decides whether an empty node waits, joins a cluster, or bootstraps one.
 #include "cluster/bootstrap/bootstrap.hpp"
 
 #include "model/limits/cluster.hpp"
@@ -15,7 +15,7 @@ bootstrap_step wait_for(std::string awaited) {
   return {.awaited = std::move(awaited)};
 }
 
-/// If the options differ, the highest number holds.
+/// Returns the highest `--bootstrap-expect` value among the voters.
 std::size_t count_expected(const std::map<std::uint64_t, greeting>& voters) {
   std::uint16_t expected = 0;
   for (const auto& [folder, voter] : voters)
@@ -23,7 +23,8 @@ std::size_t count_expected(const std::map<std::uint64_t, greeting>& voters) {
   return expected;
 }
 
-/// Empty: no answer comes from a member of a cluster.
+/// Returns the next step if a responding node already belongs to a cluster, and
+/// nullopt otherwise.
 std::optional<bootstrap_step>
 follow_members(founding_vote& own, const std::vector<greeting>& answers) {
   const greeting* member = nullptr;
@@ -49,7 +50,8 @@ follow_members(founding_vote& own, const std::vector<greeting>& answers) {
                         "the cluster to admit this node"};
 }
 
-/// Grants each wanted number once, and gives out the lowest free ones.
+/// Assigns node ids. A requested id goes to the first node that asks for it,
+/// and all other nodes get the lowest free ids.
 void assign_numbers(std::vector<greeting>& nodes) {
   std::set<node_id> taken;
   for (auto& node : nodes)
@@ -101,8 +103,9 @@ bootstrap_step bootstrap::end_round(greeting& self,
   return cast_vote(self.vote, voters, now);
 }
 
-/// A lost answer must not shrink the quorum, nor a restart hide a cluster.
-/// Returns the address of a node that has only just fallen silent, if any.
+/// Returns the address of a recently seen node that did not respond in this
+/// round, or an empty string. Bootstrap waits for such a node, so that a lost
+/// response cannot shrink the quorum and a restart cannot hide a cluster.
 std::string bootstrap::find_missing(const std::vector<greeting>& answers,
                                     mono_ms now) {
   std::erase_if(seen_, [now](const auto& item) {
@@ -148,12 +151,13 @@ bootstrap_step bootstrap::cast_vote(founding_vote& own, const voter_map& voters,
     majority_lost_since_.reset();
   else if (!majority_lost_since_)
     majority_lost_since_ = now;
-  // The missing initial members may be a cluster by now, or be lost for ever.
+  // The unreachable initial members may have formed a cluster already, or may
+  // be permanently lost. Wait for them, but only until a timeout.
   if (majority_lost_since_
       && now < *majority_lost_since_ + in_ms(limits::bootstrap_member_timeout))
     return wait_for("the nodes that started this bootstrap");
 
-  if (voters.begin()->first == own.folder) { // the lowest id is the founder
+  if (voters.begin()->first == own.folder) { // the lowest id is the proposer
     const bool has_proposed = own.accepted == own.promised;
     if (own.promised.founder != own.folder || (has_proposed && !can_elect))
       own.promised = {own.promised.number + 1, own.folder};

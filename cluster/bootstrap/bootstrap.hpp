@@ -1,5 +1,6 @@
-// Decides whether an empty node waits, joins a cluster, or founds one with
-// others (docs/internals/decisions/0103-nodes-found-a-cluster-together.md).
+// Decides whether an empty node waits, joins a cluster, or bootstraps a new
+// cluster with other nodes
+// (docs/internals/decisions/0103-nodes-found-a-cluster-together.md).
 #pragma once
 
 #include "cluster/bootstrap/greeting.hpp"
@@ -16,39 +17,43 @@ namespace caucus::cluster {
 struct bootstrap_step {
   enum class kind {
     wait,
-    join,          // ask a member for a number
-    found_cluster, // become a member as the proposal of the node's vote says
+    join,          // request a node id from a cluster member
+    found_cluster, // become an initial member of the accepted proposal
   };
   kind action = kind::wait;
-  /// What the node waits for, to follow "waiting for".
+  /// Status text that completes the phrase "waiting for ...".
   std::string awaited{};
 };
 
-/// The node's row in the first map. Null: it is no initial member.
+/// Returns the initial member whose data directory has the id `folder`, or null
+/// if there is none.
 [[nodiscard]] const node_row*
 find_initial_member(const initial_cluster& initial, std::uint64_t folder);
 
-/// Single-decree Paxos about the initial cluster. A quorum is ALL voters in
-/// sight, and at least the expected number. Nodes send no proposals: each one
-/// reads the votes of the others, in rounds, and changes only its own.
+/// Agrees on the initial cluster with single-decree Paxos. A quorum is ALL
+/// reachable voters, and at least `--bootstrap-expect` of them. The protocol is
+/// pull-based: in each round, a node reads the other nodes' votes and updates
+/// only its own.
 class bootstrap {
 public:
-  /// Gives a new proposal its cluster id, its secret and its settings.
+  /// Fills in the cluster id, signing key and settings of a new proposal.
   using proposal_completer = std::function<void(initial_cluster&)>;
 
-  /// The node does not vote before `listen_until`, so that discovery has time.
+  /// The node does not vote before `listen_until`, which gives discovery time
+  /// to find an existing cluster.
   bootstrap(mono_ms listen_until, proposal_completer complete);
 
-  /// Takes the answers to one round of greetings, which began at `now`. Answers
-  /// to earlier rounds must be dropped. `has_silent_node`: a node has passed
-  /// the handshake but not answered, so it may be a member. May change
-  /// `self.vote`.
+  /// Processes the responses to the discovery round that began at `now`, and
+  /// may update `self.vote`. The caller must drop responses to earlier rounds.
+  /// `has_silent_node` means that a node completed the handshake but did not
+  /// respond; such a node may belong to an existing cluster.
   [[nodiscard]] bootstrap_step end_round(greeting& self,
                                          const std::vector<greeting>& answers,
                                          bool has_silent_node, mono_ms now);
 
 private:
-  using voter_map = std::map<std::uint64_t, greeting>; // by folder
+  /// Keyed by data directory id.
+  using voter_map = std::map<std::uint64_t, greeting>;
 
   struct sighting {
     std::string address;
@@ -62,8 +67,8 @@ private:
 
   mono_ms listen_until_;
   proposal_completer complete_;
-  std::map<std::uint64_t, sighting> seen_; // by folder
-  /// Since when most initial members of the newest proposal are out of sight.
+  std::map<std::uint64_t, sighting> seen_; // by data directory id
+  /// When a quorum of the newest proposal's initial members became unreachable.
   std::optional<mono_ms> majority_lost_since_;
 };
 

@@ -1,4 +1,5 @@
-// What nodes without a link tell each other: who they are, and how they vote.
+// The discovery messages that nodes exchange before they have a cluster link:
+// the node's identity and its bootstrap vote.
 #pragma once
 
 #include "model/cluster/cluster.hpp"
@@ -11,12 +12,12 @@
 
 namespace caucus::cluster {
 
-/// All that the first members of a cluster must agree on.
+/// The state that the initial members of a new cluster must agree on.
 struct initial_cluster {
-  /// The first map. Its nodes are the initial members: they vote in every Raft
-  /// group.
+  /// The first cluster map. Its nodes are the initial members, which are voters
+  /// in every Raft group.
   cluster_map map{};
-  /// The `founding_vote::folder` of each node of the map, in its order.
+  /// The data directory id of each node, in the order of `map.nodes`.
   std::vector<std::uint64_t> folders{};
   std::string token_secret{};
 
@@ -24,41 +25,43 @@ struct initial_cluster {
   bool operator==(const initial_cluster&) const = default;
 };
 
-/// One node's try to get a proposal accepted.
+/// A Paxos ballot: one node's attempt to get a proposal accepted.
 struct ballot {
-  std::uint64_t number = 0; // 0: none
+  std::uint64_t number = 0; // 0 means no ballot
   std::uint64_t founder = 0;
 
   static constexpr version_number added_in = 3;
   auto operator<=>(const ballot&) const = default;
 };
 
-/// A node must have this on disk before it shows it to others.
+/// A node's Paxos state during bootstrap. The node must persist it before
+/// sending it to other nodes.
 struct founding_vote {
-  /// The data folder's random id. A node that loses its disk gets another one,
-  /// so it never votes as its former self.
+  /// The data directory's random id. A node that loses its disk gets a new id,
+  /// so it cannot vote again under its old identity.
   std::uint64_t folder = 0;
-  ballot promised{}; // the node accepts no lower one
+  ballot promised{}; // the node rejects lower ballots
   ballot accepted{};
-  /// That of `accepted`. A member keeps its cluster's, for initial members that
-  /// are late.
+  /// The proposal of the `accepted` ballot. Members keep it after bootstrap, so
+  /// that initial members that are late can learn the outcome.
   initial_cluster proposal{};
 
   static constexpr version_number added_in = 3;
   bool operator==(const founding_vote&) const = default;
 };
 
-/// A node describes itself. The answer is the other node's greeting.
+/// A node's description of itself, used as both discovery request and response.
 struct greeting {
   std::string cluster_name{};
-  cluster_id cluster{}; // 0: it has none yet
-  node_row row{};       // without its number
+  cluster_id cluster{}; // 0 until the node belongs to a cluster
+  node_row row{};       // the node id is not set
   founding_vote vote{};
-  /// `--bootstrap-expect`. 0: the node does not vote.
+  /// The value of `--bootstrap-expect`. If 0, the node does not vote.
   std::uint16_t expected = 0;
   std::optional<node_id> wanted{};
   program_format program{};
-  /// The nodes that it has reached. So one common seed introduces them all.
+  /// The nodes that the sender has reached. Sharing them lets all nodes
+  /// discover each other through one common seed.
   std::vector<std::string> addresses{};
 
   static constexpr version_number added_in = 3;

@@ -1,4 +1,5 @@
-// Decides which nodes have been away for too long.
+// Decides which nodes are overdue, meaning that they have been down long enough
+// for their shards to be re-replicated.
 #include "cluster/healing/absence_tracker.hpp"
 
 #include "model/limits.hpp"
@@ -9,7 +10,8 @@ namespace caucus::cluster {
 
 namespace {
 
-/// The address alone proves nothing: restarted pods may swap theirs.
+/// Whether a new node has replaced this node at its address. The old node must
+/// also be unreachable, because restarted pods may swap addresses.
 bool has_lost_its_disk(const node_row& row, const cluster_map& map,
                        const std::set<node_id>& reachable) {
   return row.is_superseded && !reachable.contains(row.node)
@@ -38,7 +40,7 @@ bool has_spare(const node_row& row, const cluster_map& map,
 
 void absence_tracker::observe(const cluster_map& map,
                               const absence_facts& facts, mono_ms now) {
-  // After a longer gap, this process has stood still.
+  // Cap the elapsed time: a longer gap means that this process was paused.
   const auto passed = std::clamp<mono_ms>(now - observed_at_.value_or(now), 0,
                                           in_ms(limits::control_interval));
   observed_at_ = now;

@@ -1,4 +1,5 @@
-// Decides which nodes have been away for too long.
+// Decides which nodes are overdue, meaning that they have been down long enough
+// for their shards to be re-replicated.
 #pragma once
 
 #include "model/cluster/cluster.hpp"
@@ -11,40 +12,45 @@
 namespace caucus::cluster {
 
 struct absence_facts {
-  /// Nodes with a link to this one, which may go through a third node.
+  /// Nodes with a cluster link to this node, direct or through a third node.
   std::set<node_id> reachable{};
-  /// This node hears a leading controller, so it is on the majority's side.
+  /// True if this node is in contact with the control group's leader, and thus
+  /// on the majority side of any partition.
   bool has_majority = false;
-  mono_ms replace_after = 0; // 0: healing is paused
+  mono_ms replace_after = 0; // 0 pauses self-healing
   std::set<node_id> low_disks{};
 };
 
-/// Every controller has one, so that a new leader need not count from 0. Time
-/// counts only while this node runs and is with the majority: otherwise it may
-/// itself be the one that is away.
+/// Measures each node's downtime. Every node runs a tracker, so that a new
+/// control group leader does not restart the count. Downtime accumulates only
+/// while this node is running and in contact with the quorum; otherwise this
+/// node may be the one that is partitioned.
 class absence_tracker {
 public:
   /// Call it every limits::control_tick.
   void observe(const cluster_map& map, const absence_facts& facts, mono_ms now);
 
-  /// Another node finds `node` overdue. That counts only if this one has not
-  /// seen `node` since its own start.
+  /// Records a peer's report that `node` has been down too long. The report is
+  /// ignored if this node has reached `node` since starting.
   void hear_overdue(node_id node);
 
-  /// The node has left the map. When it joins again, its count begins anew,
-  /// after limits::node_return_time for its links to come up.
+  /// Call this when a node is dropped from the cluster map. If the node
+  /// rejoins, its downtime restarts from zero, after a grace period of
+  /// limits::node_return_time for its cluster links to come up.
   void forget(node_id node);
 
-  /// The nodes that were away for `replace_after`, until they are back for
-  /// limits::node_return_time. That short time is also all the wait if an empty
-  /// node of their zone stands by. There is no wait if it has joined at their
-  /// address. None while healing is paused.
+  /// The nodes that have been down for `replace_after`. A node stays in the set
+  /// until it has been back for limits::node_return_time.
+  ///
+  /// The wait shrinks to limits::node_return_time if the node's zone has an
+  /// empty spare node, and to zero if a new node has joined at the same
+  /// address. The set is empty while self-healing is paused.
   [[nodiscard]] const std::set<node_id>& overdue() const { return overdue_; }
 
 private:
   struct record {
     mono_ms away = 0;
-    mono_ms back = 0; // without a break
+    mono_ms back = 0; // uninterrupted time since the node became reachable
     bool was_seen = false;
   };
 

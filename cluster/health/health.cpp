@@ -1,4 +1,4 @@
-// Judges how a cluster is, for monitors and for `caucus admin status`.
+// Evaluates cluster health for monitoring and for `caucus admin status`.
 #include "cluster/health/health.hpp"
 
 #include "cluster/node_label.hpp"
@@ -15,7 +15,8 @@ namespace caucus::cluster {
 
 namespace {
 
-/// The words that follow the name of one node, and the names of several.
+/// A problem description that follows a list of node names, in singular and
+/// plural form.
 struct node_finding {
   std::string singular;
   std::string plural;
@@ -44,7 +45,7 @@ public:
     flush_findings();
     for (const auto& problem : facts_.settings_problems)
       add_problem(problem);
-    // No warnings: people may do without these.
+    // Backups and uploads are optional, so these give advice but no warning.
     if (facts_.lacks_backups && facts_.nodes.size() == 1)
       advise("to survive a disk failure, set --backup-to to a bucket or "
              "another disk");
@@ -60,17 +61,19 @@ public:
   }
 
 private:
-  // -- what may fail ----------------------------------------------------------
+  // -- fault tolerance --------------------------------------------------------
 
   [[nodiscard]] std::string find_zone(node_id node) const {
     const auto found
       = std::ranges::find(facts_.nodes, node, &node_condition::node);
-    // No zone's name has a space.
+    // A node without a zone counts as its own zone. Its label cannot collide
+    // with a real zone, because zone names contain no spaces.
     return found == facts_.nodes.end() || found->zone.empty() ? node_label(node)
                                                               : found->zone;
   }
 
-  /// At worst, the zones with the most ready voters fail first.
+  /// Counts the zone failures that the group survives in the worst case, in
+  /// which the zones with the most ready voters fail first.
   [[nodiscard]] std::uint32_t
   count_spare_zones(const group_condition& group) const {
     std::map<std::string, std::ptrdiff_t> ready;
@@ -168,7 +171,7 @@ private:
     });
   }
 
-  /// Nodes that can take replicas now.
+  /// Counts the nodes that can accept new replicas.
   [[nodiscard]] std::size_t count_usable_nodes() const {
     return static_cast<std::size_t>(
       std::ranges::count_if(facts_.nodes, [](auto& node) {
@@ -176,7 +179,8 @@ private:
       }));
   }
 
-  /// A quarantined node has no links, so only its peers can report it.
+  /// A quarantined node has no cluster links, so the quarantine is known only
+  /// from its peers' reports.
   [[nodiscard]] bool is_quarantined(node_id node) const {
     for (const auto& peer : facts_.nodes)
       for (const auto& problem : peer.problems)
@@ -208,7 +212,8 @@ private:
                                 : counted_noun(seconds, "second"));
   }
 
-  /// With a critical problem, promises no healing.
+  /// Reports a node's problems. If the cluster's state is critical, the advice
+  /// does not promise self-healing.
   void check_node(const node_condition& node, bool is_critical) {
     const auto name = node_label(node.node);
     if (!node.is_up && node.is_superseded && !is_critical
@@ -277,7 +282,8 @@ private:
                   "settings replace-after 10m`");
   }
 
-  /// Whoever has all nodes in one zone does not expect to survive its failure.
+  /// Warns if a zone failure would lose a quorum. Single-zone clusters get no
+  /// warning, because they are not expected to survive a zone failure.
   void check_zones() {
     std::set<std::string> zones;
     for (const auto& node : facts_.nodes)
@@ -297,7 +303,8 @@ private:
 
   // -- writing the report -----------------------------------------------------
 
-  /// Names the groups that match after `prefix`. False: there are none.
+  /// Adds a problem that consists of `prefix` and the number of matching Raft
+  /// groups. Returns false if no group matches.
   bool add_groups(const std::string& prefix,
                   const std::function<bool(const group_condition&)>& matches) {
     std::size_t shards = 0;

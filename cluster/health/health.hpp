@@ -1,4 +1,4 @@
-// Judges how a cluster is, for monitors and for `caucus admin status`.
+// Evaluates cluster health for monitoring and for `caucus admin status`.
 #pragma once
 
 #include "cluster/health/node_problem.hpp"
@@ -15,8 +15,8 @@ namespace caucus::cluster {
 
 enum class health_level : std::uint8_t {
   ok,
-  warning,  // everybody can send, but an operator should look
-  critical, // some people cannot send, or may be in another cluster
+  warning,  // all users can send, but an operator should investigate
+  critical, // some users cannot send, or a duplicate cluster exists
   last = critical,
 };
 
@@ -27,43 +27,44 @@ to_string(health_level level) noexcept {
 
 struct node_condition {
   node_id node{};
-  std::string zone{}; // empty: it counts as a zone of its own
+  std::string zone{}; // if empty, the node counts as its own zone
   bool is_up = true;
   bool is_draining = false;
   bool is_superseded = false; // a new node has joined at its address
   bool has_low_disk = false;
-  std::string host{}; // its address, for people
+  std::string host{}; // the node's address, for display
   std::string files_problem{};
-  std::string other_cluster{}; // where it has met one of the same name
+  /// Address of another cluster with the same name, if the node found one.
+  std::string other_cluster{};
   std::string backup_problem{};
   std::vector<node_problem> problems{};
 };
 
 struct health_facts {
-  std::vector<node_condition> nodes{}; // without removed ones
+  std::vector<node_condition> nodes{}; // excludes removed nodes
   group_conditions groups{};
   bool has_controller = true;
-  std::size_t unsettled = 0;            // groups, as the controller says
-  std::chrono::seconds replace_after{}; // 0: healing is paused
-  /// Uploads are allowed, but there is no store that several nodes could use.
+  std::size_t unsettled = 0;            // Raft groups that are being rebalanced
+  std::chrono::seconds replace_after{}; // 0 if self-healing is paused
+  /// Uploads are enabled, but there is no shared file store.
   bool lacks_shared_files = false;
   bool lacks_backups = false; // this node has no --backup-to on another disk
-  std::vector<std::string> settings_problems{}; // for people
+  std::vector<std::string> settings_problems{}; // human-readable
 };
 
-/// How many more may fail now, whichever they are, while every group keeps a
-/// majority of ready voters.
+/// Fault tolerance: how many more nodes or zones can fail, in the worst case,
+/// while every Raft group keeps a quorum of ready voters.
 struct failure_margin {
   std::uint32_t nodes = 0;
-  std::optional<std::uint32_t> zones{}; // empty: no node has a zone
+  std::optional<std::uint32_t> zones{}; // empty if no node has a zone
 };
 
 struct health_report {
   health_level level = health_level::ok;
   failure_margin survives{};
-  // For people:
+  // Human-readable text:
   std::string summary{};               // `survives` in words
-  std::vector<std::string> problems{}; // the worst first
+  std::vector<std::string> problems{}; // most severe first
   std::vector<std::string> advice{};   // what to do, in the same order
 };
 

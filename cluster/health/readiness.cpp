@@ -1,4 +1,4 @@
-// Decides whether one node should get clients: the answer to /readyz.
+// Decides whether a node should receive client traffic, for /readyz.
 #include "cluster/health/readiness.hpp"
 
 #include "cluster/map_rules.hpp"
@@ -10,9 +10,10 @@ namespace caucus::cluster {
 
 namespace {
 
-/// Whether the node is on the small side of a split. Shards alone cannot tell,
-/// because they lack leaders during an election. Nodes alone cannot tell,
-/// because those that are away may have no replicas any more.
+/// Whether the node is on the minority side of a network partition. Counting
+/// shard leaders is not enough, because shards have none during an election.
+/// Counting nodes is not enough either, because the unreachable nodes may no
+/// longer hold replicas.
 bool is_cut_off(const readiness_facts& facts) {
   if (2 * facts.nodes_reached == facts.nodes)
     return facts.shards_led == 0;
@@ -20,13 +21,14 @@ bool is_cut_off(const readiness_facts& facts) {
          && 2 * facts.shards_led <= limits::shard_count;
 }
 
-/// Empty: the node is ready.
+/// Returns why the node is not ready, or an empty string if it is ready.
 std::string find_readiness_obstacle(const readiness_facts& facts) {
   if (facts.is_draining)
     return "draining";
   if (is_cut_off(facts))
     return "partitioned from most nodes";
-  // A single node has nobody to catch up with, and need not wait for a survey.
+  // A single node has no peers to catch up with, so it need not wait for the
+  // replica status poll.
   const bool leads_all = facts.nodes == 1 && facts.has_heard_controller
                          && facts.shards_led == limits::shard_count;
   if (facts.has_caught_up || leads_all)
@@ -46,7 +48,8 @@ readiness evaluate_readiness(const readiness_facts& facts) {
     return {false,
             "log output is blocked: check the process that reads stderr"};
   auto text = find_readiness_obstacle(facts);
-  // Overload can stall all disks at once, and must not empty the load balancer.
+  // Overload can stall all disks at once, which must not take every node out of
+  // the load balancer.
   const bool is_stalled_alone
     = facts.has_stalled_disk && (facts.nodes == 1 || facts.has_healthy_peer);
   const bool is_ready = text.empty() && !is_stalled_alone;
@@ -74,7 +77,8 @@ bool catch_up_watch::update(const readiness_facts& facts,
     return false;
   }
   in_touch_since_ = in_touch_since_.value_or(now);
-  // At first, a node may look dead only because its link is not up yet.
+  // Shortly after startup, a peer may appear dead only because its cluster link
+  // is not up yet.
   const bool is_early = now - *in_touch_since_ < in_ms(limits::start_patience);
   const bool awaits_plan = is_empty_ && placed_on(map, self_) == 0;
   bool waits
@@ -94,7 +98,8 @@ bool catch_up_watch::update(const readiness_facts& facts,
     } else if (is_empty_) {
       waits |= std::ranges::count(nodes_of(map, shard), self_) > 0;
     }
-    // The dead voter may be this machine, before it lost its disk.
+    // A voter that is down may be this machine's old identity, from before it
+    // lost its disk. Wait until that voter returns or is replaced.
     waits |= is_empty_ && group.count(voter_state::down) > 0;
   }
   return !waits;

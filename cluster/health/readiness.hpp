@@ -1,4 +1,4 @@
-// Decides whether one node should get clients: the answer to /readyz.
+// Decides whether a node should receive client traffic, for /readyz.
 #pragma once
 
 #include "cluster/health/voters.hpp"
@@ -11,42 +11,48 @@
 
 namespace caucus::cluster {
 
-/// What a node knows without asking anybody.
+/// The inputs to the readiness check. All are available locally.
 struct readiness_facts {
-  std::size_t nodes = 1;            // that are not removed, with this one
-  std::size_t nodes_reached = 1;    // with this one
-  std::size_t shards_led = 0;       // by nodes that it reaches
-  bool has_heard_controller = true; // since its start
-  bool has_caught_up = true;        // see `catch_up_watch`
+  std::size_t nodes = 1;         // cluster size, excluding removed nodes
+  std::size_t nodes_reached = 1; // includes this node
+  std::size_t shards_led = 0;    // shards with a reachable leader
+  /// Whether this node has been in contact with the control group's leader
+  /// since it started.
+  bool has_heard_controller = true;
+  bool has_caught_up = true; // see `catch_up_watch`
   bool is_draining = false;
   bool has_low_disk = false;
-  std::string quarantine{};      // its cause and what to do; empty: none
+  std::string quarantine{};      // cause and advice, if the node is quarantined
   bool has_stalled_disk = false; // see limits::disk_stalled
   /// Another active node is reachable, and reports no problem with its disk.
   bool has_healthy_peer = false;
-  bool has_stalled_log = false; // logins and audited commands wait for it
+  /// Log output is blocked, which blocks logins and audited commands.
+  bool has_stalled_log = false;
 };
 
 struct readiness {
   bool is_ready = false;
-  /// Why it is not ready, then what it cannot do: one line for people.
+  /// One human-readable line: why the node is not ready, followed by any
+  /// degraded functions.
   std::string limitation{};
 };
 
-/// A shard without a leader is only a limitation: no other node could serve it.
+/// A leaderless shard is reported but does not make the node unready, because
+/// no other node could serve that shard either.
 [[nodiscard]] readiness evaluate_readiness(const readiness_facts& facts);
 
-/// Follows a node from its start until its groups can count on it, so that a
+/// Tracks a starting node until its replicas have caught up, at which point a
 /// rolling update may stop the next node.
 class catch_up_watch {
 public:
-  /// `is_empty`: the node has started without a replica. Only such a node waits
-  /// for new ones, or a restart of all nodes during a move would leave none
-  /// ready.
+  /// `is_empty` means that the node started without replicas. Only an empty
+  /// node waits for newly assigned replicas; otherwise, restarting all nodes
+  /// during rebalancing would leave no node ready.
   catch_up_watch(node_id self, bool is_empty)
     : self_(self), is_empty_(is_empty) {}
 
-  /// Takes a new survey. Returns whether the node has caught up.
+  /// Processes the latest status of all Raft groups. Returns whether the node
+  /// has caught up.
   [[nodiscard]] bool update(const readiness_facts& facts,
                             const group_conditions& groups,
                             const cluster_map& map, mono_ms now);
@@ -55,7 +61,8 @@ private:
   node_id self_;
   bool is_empty_;
   std::optional<mono_ms> in_touch_since_;
-  /// Under load, there may be no moment at which all groups are up to date.
+  /// The groups that have caught up at least once. Under load, there may be no
+  /// single moment at which all groups are up to date.
   std::set<shard_id> caught_up_;
 };
 

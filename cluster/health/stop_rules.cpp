@@ -1,4 +1,4 @@
-// Decides whether a node may be stopped while people go on talking.
+// Decides whether a node can be stopped without an outage.
 #include "cluster/health/stop_rules.hpp"
 
 #include "cluster/node_label.hpp"

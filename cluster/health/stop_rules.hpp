@@ -1,4 +1,4 @@
-// Decides whether a node may be stopped while people go on talking.
+// Decides whether a node can be stopped without an outage.
 #pragma once
 
 #include "cluster/health/voters.hpp"
@@ -9,9 +9,9 @@
 
 namespace caucus::cluster {
 
-/// Says why `node` must not be stopped now, each reason once. Empty: every
-/// group keeps a majority of ready voters without it. If no node is given, that
-/// must hold whichever one is stopped.
+/// Returns the distinct reasons why `node` must not be stopped now. The result
+/// is empty if every Raft group keeps a quorum of ready voters without the
+/// node. If no node is given, checks that any one node can be stopped.
 [[nodiscard]] std::vector<std::string>
 find_stop_obstacles(const group_conditions& groups,
                     std::optional<node_id> node);

@@ -1,4 +1,4 @@
-// The voters of a Raft group, and how many of them it can spare.
+// The voters of a Raft group, and how many of them may fail.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -24,43 +24,45 @@ enum class voter_state : std::uint8_t {
 struct voter_condition {
   node_id node{};
   voter_state state = voter_state::ready;
-  /// It is behind or its group is stalled, and its node reports slow writes.
+  /// True if the voter lags or its group is stalled, and the voter's node
+  /// reports slow disk writes.
   bool waits_for_disk = false;
 };
 
 using raft_group_voters = std::vector<voter_condition>;
 
 struct group_condition {
-  raft_group_voters voters{}; // empty: no replica answers
+  raft_group_voters voters{}; // empty if no replica responds
   bool has_leader = true;     // if not, no voter is ready
   /// The leader has not completed a write within limits::replica_lag_max.
   bool is_stalled = false;
-  bool has_full_leader = false; // which refuses sends
+  bool has_full_leader = false; // the leader's disk is full, so sends fail
 
   [[nodiscard]] std::ptrdiff_t count(voter_state state) const {
     return std::ranges::count(voters, state, &voter_condition::state);
   }
 
-  /// Ready voters beyond a majority. Negative: the group cannot commit.
+  /// Counts the ready voters in excess of a quorum. A negative result means
+  /// that the group cannot commit.
   [[nodiscard]] std::ptrdiff_t count_spare() const {
     if (is_stalled)
       return -1;
     return count(voter_state::ready) - (std::ssize(voters) / 2 + 1);
   }
 
-  /// No election can help: a node must come back.
+  /// Whether so many voters are down that no leader can be elected.
   [[nodiscard]] bool has_lost_majority() const {
     return 2 * count(voter_state::down) >= std::ssize(voters);
   }
 
-  /// Null: the node does not vote here.
+  /// Returns null if the node is not a voter in this group.
   [[nodiscard]] const voter_condition* find_voter(node_id node) const {
     const auto found = std::ranges::find(voters, node, &voter_condition::node);
     return found == voters.end() ? nullptr : &*found;
   }
 };
 
-/// By shard, with the control group last.
+/// Indexed by shard id, with the control group last.
 using group_conditions = std::vector<group_condition>;
 
 } // namespace caucus::cluster

@@ -1,4 +1,4 @@
-// Names what a node can subscribe to.
+// The names of the pub/sub channels that a node can subscribe to.
 #pragma once
 
 #include "model/ids.hpp"
@@ -9,27 +9,29 @@
 
 namespace caucus::cluster {
 
-/// A user's id for the frames of that user's sessions, a group's id for the
-/// presence and typing of its members, or one of the names below. They cannot
-/// collide: a user's id has no `:`, and a group's id has a prefix of its own.
+/// A channel name: a user id (frames for that user's connections), a group id
+/// (its members' presence and typing events), or one of the names below. Names
+/// cannot collide, because user ids contain no `:` and group ids have their own
+/// prefix.
 using channel = std::string;
 
 inline constexpr std::string_view presence_prefix = "presence:";
 inline constexpr std::string_view members_prefix = "members:";
 
-/// Changes of the user's presence, for sessions that watch the user.
+/// Carries a user's presence changes to the connections that watch the user.
 [[nodiscard]] inline channel presence_channel(const user_id& user) {
   return channel{presence_prefix} + user.value();
 }
 
-/// The frames of a large group, for the sessions of its members.
+/// Carries a large group's frames to its members' connections.
 [[nodiscard]] inline channel members_channel(const conv_id& group) {
   return channel{members_prefix} + group.value();
 }
 
 /// Wakes readers of the event feed when an event was stored.
 inline constexpr std::string_view stored_events_channel = "feed:stored";
-/// All marks, typing and presence, for readers of the feed that ask for them.
+/// Carries all receipts, typing and presence events to the event feed readers
+/// that requested them.
 inline constexpr std::string_view live_events_channel = "feed:live";
 
 /// The shard of the user or group that the channel is about.

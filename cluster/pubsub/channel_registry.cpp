@@ -33,7 +33,8 @@ publisher_list channel_registry::set(node_id from,
 void channel_registry::list(node_id from, const list_subscriptions& part) {
   for (const auto& name : part.names)
     (void)set(from, {part.number, name, true});
-  // Not before the first part: a lookup in between would miss a subscription.
+  // Drop stale subscriptions only after the last chunk. If they were cleared up
+  // front, a lookup between two chunks would miss a subscription.
   if (part.is_last)
     change_all([&](entry& one) {
       std::erase_if(one.subscribers, [&](const auto& row) {

@@ -1,4 +1,4 @@
-// The place where the subscribers and the publishers of a channel meet.
+// The rendezvous point for the subscribers and publishers of a channel.
 #pragma once
 
 #include "cluster/pubsub/pubsub_mail.hpp"
@@ -7,12 +7,12 @@
 
 namespace caucus::cluster {
 
-/// Knows for the channels of one shard which nodes subscribe, and which nodes
-/// have asked about that. Of a subscription and a lookup, the later one always
-/// learns of the earlier one.
+/// Records which nodes subscribe to each channel of one shard, and which nodes
+/// (the publishers) have looked up those subscribers. A lookup returns all
+/// earlier subscribers, and a subscription returns all earlier publishers.
 ///
-/// It does not know whether its node leads the shard: subscribers and
-/// publishers use it only while they agree on it. Plain class.
+/// The registry does not check that its node leads the shard. A subscriber and
+/// a publisher rely on a registry only while both use the same one.
 class channel_registry {
 public:
   [[nodiscard]] publisher_list set(node_id from,
@@ -22,7 +22,7 @@ public:
                                       const lookup_channels& request);
   void forget(node_id from, const forget_channels& request);
 
-  /// Drops all that the node has told or asked.
+  /// Drops all subscriptions and lookups of the node.
   void forget_node(node_id node);
 
   [[nodiscard]] std::size_t size() const noexcept { return channels_.size(); }
@@ -30,7 +30,7 @@ public:
 private:
   struct subscription_row {
     node_id node;
-    std::uint64_t number = 0; // of the request that made it
+    std::uint64_t number = 0; // number of the request that created this row
   };
 
   struct entry {
@@ -43,7 +43,7 @@ private:
   };
 
   static void remove_subscriber(entry& from, node_id node);
-  /// Calls `change` for each entry, and drops those that are empty then.
+  /// Calls `change` for each entry, and drops the entries that become empty.
   template <class F>
   void change_all(F change);
 

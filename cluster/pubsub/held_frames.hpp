@@ -10,13 +10,13 @@
 
 namespace caucus::cluster {
 
-/// Sends each frame to the peers that want it. The frames of one source leave
-/// in their order, and other sources do not wait for them. A frame is never
-/// dropped: if its route stays unknown, it goes to all peers. Plain class.
+/// Sends each frame to the subscribed peers. Frames from one source are sent in
+/// order, and never block other sources. A frame is never dropped: if its
+/// subscriber lookup times out, it is broadcast to all peers.
 template <class Frame>
 class held_frames {
 public:
-  /// The caller's number for whoever has made a frame.
+  /// A caller-chosen id for the producer of a frame.
   using source_id = std::uint64_t;
   using send_function = std::function<void(node_id, const Frame&)>;
 
@@ -24,7 +24,8 @@ public:
     : node_(node), send_(std::move(send)) {}
 
   void publish(source_id source, audience receivers, Frame frame, mono_ms now) {
-    // Also behind other frames, so that all their lookups run at once.
+    // Start the lookup even if the frame must queue behind other frames, so
+    // that their lookups run concurrently.
     const auto found = node_.find_route(receivers);
     const bool is_first = !queues_.contains(source);
     if (is_first && found.lookup == 0)
@@ -63,7 +64,8 @@ private:
     mono_ms since = 0;
   };
 
-  /// Sends the frames whose route is known, and those from `overdue` or before.
+  /// Sends the source's queued frames whose route is known. Frames without a
+  /// route are broadcast if they were queued at or before the time `overdue`.
   void release(source_id source, std::optional<mono_ms> overdue) {
     const auto i = queues_.find(source);
     if (i == queues_.end())
@@ -88,7 +90,7 @@ private:
 
   pubsub_node& node_;
   send_function send_;
-  std::unordered_map<source_id, std::deque<held>> queues_;  // none is empty
+  std::unordered_map<source_id, std::deque<held>> queues_;  // no empty queues
   std::map<std::uint64_t, std::vector<source_id>> waiting_; // by lookup
   std::size_t size_ = 0;
 };

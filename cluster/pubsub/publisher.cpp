@@ -1,4 +1,4 @@
-// Fills the cache of subscribers, and keeps it true.
+// Fills the subscriber cache and keeps it up to date.
 #include "cluster/pubsub/publisher.hpp"
 
 #include "model/limits/pubsub.hpp"
@@ -78,15 +78,16 @@ void publisher::receive(node_id from, const set_subscription& change) {
   std::erase(i->second.subscribers, from);
   if (change.is_on)
     i->second.subscribers.push_back(from);
-  // The answer on its way may be older or newer than the notice: asks again.
+  // The in-flight lookup response may be older or newer than this notification,
+  // so drop the entry to force a new lookup.
   if (i->second.lookup != 0) {
     cache_.erase(i);
     shared_.tray.send(registry_->node, shard_, forget_channels{{change.name}});
   }
 }
 
-/// The peer has sent no notices for what it has listed, so the cache is too
-/// old.
+/// A peer that registers its full subscription list sends no per-channel
+/// notifications, so a cache filled from that registry is now stale.
 void publisher::receive(node_id from, const registry_notice& notice) {
   announced_.erase(from);
   if (notice.registry)
@@ -106,7 +107,7 @@ void publisher::use_registry(std::optional<registry_id> next) {
 void publisher::on_link_changed(node_id peer) {
   announced_.erase(peer);
   find_unlisted();
-  // The peer may remember lookups from before the link broke.
+  // The peer's registry may still hold lookups from before the link broke.
   shared_.tray.send(peer, shard_, forget_channels{});
 }
 
@@ -118,7 +119,7 @@ void publisher::find_unlisted() {
       unlisted_.push_back(peer);
 }
 
-// -- forgetting ---------------------------------------------------------------
+// -- eviction -----------------------------------------------------------------
 
 void publisher::forget_all() {
   for (const auto& [number, names] : std::exchange(sent_, {}))

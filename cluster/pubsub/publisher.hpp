@@ -1,4 +1,4 @@
-// Knows which nodes want the frames that this node sends.
+// Tracks which nodes subscribe to the frames that this node publishes.
 #pragma once
 
 #include "cluster/pubsub/pubsub_mail.hpp"
@@ -9,36 +9,36 @@
 
 namespace caucus::cluster {
 
-/// A cache of the subscribers of one shard's channels. Subscribers keep it up
-/// to date with notices, like the callbacks of AFS (Howard et al., 1988).
+/// Caches the subscribers of one shard's channels. Subscribers push updates to
+/// the cache, like AFS callbacks (Howard et al., 1988).
 ///
-/// The cache counts for a peer only while that peer has announced the same
-/// registry that filled it. Any other peer gets every frame. Plain class.
+/// The cache is valid for a peer only while that peer announces the same
+/// registry that the cache was filled from. All other peers get every frame.
 class publisher {
 public:
-  /// What the publishers of all shards share.
+  /// State shared by the publishers of all shards.
   struct context {
     mail_tray& tray;
-    const std::set<node_id>& peers; // those in reach
+    const std::set<node_id>& peers; // reachable peers
     std::uint64_t last_number = 0;
-    /// Lookups that were answered, or never will be.
+    /// Lookups that have completed or were abandoned.
     std::vector<std::uint64_t> finished{};
   };
 
   publisher(context& shared, shard_id shard) : shared_(shared), shard_(shard) {}
 
-  /// Adds the peers that must get a frame of the channel to the sorted `nodes`.
-  /// False: there may be more. Then call `ask`.
+  /// Adds the peers that must receive the channel's frames to the sorted
+  /// `nodes`. Returns false on a cache miss; the caller must then call `ask`.
   [[nodiscard]] bool find(const channel& name, std::vector<node_id>& nodes);
 
-  /// Returns the number of the lookup to wait for. `send_lookup` sends it.
+  /// Queues a subscriber lookup and returns its number. `send_lookup` sends it.
   [[nodiscard]] std::uint64_t ask(const channel& name);
   void send_lookup();
 
-  /// Forgets the channels that had no frame since the last call.
+  /// Evicts the channels that have had no frame since the last call.
   void sweep();
 
-  /// Call this when the registry changes. Empty: there is none in reach.
+  /// Call this when the registry changes. Pass nullopt if none is reachable.
   void use_registry(std::optional<registry_id> next);
   /// Call this after `context::peers` has changed.
   void on_link_changed(node_id peer);
@@ -52,7 +52,7 @@ public:
 private:
   struct entry {
     std::vector<node_id> subscribers;
-    std::uint64_t lookup = 0; // 0: it was answered
+    std::uint64_t lookup = 0; // the lookup in flight, or 0 if it completed
     bool was_used = true;
   };
 
@@ -63,10 +63,10 @@ private:
   shard_id shard_;
   std::optional<registry_id> registry_;
   std::map<node_id, registry_id> announced_;
-  std::vector<node_id> unlisted_; // peers for which the cache does not count
+  std::vector<node_id> unlisted_; // peers that bypass the cache
   std::unordered_map<channel, entry> cache_;
   lookup_channels unsent_;
-  std::map<std::uint64_t, std::vector<channel>> sent_; // without an answer
+  std::map<std::uint64_t, std::vector<channel>> sent_; // lookups in flight
 };
 
 } // namespace caucus::cluster

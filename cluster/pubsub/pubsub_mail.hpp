@@ -1,5 +1,5 @@
-// The messages between subscribers, publishers and registries. They go to
-// other nodes, so the rule of support/codec.hpp holds.
+// The messages between subscribers, publishers and registries. They are sent
+// between nodes, so the compatibility rules of support/codec.hpp apply.
 #pragma once
 
 #include "cluster/pubsub/channel.hpp"
@@ -12,8 +12,8 @@
 
 namespace caucus::cluster {
 
-/// One run of a node. A registry is only in memory, so after a restart it is
-/// another one.
+/// Identifies a registry by node and process run. Registries exist only in
+/// memory, so a restarted node has a different registry.
 struct registry_id {
   node_id node;
   boot_id boot;
@@ -21,11 +21,11 @@ struct registry_id {
   bool operator==(const registry_id&) const = default;
 };
 
-// Each request has a `number` that rises, and its answer repeats it.
+// Each request has an increasing `number`, which its response echoes.
 
 // -- from a subscriber to the registry ----------------------------------------
 
-/// The node begins or ends its subscription. Answered by `publisher_list`.
+/// Subscribes to or unsubscribes from a channel. Response: `publisher_list`.
 struct set_subscription {
   static constexpr unsigned wire_id = 1;
   std::uint64_t number = 0;
@@ -33,8 +33,8 @@ struct set_subscription {
   bool is_on = false;
 };
 
-/// A part of all the node's subscriptions in the shard. The last part ends
-/// those that no part has named, and is answered by `publisher_list`.
+/// One chunk of the node's full subscription list for the shard. The last chunk
+/// cancels all unlisted subscriptions, and its response is a `publisher_list`.
 struct list_subscriptions {
   static constexpr unsigned wire_id = 2;
   std::uint64_t number = 0;
@@ -42,7 +42,7 @@ struct list_subscriptions {
   bool is_last = false;
 };
 
-/// The nodes that remember the channel's subscribers, and must be told.
+/// The nodes that have cached the channel's subscribers and must be notified.
 struct publisher_list {
   static constexpr unsigned wire_id = 3;
   std::uint64_t number = 0;
@@ -51,14 +51,15 @@ struct publisher_list {
 
 // -- from a subscriber to a publisher -----------------------------------------
 
-/// Repeats a `set_subscription`. Answered by `notice_ack`.
+/// Notifies a publisher of a `set_subscription`. Response: `notice_ack`.
 struct subscription_notice {
   static constexpr unsigned wire_id = 4;
   set_subscription change;
 };
 
-/// This registry has all of the node's subscriptions in the shard. Without a
-/// registry, the node wants every frame. Answered by `notice_ack`.
+/// Announces which registry holds all of the sender's subscriptions for the
+/// shard. If `registry` is empty, the sender must be sent every frame.
+/// Response: `notice_ack`.
 struct registry_notice {
   static constexpr unsigned wire_id = 5;
   std::uint64_t number = 0;
@@ -72,8 +73,8 @@ struct notice_ack {
 
 // -- from a publisher to the registry -----------------------------------------
 
-/// Asks for the subscribers of channels. From now on the node is a publisher of
-/// them. Answered by `lookup_answer`.
+/// Requests the subscribers of channels, and registers the sender as their
+/// publisher. Response: `lookup_answer`.
 struct lookup_channels {
   static constexpr unsigned wire_id = 7;
   std::uint64_t number = 0;
@@ -83,10 +84,11 @@ struct lookup_channels {
 struct lookup_answer {
   static constexpr unsigned wire_id = 8;
   std::uint64_t number = 0;
-  std::vector<std::vector<node_id>> subscribers; // in the order of the names
+  std::vector<std::vector<node_id>> subscribers; // one list per channel name
 };
 
-/// The node no longer remembers these channels. Empty: none of the shard.
+/// The sender has evicted these channels from its cache. An empty list means
+/// all channels of the shard.
 struct forget_channels {
   static constexpr unsigned wire_id = 9;
   std::vector<channel> names;
@@ -105,7 +107,7 @@ struct pubsub_mail {
   pubsub_content content;
 };
 
-/// Where a part of `pubsub_node` puts the messages that it sends.
+/// Collects the outgoing messages of a `pubsub_node` and its components.
 struct mail_tray {
   node_id self;
   std::vector<pubsub_mail> mail{};

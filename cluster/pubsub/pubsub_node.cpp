@@ -1,4 +1,5 @@
-// Passes each call and each message to the part and the shard that it concerns.
+// Dispatches calls and messages to each shard's subscriber, publisher or
+// registry.
 #include "cluster/pubsub/pubsub_node.hpp"
 
 #include "model/limits/pubsub.hpp"
@@ -8,7 +9,8 @@
 
 namespace caucus::cluster {
 
-/// Numbers begin at random, so that no answer to an earlier run fits.
+/// Request numbers start at a random value, so that a late response from before
+/// a restart does not match a new request.
 pubsub_node::pubsub_node(registry_id self)
   : boots_{{self.node, self.boot}}, tray_{self.node} {
   subscribers_.last_number = publishers_.last_number = self.boot.value() >> 32;
@@ -27,7 +29,7 @@ pubsub_node::shard_parts& pubsub_node::parts_of(const channel& name) {
 void pubsub_node::subscribe(const std::vector<channel>& names,
                             subscription_ticket ticket) {
   open_tickets_[ticket] = names.size() + 1;
-  subscribers_.confirmed.push_back(ticket); // also if there is no channel
+  subscribers_.confirmed.push_back(ticket); // covers an empty `names` too
   for (const auto& name : names)
     parts_of(name).subscriptions.subscribe(name, ticket);
 }
@@ -55,7 +57,7 @@ route pubsub_node::find_route(const audience& receivers) {
   return found;
 }
 
-/// Stops as soon as all peers get the frame.
+/// Returns early once the route includes all peers.
 route pubsub_node::find_subscribers(const std::vector<user_id>& users,
                                     const std::vector<channel>& others) {
   route found;

@@ -1,5 +1,5 @@
-// One node's part in finding out who gets a frame
-// (docs/internals/decisions/0049-frames-go-to-subscribers.md).
+// One node's side of the pub/sub protocol, which determines the nodes that
+// receive a frame (docs/internals/decisions/0049-frames-go-to-subscribers.md).
 #pragma once
 
 #include "cluster/pubsub/channel_registry.hpp"
@@ -12,49 +12,51 @@
 
 namespace caucus::cluster {
 
-/// The channels of one frame.
+/// The channels on which one frame is published.
 struct audience {
   std::shared_ptr<const std::vector<user_id>> users{}; // may be null
   std::vector<channel> others{};
-  /// The nodes that get this frame will subscribe to this channel. They get its
-  /// frames in the meantime. Empty: none.
+  /// A channel that the receiving nodes are about to subscribe to, or empty.
+  /// They are sent its frames while their subscriptions are being set up.
   channel joined{};
 };
 
 /// The peers that get a frame.
 struct route {
   std::vector<node_id> nodes{}; // sorted
-  /// Not 0: `nodes` is incomplete. Try again when this lookup has finished.
+  /// If non-zero, `nodes` is incomplete: retry when this lookup has finished.
   std::uint64_t lookup = 0;
 };
 
-/// A subscriber, a publisher and a registry for each shard.
+/// Holds a subscriber, a publisher and a registry for each shard.
 ///
-/// Links must keep messages in order, and lose some only when they go down. A
-/// peer's messages must be received after its link is reported up. The caller
-/// must repair what a broken link has lost, by `resync`. Plain class.
+/// Cluster links must deliver messages in order, and may lose them only by
+/// going down. The caller must report a link as up before passing on that
+/// peer's messages, and must use `resync` to recover frames lost on a broken
+/// link.
 class pubsub_node {
 public:
   /// What the caller must do after any call.
   struct effects {
-    std::vector<pubsub_mail> mail{};              // for peers in reach
-    std::vector<subscription_ticket> confirmed{}; // requests of `subscribe`
-    std::vector<std::uint64_t> finished{};        // lookups
+    std::vector<pubsub_mail> mail{};              // to send to reachable peers
+    std::vector<subscription_ticket> confirmed{}; // completed `subscribe` calls
+    std::vector<std::uint64_t> finished{};        // completed lookups
   };
 
   explicit pubsub_node(registry_id self);
   pubsub_node(const pubsub_node&) = delete;
   pubsub_node& operator=(const pubsub_node&) = delete;
 
-  /// `ticket` is confirmed when all peers in reach send this node the frames of
-  /// all these channels. Each `subscribe` needs one `unsubscribe`.
+  /// `ticket` is confirmed once every reachable peer sends this node the frames
+  /// of all these channels. Each `subscribe` needs a matching `unsubscribe`.
   void subscribe(const std::vector<channel>& names, subscription_ticket ticket);
   void unsubscribe(const std::vector<channel>& names);
 
-  /// Starts the lookups that the frame needs.
+  /// Returns the peers that must receive a frame, and starts lookups for the
+  /// channels that are not cached.
   [[nodiscard]] route find_route(const audience& receivers);
 
-  /// A shard's registry is on the node that has served the shard last.
+  /// A shard's registry is hosted by the shard's most recent leader.
   void set_leader(shard_id shard, node_id node);
   void link_up(registry_id peer);
   void link_down(node_id peer, mono_ms now);
@@ -91,17 +93,17 @@ private:
   shard_parts& parts_of(const channel& name);
 
   std::set<node_id> peers_;
-  std::map<node_id, boot_id> boots_; // of the peers, and of this node
+  std::map<node_id, boot_id> boots_; // boot ids of the peers and this node
   std::map<node_id, mono_ms> down_since_;
   mail_tray tray_;
   subscriber::context subscribers_{tray_, peers_};
   publisher::context publishers_{tray_, peers_};
   std::vector<shard_parts> shards_;
   std::size_t next_swept_ = 0;
-  /// The channels of each request that are not confirmed yet.
+  /// The number of unconfirmed channels per `subscribe` call.
   std::map<subscription_ticket, std::size_t> open_tickets_;
-  /// See `audience::joined`: the nodes since the last sweep, and the one
-  /// before.
+  /// Nodes that are about to subscribe (see `audience::joined`), for the
+  /// current and the previous sweep interval.
   std::array<std::map<channel, std::set<node_id>>, 2> joining_;
 };
 

@@ -1,4 +1,4 @@
-// Tells the registry and the publishers what this node subscribes to.
+// Notifies the registry and the publishers of this node's subscriptions.
 #include "cluster/pubsub/subscriber.hpp"
 
 #include "model/limits/pubsub.hpp"
@@ -52,8 +52,9 @@ void subscriber::receive(const publisher_list& answer) {
     tell_publishers(i, answer.nodes);
 }
 
-/// A publisher that is out of reach starts anew when its link is up again. An
-/// unsure peer answers this notice after it has taken the announcement.
+/// Unreachable publishers are skipped, because they start afresh when their
+/// link is back. A peer in `unsure_` acknowledges this notification only after
+/// it has processed the preceding `registry_notice`.
 void subscriber::tell_publishers(changes::iterator position,
                                  const std::vector<node_id>& publishers) {
   auto& own = position->second;
@@ -113,8 +114,8 @@ void subscriber::use_registry(std::optional<registry_id> next) {
   leave_old_registries();
 }
 
-/// An empty list frees their memory. It must wait until no publisher relies on
-/// them.
+/// Sends an empty subscription list to former registries to free their memory.
+/// This must wait until no publisher relies on those registries.
 void subscriber::leave_old_registries() {
   if (!unsure_.empty())
     return;

@@ -1,4 +1,4 @@
-// Makes sure that other nodes send this node the frames that it wants.
+// Ensures that other nodes send this node the frames that it subscribes to.
 #pragma once
 
 #include "cluster/pubsub/pubsub_mail.hpp"
@@ -9,36 +9,37 @@
 
 namespace caucus::cluster {
 
-/// The caller's number for a request to subscribe.
+/// A caller-chosen id for a subscribe request.
 using subscription_ticket = std::uint64_t;
 
 /// This node's subscriptions to the channels of one shard.
 ///
-/// A new subscription goes to the registry, and then to each publisher that
-/// the registry names. It is confirmed when all of them have answered. From
-/// then on, no node in reach leaves this node out of a frame of the channel.
+/// A new subscription is sent to the registry, and then to each publisher that
+/// the registry returns. It is confirmed when all of them have acknowledged it.
+/// From then on, every reachable node sends the channel's frames to this node.
 ///
-/// While no registry has all subscriptions, the node asks its peers for every
-/// frame of the shard. Plain class.
+/// While no registry holds the full subscription list, the node asks its peers
+/// to send it every frame of the shard.
 class subscriber {
 public:
-  /// What the subscribers of all shards share.
+  /// State shared by the subscribers of all shards.
   struct context {
     mail_tray& tray;
-    const std::set<node_id>& peers; // those in reach
+    const std::set<node_id>& peers; // reachable peers
     std::uint64_t last_number = 0;
-    /// One item for each channel of a request that was confirmed.
+    /// A request's ticket is appended once for each confirmed channel.
     std::vector<subscription_ticket> confirmed{};
   };
 
   subscriber(context& shared, shard_id shard)
     : shared_(shared), shard_(shard) {}
 
-  /// Subscriptions are counted: each `subscribe` needs one `unsubscribe`.
+  /// Subscriptions are reference-counted: each `subscribe` needs a matching
+  /// `unsubscribe`.
   void subscribe(const channel& name, subscription_ticket ticket);
   void unsubscribe(const channel& name);
 
-  /// Call this when the registry changes. Empty: there is none in reach.
+  /// Call this when the registry changes. Pass nullopt if none is reachable.
   void use_registry(std::optional<registry_id> next);
   /// Call these after `context::peers` has changed.
   void on_link_up(node_id peer);
@@ -52,17 +53,18 @@ public:
 private:
   struct subscription {
     std::uint32_t count = 0;
-    std::uint64_t unconfirmed = 0; // the number of its newest change; 0: none
+    std::uint64_t unconfirmed = 0; // newest change in flight, or 0
   };
 
-  /// A subscription that begins or ends, until all have answered. Whoever gets
-  /// its notice also gets the next one. Otherwise a late notice could undo what
-  /// a publisher has just read in the registry.
+  /// A subscribe or unsubscribe that is not yet fully acknowledged. Publishers
+  /// that are notified of it are also notified of the channel's next change.
+  /// Otherwise a late notification could overwrite newer state that a publisher
+  /// has just read from the registry.
   struct change {
     set_subscription request;
-    std::uint64_t next = 0; // the next change of the same channel; 0: none
+    std::uint64_t next = 0; // the next change of the same channel, or 0
     bool awaits_registry = false;
-    std::set<node_id> awaited{}; // publishers
+    std::set<node_id> awaited{}; // publishers that have yet to acknowledge
     std::vector<subscription_ticket> tickets{};
   };
   using changes = std::map<std::uint64_t, change>;
@@ -79,13 +81,15 @@ private:
 
   context& shared_;
   shard_id shard_;
-  std::unordered_map<channel, subscription> wanted_; // also while it ends
+  /// Includes channels whose unsubscribe is in flight.
+  std::unordered_map<channel, subscription> wanted_;
   changes changes_;
   std::optional<registry_id> registry_;
-  std::uint64_t list_number_ = 0; // of the list on its way there; 0: none
+  std::uint64_t list_number_ = 0; // `list_subscriptions` in flight, or 0
   std::optional<registry_id> announced_;
-  /// Peers that may still believe an older announcement, and the newest one's
-  /// number. No registry knows that they must be told.
+  /// Peers that have not acknowledged the latest `registry_notice`, with its
+  /// number. They may still use an older registry, so they are notified of
+  /// every change directly.
   std::map<node_id, std::uint64_t> unsure_;
   std::set<node_id> old_registries_; // may still list this node
 };

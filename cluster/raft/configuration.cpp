@@ -1,7 +1,7 @@
-// Encodes the members of a group for a `change` entry, and keeps the
-// configurations in the log. The format is C-Raft's own (its docs/disk-format,
-// version 1), because the engine parses these bytes. The engine does not check
-// bounds, so it must only get bytes that `decode_configuration` has accepted.
+// Encodes Raft configurations and tracks those in the log. The format is
+// C-Raft's own (its docs/disk-format, version 1), because C-Raft parses these
+// bytes. C-Raft does not check bounds, so it must only be given bytes that
+// `decode_configuration` has accepted.
 #include "cluster/raft/configuration.hpp"
 
 #include "cluster/raft/invariant.hpp"
@@ -33,7 +33,7 @@ std::string encode(const std::vector<member>& who) {
   out.u64(who.size());
   for (const auto& one : who) {
     out.u64(one.id.value());
-    // The engine needs a unique address, but never connects to it: use the id.
+    // C-Raft needs a unique address but never connects to it, so use the id.
     bytes.append(std::to_string(one.id.value())).push_back('\0');
     out.u8(one.voter ? voter_role : standby_role);
   }
@@ -66,7 +66,7 @@ decode_configuration(std::string_view bytes) {
     }
     one.voter = in.u8() == voter_role;
   }
-  // Encoding them again checks the addresses, the roles and the padding.
+  // Re-encoding and comparing validates the addresses, roles and padding.
   if (!in.ok() || !unique_ids(who) || encode(who) != bytes)
     return std::nullopt;
   return who;

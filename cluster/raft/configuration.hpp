@@ -1,5 +1,5 @@
-// Configurations, which are the member lists of a group: how a `change` entry
-// encodes one, and which ones are in the log.
+// Encodes Raft configurations (membership lists) for `change` entries, and
+// tracks the configurations in the log.
 #pragma once
 
 #include "model/ids.hpp"
@@ -12,7 +12,7 @@
 
 namespace caucus::replication {
 
-/// A server of the group: a voter, or a standby that only copies the log.
+/// A Raft group member: a voter, or a standby that only replicates the log.
 struct member {
   replica_id id;
   bool voter = true;
@@ -21,26 +21,26 @@ struct member {
 /// Encodes the members as the payload of a `change` entry.
 [[nodiscard]] std::string encode_configuration(const std::vector<member>& who);
 
-/// Decodes them. Returns nothing if the bytes are malformed.
+/// Decodes the payload of a `change` entry. Returns nullopt if it is malformed.
 [[nodiscard]] std::optional<std::vector<member>>
 decode_configuration(std::string_view bytes);
 
-/// The configurations in the log. The newest one is in force as soon as it is
-/// in the log (Ongaro, 4.1). A snapshot must contain the newest one that was
-/// applied.
+/// The configurations in the Raft log. A configuration takes effect as soon as
+/// it is appended (Ongaro, 4.1). A snapshot must contain the newest applied
+/// configuration.
 class configuration_history {
 public:
   struct item {
-    log_index index; // 0: there is no configuration yet
+    log_index index; // 0 if there is no configuration yet
     std::string bytes;
     std::vector<member> members;
   };
 
-  /// Replaces all configurations by this one, which counts as applied.
+  /// Resets the history to one configuration, which counts as applied.
   void restart(log_index index, std::string_view bytes);
 
-  /// Call it when a change was added to the log. Aborts if the bytes are
-  /// malformed, because they were checked when they arrived.
+  /// Call this when a configuration change is appended to the log. Aborts on
+  /// malformed bytes, because they were validated on receipt.
   void append(log_index index, std::string_view bytes);
 
   /// Call it when the log was truncated: entries from `from` on are gone.

@@ -1,5 +1,5 @@
-/* Implements craft_bridge.h with C-Raft 0.22.1. Later versions have other rules
- * about who frees memory, so this file needs exactly that version. */
+/* Implements craft_bridge.h with C-Raft 0.22.1. Later versions have different
+ * memory ownership rules, so this file needs exactly that version. */
 #include "cluster/raft/craft_bridge.h"
 
 #include <raft.h>
@@ -22,10 +22,10 @@ enum { CRAFT_ADDRESS_SIZE = 24 };
 
 /* -- converts between our types and the engine's --------------------------- */
 
-/* Versions that the engine writes into its messages (its src/message.h). */
+/* Versions that C-Raft writes into its messages (its src/message.h). */
 enum { VOTE_VERSION = 2, APPEND_RESULT_VERSION = 2 };
 
-/* Nobody connects to these addresses: the engine only compares them. */
+/* Formats a dummy address. C-Raft only compares addresses, never connects. */
 static void craft_address(uint64_t id, char* out) {
   char digits[CRAFT_ADDRESS_SIZE];
   int n = 0;
@@ -83,11 +83,11 @@ static void craft_export_message(const struct raft_message* from,
 }
 
 /* Makes an array of entries, and one batch with all their bytes. The caller
- * frees the array with `free`, and the batch with `raft_free` unless the engine
- * took it. False: out of memory, nothing was made. */
+ * frees the array with `free`, and the batch with `raft_free` unless C-Raft
+ * took ownership. Returns false, with nothing allocated, if out of memory. */
 static bool craft_import_entries(const struct craft_entry* from, unsigned count,
                                  struct raft_entry** out) {
-  size_t size = 1; /* never empty: the engine takes the batch by pointer */
+  size_t size = 1; /* C-Raft needs a non-null batch pointer */
   struct raft_entry* entries = calloc(count, sizeof *entries);
   for (unsigned i = 0; i < count; ++i)
     size += from[i].configuration.size;
@@ -112,13 +112,14 @@ static bool craft_import_entries(const struct craft_entry* from, unsigned count,
   return true;
 }
 
-/* False: out of memory or malformed. No bytes: an empty configuration. */
+/* Returns false if out of memory or the input is malformed. Empty input yields
+ * an empty configuration. */
 static bool craft_import_configuration(const struct craft_bytes* from,
                                        struct raft_configuration* to) {
   raft_configuration_init(to);
   if (from->size == 0)
     return true;
-  /* The engine only reads these bytes. */
+  /* Casting away const is safe: C-Raft only reads these bytes. */
   struct raft_buffer buffer = {.base = (void*)from->data, .len = from->size};
   return raft_configuration_decode(&buffer, to) == 0;
 }
@@ -149,13 +150,13 @@ static bool craft_import_install(const struct craft_message* from,
   to->last_index = from->index;
   to->last_term = from->index_term;
   to->conf_index = from->configuration_index;
-  to->data.base = raft_malloc(1); /* the rows travel separately */
+  to->data.base = raft_malloc(1); /* snapshot data is sent separately */
   to->data.len = 1;
   return to->data.base != NULL
          && craft_import_configuration(&from->configuration, &to->conf);
 }
 
-/* False: out of memory or malformed. */
+/* Returns false if out of memory or the message is malformed. */
 static bool craft_import_message(const struct craft_message* from,
                                  struct raft_message* to) {
   switch (from->kind) {
@@ -205,7 +206,7 @@ struct craft* craft_open(const struct craft_options* options) {
     free(self);
     return NULL;
   }
-  /* The tracer formats into one static buffer: a race between instances. */
+  /* Disable the tracer: its static buffer is a data race between instances. */
   self->raft.tracer = NULL;
   raft_seed(&self->raft, options->seed);
   raft_set_election_timeout(&self->raft, options->election_ms);
@@ -232,7 +233,7 @@ static bool export_messages(struct craft* self, const struct raft_update* from,
     self->messages = grown;
     self->message_capacity = from->messages.n;
   }
-  /* The engine's array is overwritten by the next step. */
+  /* Copy the messages, because C-Raft overwrites its array in the next step. */
   for (unsigned i = 0; i < from->messages.n; ++i)
     craft_export_message(&from->messages.batch[i], &self->messages[i]);
   to->messages = self->messages;
@@ -245,7 +246,7 @@ static void export_entries(struct craft* self, const struct raft_update* from,
   to->first = from->entries.index;
   to->count = from->entries.n;
   to->barrier = from->entries.batch == &self->raft.barrier;
-  /* The update gives us the batch back, but not the array. */
+  /* The update returns ownership of the batch, but not of the entry array. */
   raft_free(from->entries.batch[0].batch);
 }
 
@@ -269,7 +270,7 @@ static enum craft_status step(struct craft* self, struct raft_event* event,
   if (update.flags & RAFT_UPDATE_ENTRIES)
     export_entries(self, &update, out);
   if (update.flags & RAFT_UPDATE_SNAPSHOT) {
-    /* We own these two now, and the caller has its own copy of both. */
+    /* We now own the configuration and the chunk. The caller needs neither. */
     raft_configuration_close(&update.snapshot.metadata.configuration);
     raft_free(update.snapshot.chunk.base);
     out->install = true;

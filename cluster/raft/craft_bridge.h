@@ -1,13 +1,13 @@
 /* Our only interface to C-Raft. raft.h of 0.22.1 does not compile as C++, and
- * its rules about who frees memory are easy to break. This header hides both,
+ * its memory ownership rules are easy to break. This header hides both,
  * and uses no type of raft.h.
  *
  * One `craft` is one server. It is not thread safe, but may move between
  * threads. Every step takes the time (monotonic ms, never decreasing) and
  * returns a status. The update is valid if the status is `CRAFT_OK`. Its
  * messages are valid until the next call. The bridge keeps no pointer that the
- * caller passes. The engine never gets payloads: it needs only the term and
- * kind of an entry, and the bytes of a change. */
+ * caller passes. C-Raft is given only the term and kind of each entry, and
+ * no payload except that of a configuration change. */
 #pragma once
 
 #include <stdbool.h>
@@ -22,18 +22,19 @@ struct craft;
 
 enum craft_status {
   CRAFT_OK,
-  /* Not leader, or busy with a change or a transfer: nothing was done. */
+  /* Nothing was done: this server is not the leader, or a configuration change
+   * or leadership transfer is in progress. */
   CRAFT_REFUSED,
   /* Out of memory, or the log contradicts a leader: the process must end. */
   CRAFT_BROKEN,
 };
 
-/* The same numbers as `caucus::entry_kind` and the engine's own. */
+/* The same numbers as `caucus::entry_kind` and C-Raft's entry types. */
 enum craft_entry_kind { CRAFT_COMMAND = 1, CRAFT_BARRIER, CRAFT_CHANGE };
 
 enum craft_role { CRAFT_FOLLOWER, CRAFT_CANDIDATE, CRAFT_LEADER };
 
-/* The engine's numbers, which are also those of our messages. */
+/* The same numbers as `message_kind` and C-Raft's message types. */
 enum craft_message_kind {
   CRAFT_APPEND_ENTRIES = 1,
   CRAFT_APPEND_RESULT,
@@ -57,7 +58,7 @@ struct craft_bytes {
   size_t size;
 };
 
-/* Only a change has a `configuration`. It must be valid. */
+/* `configuration` is set only for CRAFT_CHANGE, and must be well-formed. */
 struct craft_entry {
   uint64_t term;
   enum craft_entry_kind kind;
@@ -95,7 +96,7 @@ struct craft_update {
    * on. */
   uint64_t first;
   unsigned count;
-  /* The new entry is a new leader's barrier, not one of the caller's. */
+  /* The new entry is a no-op that C-Raft appended on becoming leader. */
   bool barrier;
   /* The snapshot that came with the message must be installed. */
   bool install;
@@ -103,14 +104,14 @@ struct craft_update {
   unsigned message_count;
 };
 
-/* Null: out of memory. */
+/* Returns NULL if out of memory. */
 struct craft* craft_open(const struct craft_options* options);
 void craft_close(struct craft* self);
 
 struct craft_found {
   uint64_t term;
   uint64_t voted_for;
-  const struct craft_snapshot* snapshot; /* null: none */
+  const struct craft_snapshot* snapshot; /* may be NULL */
   uint64_t first;                        /* index of the first entry */
   const struct craft_entry* entries;
   unsigned count;
@@ -120,7 +121,7 @@ enum craft_status craft_start(struct craft* self, uint64_t now,
                               const struct craft_found* found,
                               struct craft_update* out);
 
-/* `count` > 0; a change must come alone. */
+/* `count` must be positive. A configuration change must be submitted alone. */
 enum craft_status craft_submit(struct craft* self, uint64_t now,
                                const struct craft_entry* entries,
                                unsigned count, struct craft_update* out);
@@ -130,8 +131,8 @@ enum craft_status craft_receive(struct craft* self, uint64_t now,
                                 const struct craft_message* message,
                                 struct craft_update* out);
 
-/* Makes a follower forget its leader after an election timeout of silence.
- * Do not call it while a snapshot is being installed. */
+/* Clears a follower's known leader if no message has arrived from it for an
+ * election timeout. Do not call this while a snapshot is being installed. */
 void craft_forget_silent_leader(struct craft* self, uint64_t now);
 
 /* `index` must be in the log, and above the last one that was persisted. */
@@ -141,23 +142,23 @@ enum craft_status craft_persisted(struct craft* self, uint64_t now,
 enum craft_status craft_timeout(struct craft* self, uint64_t now,
                                 struct craft_update* out);
 
-/* A committed change was applied. */
+/* Reports that a committed configuration change was applied. */
 enum craft_status craft_configure(struct craft* self, uint64_t now,
                                   uint64_t index,
                                   const struct craft_bytes* configuration,
                                   struct craft_update* out);
 
-/* A snapshot of our own state exists; keep `trailing` entries before it. */
+/* Reports a local snapshot. C-Raft keeps `trailing` entries before it. */
 enum craft_status craft_compact(struct craft* self, uint64_t now,
                                 const struct craft_snapshot* taken,
                                 unsigned trailing, struct craft_update* out);
 
-/* The snapshot of an `install` update is durable. */
+/* Reports that the snapshot of an `install` update is durable. */
 enum craft_status craft_installed(struct craft* self, uint64_t now,
                                   const struct craft_snapshot* snapshot,
                                   struct craft_update* out);
 
-/* Hands leadership to a voter (0: the best one). */
+/* Transfers leadership to the voter `to`. If `to` is 0, C-Raft chooses. */
 enum craft_status craft_transfer(struct craft* self, uint64_t now, uint64_t to,
                                  struct craft_update* out);
 
@@ -166,7 +167,7 @@ uint64_t craft_voted_for(const struct craft* self);
 uint64_t craft_commit_index(const struct craft* self);
 uint64_t craft_last_index(struct craft* self);
 uint64_t craft_next_timeout(const struct craft* self);
-uint64_t craft_leader(struct craft* self); /* 0: unknown */
+uint64_t craft_leader(struct craft* self); /* 0 if unknown */
 enum craft_role craft_current_role(struct craft* self);
 /* Leader only: the last entry that `id` certainly has; 0 if unknown. */
 uint64_t craft_match_index(const struct craft* self, uint64_t id);

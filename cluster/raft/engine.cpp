@@ -17,7 +17,7 @@ craft_bytes view(std::string_view bytes) {
   return {bytes.data(), bytes.size()};
 }
 
-/// Log entries as C-Raft's structs. Owns the configurations in them.
+/// Converts log entries to C-Raft structs, and owns their configuration bytes.
 class imported_entries {
 public:
   imported_entries(replica_id self, std::span<const log_entry> entries) {
@@ -43,7 +43,8 @@ private:
   std::list<std::string> bytes_; // a list, because the strings must not move
 };
 
-/// A snapshot's description as C-Raft's struct. Owns the configuration in it.
+/// Converts snapshot metadata to a C-Raft struct, and owns its configuration
+/// bytes.
 class imported_snapshot {
 public:
   imported_snapshot(replica_id self, const snapshot_meta& meta)
@@ -78,7 +79,7 @@ std::uint64_t time_of(mono_ms now) {
   return static_cast<std::uint64_t>(now);
 }
 
-/// Calls one of the bridge's steps, and translates what it asks for.
+/// Calls a step function of the C bridge and converts its result to C++ types.
 template <class Call, class... Args>
 engine_update step(craft* self, Call call, mono_ms now, Args... args) {
   craft_update from{};

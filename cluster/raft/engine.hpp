@@ -1,5 +1,5 @@
-// Wraps C-Raft's server in C++ types. Adds one rule: its own server is a voter
-// in each configuration (G5).
+// Wraps a C-Raft server ("the engine") in C++ types. Every configuration passed
+// to C-Raft lists the local server as a voter (workaround G5 in guards.hpp).
 #pragma once
 
 #include "cluster/raft/craft_bridge.h"
@@ -34,12 +34,13 @@ struct peer_options {
   std::chrono::milliseconds heartbeat;
 };
 
-/// What the engine asks for after one step.
+/// The result of one C-Raft step: the actions that the caller must perform.
 struct engine_update {
-  /// The engine refused the call and changed nothing.
+  /// C-Raft rejected the call and changed nothing.
   bool refused = false;
-  /// If `count` is not 0: the log was cut at `first` and got `count` entries
-  /// there, the last ones passed to the step or a new leader's barrier.
+  /// If `count` is not 0, `count` new entries replace the log from `first` on.
+  /// They are either the last entries passed to the step, or a new leader's
+  /// no-op entry (`barrier`).
   log_index first;
   std::uint32_t count = 0;
   bool barrier = false;
@@ -56,7 +57,7 @@ struct engine_update {
 };
 
 /// One Raft server. Aborts if a leader contradicts committed entries or memory
-/// runs out (G9). `now` must never go back.
+/// runs out (G9). `now` must never decrease.
 class engine {
 public:
   explicit engine(const peer_options& options);
@@ -66,8 +67,8 @@ public:
                       std::span<const log_entry> entries, mono_ms now);
   engine_update submit(std::span<const log_entry> entries, mono_ms now);
   engine_update receive(replica_id from, const message& message, mono_ms now);
-  /// Makes a follower forget its leader after an election timeout of silence.
-  /// Do not call it while a snapshot is being installed.
+  /// Clears a follower's known leader if no message has arrived from it for an
+  /// election timeout. Do not call this while a snapshot is being installed.
   void forget_silent_leader(mono_ms now) noexcept;
   engine_update persisted(log_index index, mono_ms now);
   engine_update timeout(mono_ms now);

@@ -103,7 +103,8 @@ message rejection_of(const message& request, log_term current, log_index last) {
   return {.kind = message_kind::append_result,
           .term = current,
           .index = last,
-          .rejected = std::max(request.index, log_index{1})}; // 0 is a success
+          // 0 would mean success.
+          .rejected = std::max(request.index, log_index{1})};
 }
 
 bool may_change(const change_context& now,

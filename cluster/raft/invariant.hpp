@@ -1,5 +1,5 @@
-// Assertions that release builds keep (guard G9). C-Raft's own assertions are
-// compiled out.
+// Assertions that stay enabled in release builds (guard G9). C-Raft's own
+// assertions are compiled out.
 #pragma once
 
 #include <cstdio>

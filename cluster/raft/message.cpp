@@ -18,8 +18,8 @@ constexpr std::size_t checksum_bytes = sizeof(std::uint64_t);
 /// Larger indexes and terms are invalid. The limit keeps sums from overflowing.
 constexpr std::uint64_t number_max = std::uint64_t{1} << 62;
 
-/// Checks the entries of `append_entries`: they are contiguous, and their terms
-/// neither fall nor are newer than the leader's.
+/// Validates the entries of `append_entries`: indexes must be contiguous, and
+/// terms must neither decrease nor exceed the leader's term.
 bool valid_entries(const message& message) {
   auto index = message.index.value();
   auto last = message.index_term;
@@ -35,7 +35,7 @@ bool valid_entries(const message& message) {
     });
 }
 
-/// Checks what the engine assumes without checking.
+/// Validates the message properties that C-Raft assumes but does not check.
 bool plausible(const message& message) {
   const auto is
     = [&message](message_kind kind) { return message.kind == kind; };
@@ -86,7 +86,8 @@ std::uint64_t message_checksum(std::string_view bytes) noexcept {
 }
 
 std::string encode_message(const message& message) {
-  constexpr std::size_t head_bytes = 64; // enough for the rest of each part
+  // Estimated overhead per message and per entry.
+  constexpr std::size_t head_bytes = 64;
   auto size = head_bytes + message.configuration.size();
   for (const auto& entry : message.entries)
     size += head_bytes + entry.payload->size();

@@ -1,6 +1,6 @@
-// The messages between the replicas of a shard, and their encoding. They are
-// never stored. Both ends use the version that their link agreed on in its
-// hello.
+// The Raft messages between a shard's replicas, and their encoding. They are
+// never stored. Both ends use the version negotiated in the cluster link's
+// handshake.
 #pragma once
 
 #include "model/log/log.hpp"
@@ -26,10 +26,11 @@ enum class message_kind : std::uint8_t {
   last = timeout_now,
 };
 
-/// One message. A field is 0 if its comment omits the kind.
+/// One Raft message. Each field's comment lists the message kinds that use it;
+/// for other kinds the field is 0.
 struct message {
   message_kind kind = message_kind::append_entries;
-  /// The sender's term. In a pre-vote request: the term it wants to start.
+  /// The sender's term. In a pre-vote request, the term that it would start.
   log_term term{};
   /// append_entries: the entry before `entries`. append_result: the last entry
   /// that the follower has. request_vote, timeout_now: the sender's last
@@ -37,15 +38,15 @@ struct message {
   log_index index{};
   /// The term of `index`; not in append_result.
   log_term index_term{};
-  /// append_entries: how far the leader has committed.
+  /// append_entries: the leader's commit index.
   log_index commit{};
   /// append_result: the `index` that did not match, or 0 for success.
   log_index rejected{};
-  /// vote_result.
+  /// vote_result: whether the vote was granted.
   bool granted = false;
-  /// request_vote, vote_result.
+  /// request_vote, vote_result: whether this is the pre-vote phase.
   bool pre_vote = false;
-  /// request_vote: the old leader asked for this election, to hand over.
+  /// request_vote: the election is part of a leadership transfer.
   bool disrupt_leader = false;
   /// append_entries: contiguous from `index + 1`.
   std::vector<log_entry> entries{};
@@ -58,8 +59,8 @@ struct message {
 /// checksum matters: a flipped bit in a term would make every leader step down.
 [[nodiscard]] std::string encode_message(const message& message);
 
-/// Reads exactly one message. Returns nothing if the bytes are malformed, or if
-/// no correct server would send them (falling terms, zero terms, no members).
+/// Decodes exactly one message. Returns nullopt if the bytes are malformed, or
+/// if no correct server would send them (decreasing or zero terms, no members).
 [[nodiscard]] std::optional<message> decode_message(std::string_view bytes);
 
 /// Whether the message claims to be `install_snapshot`. Does not decode it.

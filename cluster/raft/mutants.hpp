@@ -1,12 +1,12 @@
-// For tests: bugs that we switch on to check that the simulator finds them
-// (tests/mutants/). The product contains none of them: there `mutated` is
-// always the constant `false`.
+// Mutation testing: deliberate bugs that tests/mutants/ enables to verify that
+// the simulator finds them. In production builds, `mutated` is the constant
+// `false`.
 #pragma once
 
 namespace caucus::replication {
 
-/// One guard or promise to break. The numbers of the guards are those in
-/// docs/internals/raft_engine.md, section 4.
+/// The C-Raft workaround or Raft safety rule to break. Workarounds are numbered
+/// as in docs/internals/raft_engine.md, section 4.
 enum class mutant {
   none,
   g1_whole_messages,

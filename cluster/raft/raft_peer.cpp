@@ -1,4 +1,4 @@
-// One Raft server. Turns each step of the engine into one `output`.
+// One Raft server. Turns each C-Raft step into one `output`.
 #include "cluster/raft/raft_peer.hpp"
 
 #include "cluster/raft/guards.hpp"
@@ -23,8 +23,8 @@ log_term found_term(const shard_log& found) {
   return term;
 }
 
-/// Puts the random bits of an id before its node's number. Otherwise the same
-/// node would win the elections of all shards.
+/// The tie-breaker between simultaneous candidates. It ranks the random bits of
+/// a replica id above the node id; otherwise one node would win in all shards.
 std::uint64_t election_rank(replica_id replica) {
   return std::rotl(replica.value(), 16);
 }
@@ -35,7 +35,8 @@ snapshot_meta snapshot_in(const message& message) {
           message.configuration_index};
 }
 
-/// Whether `append` begins with a change that follows our entry `index`.
+/// Whether `append` matches our log at or after `index`, and begins with a
+/// configuration change.
 bool appends_change_after(log_index index, const message& append,
                           const term_index& log) {
   return !append.entries.empty()
@@ -50,7 +51,8 @@ raft_peer::raft_peer(const peer_options& options, log_reader reader)
   : self_(options.id), engine_(options), reader_(std::move(reader)) {}
 
 mono_ms raft_peer::next_timeout() const noexcept {
-  // G8: the engine's own value can stay in the past, which would loop.
+  // Workaround G8: C-Raft's deadline can stay in the past, which would cause a
+  // busy loop.
   const auto due
     = std::max(engine_.next_timeout(), now_ + in_ms(limits::raft_timer_min));
   return std::max(due - skipped_, not_before_);
@@ -61,7 +63,7 @@ role raft_peer::current_role() const noexcept {
   return now == role::candidate && !votes() ? role::follower : now;
 }
 
-// -- the start ----------------------------------------------------------------
+// -- startup ------------------------------------------------------------------
 
 bool raft_peer::votes() const {
   const auto& who = configurations_.newest().members;
@@ -97,7 +99,8 @@ output raft_peer::start(const shard_log& found, mono_ms now) {
   require(snapshot != nullptr || found.entries.empty()
             || found.entries.front().kind == entry_kind::change,
           "the Raft log does not start with a configuration");
-  // The engine would send a new replica neither that snapshot nor the entry.
+  // If a snapshot at index 1 replaced entry 1, C-Raft would send a new replica
+  // neither the snapshot nor the entry.
   require(snapshot == nullptr || snapshot->index != log_index{1}
             || (!found.entries.empty()
                 && found.entries.front().index == log_index{1}),
@@ -111,12 +114,13 @@ output raft_peer::start(const shard_log& found, mono_ms now) {
   auto state = hard_state{found_term(found), found.state.voted_for};
   if (state.term != found.state.term)
     state.voted_for = replica_id{};
-  // G11: see raft_peer::begin_own_term.
+  // Workaround G11: a sole voter must start a new term (see begin_own_term).
   if (sole_voter() && !mutated(mutant::g11_old_term_at_start))
     state = {log_term{state.term.value() + 1}, self_};
   output out;
   absorb(engine_.start(state, snapshot, found.entries, at(now)), {}, out);
-  // The caller will not apply this change again, so tell the engine here.
+  // The caller will not apply this configuration again, so report it to C-Raft
+  // here.
   if (configurations_.applied().index.value() > 1)
     absorb(engine_.configure(configurations_.applied().index,
                              configurations_.applied().bytes, now_),
@@ -167,7 +171,8 @@ void raft_peer::absorb(const engine_update& update,
     send(one, out);
 }
 
-/// For the mutant of figure 8: the last entry on a majority, of any term.
+/// Mutation testing only: returns the last entry stored on a quorum, regardless
+/// of its term (the bug in figure 8 of the Raft paper).
 log_index raft_peer::on_majority() const {
   std::vector<log_index> has;
   for (const auto& one : configurations_.newest().members)
@@ -195,8 +200,8 @@ output raft_peer::finish(output out) {
     require(state.term >= state_.term, "the Raft term decreased");
     out.state = state_ = state;
   }
-  // The engine's commit can be ahead of our disk. During the installation of a
-  // snapshot, heartbeats raise it too. Neither may be applied yet.
+  // C-Raft's commit index can be ahead of the local disk, and heartbeats
+  // advance it during a snapshot install. Such entries must not be applied yet.
   if (!installing_)
     commit_ = std::max(commit_, std::min(engine_.commit(), durable_));
   if (!installing_ && mutated(mutant::commit_beyond_own_disk))
@@ -221,11 +226,11 @@ output raft_peer::persisted(log_index index, log_term term, mono_ms now) {
   return finish(std::move(out));
 }
 
-/// G11: the engine makes a sole voter the leader of its current term. But that
-/// term may have had a leader already: another server, or this one before a
-/// crash. Then two different entries could have the same index and term. So we
-/// send the engine a vote request from a candidate that cannot win. This starts
-/// the next term, and we drop the engine's answer.
+/// Workaround G11: C-Raft makes a sole voter the leader without starting a new
+/// term. That term may already have had a leader (another server, or this
+/// server before a crash), so two different entries could get the same index
+/// and term. To force a new term, we feed C-Raft a vote request from a
+/// candidate that cannot win, and discard the response.
 void raft_peer::begin_own_term() {
   const message request{.kind = message_kind::request_vote,
                         .term = log_term{engine_.state().term.value() + 1},
@@ -245,7 +250,8 @@ output raft_peer::timeout(mono_ms now) {
   return finish(std::move(out));
 }
 
-/// Moves the engine's clock forward. Raft is safe with any clock.
+/// Expires the election timer by moving C-Raft's clock forward. Raft's safety
+/// does not depend on clocks.
 void raft_peer::suspect_leader(mono_ms now) {
   if (engine_.current_role() != role::follower || leader() == replica_id{})
     return;
@@ -287,7 +293,7 @@ output raft_peer::cut_log(log_index through, mono_ms now) {
   require(!installing_ && through < snapshot_.index,
           "log compaction would remove entries that no snapshot covers");
   output out;
-  // The same snapshot again, with fewer entries behind it.
+  // Report the same snapshot again, with fewer trailing entries.
   const auto trailing = snapshot_.index.value() - through.value();
   absorb(engine_.compact(snapshot_, trailing, at(now)), {}, out);
   trail_.compact(snapshot_.index, trailing);
@@ -305,13 +311,13 @@ output raft_peer::snapshot_installed(const snapshot_meta& meta, mono_ms now) {
   return finish(std::move(out));
 }
 
-// -- leader only: submits entries and hands over ------------------------------
+// -- leader only: proposals and leadership transfer ---------------------------
 
 bool raft_peer::may_submit_change(const log_entry& entry) const {
   auto proposed = decode_configuration(*entry.payload);
   require(proposed.has_value(), "a malformed configuration was submitted");
-  // G7: a new leader may not know of a committed change until it has committed
-  // an entry of its own term (Ongaro's erratum of 2015).
+  // Workaround G7: a new leader must commit an entry of its own term before it
+  // changes the membership (Ongaro's erratum of 2015).
   if (trail_.term_at(engine_.commit()) != engine_.state().term
       && !mutated(mutant::g7_no_fence))
     return false;
@@ -328,7 +334,7 @@ bool raft_peer::may_submit(const log_entry& entry) const {
   if (engine_.current_role() != role::leader)
     return false;
   const auto waiting = trail_.last().value() - engine_.commit().value();
-  if (waiting >= limits::raft_uncommitted_max // G6
+  if (waiting >= limits::raft_uncommitted_max // workaround G6
       && !mutated(mutant::g6_no_cap))
     return false;
   return entry.kind != entry_kind::change || may_submit_change(entry);
@@ -363,32 +369,36 @@ bool raft_peer::acceptable(replica_id from, const message& message) const {
   switch (message.kind) {
     case message_kind::append_entries:
     case message_kind::install_snapshot:
-      // There is no other leader in our term. The engine would handle this
-      // message as a follower, and overwrite the leader's fields of a union.
+      // There can be no other leader in our term. C-Raft would handle this
+      // message as a follower, and overwrite its leader state, which shares a
+      // union with the follower state.
       if (now == role::leader && message.term == engine_.state().term)
         return false;
-      // The engine would leak the memory of a second snapshot.
+      // C-Raft would leak memory if it got a second snapshot during an install.
       return message.kind == message_kind::append_entries || !installing_;
     case message_kind::vote_result:
-      // G8: the engine reads a field that only candidates have.
+      // Workaround G8: for a pre-vote result, C-Raft reads a field that is
+      // valid only in candidates.
       return !message.pre_vote || (now == role::candidate && !stands_aside_)
              || mutated(mutant::g8_pre_vote_results);
     case message_kind::request_vote:
-      // In its own term a leader has voted for itself (G11).
+      // Workaround G11: a leader must not grant a vote in its own term, in
+      // which it has implicitly voted for itself.
       return now != role::leader || message.pre_vote
              || message.term != engine_.state().term
              || mutated(mutant::g11_leader_votes);
     case message_kind::timeout_now:
-      // G11: a sole voter would lead without a new term. Its own timer avoids
-      // that. G5: a standby must not stand for election.
+      // Workaround G11: `timeout_now` would make a sole voter the leader
+      // without a new term, so it waits for its own timer instead. Workaround
+      // G5: a standby must not stand for election.
       return votes() && (!sole_voter() || mutated(mutant::g11_told_to_lead));
     case message_kind::append_result: return true;
   }
   return false;
 }
 
-/// A leader of the current term has all committed entries (Raft, 5.4.3), unless
-/// a voter has lost its disk's contents.
+/// Detects a leader whose log conflicts with our committed entries. Raft rules
+/// this out (5.4.3), unless a voter has lost data from its disk.
 bool raft_peer::contradicts_commit(const message& message) const {
   if ((message.kind != message_kind::append_entries
        && message.kind != message_kind::install_snapshot)
@@ -397,7 +407,7 @@ bool raft_peer::contradicts_commit(const message& message) const {
   const auto committed
     = std::max({commit_, applied_, engine_.commit(), trail_.snapshot()});
   const auto conflicts = [&](log_index index, log_term term) {
-    if (index < trail_.snapshot()) // terms never fall along a log
+    if (index < trail_.snapshot()) // terms never decrease within a log
       return term > trail_.snapshot_term();
     return index <= committed && term != trail_.term_at(index);
   };
@@ -410,8 +420,9 @@ bool raft_peer::contradicts_commit(const message& message) const {
 void raft_peer::receive_entries(replica_id from, message message, output& out) {
   trim_below_snapshot(message, trail_.snapshot(), trail_.snapshot_term());
   for (auto& part : split_at_changes(std::move(message))) {
-    // G17: a leader appends a change only after the last one is committed. Tell
-    // the engine so now, or a cut of the new change would undo both.
+    // Workaround G17: a leader appends a configuration change only after the
+    // previous change is committed. Report that commit to C-Raft now, or
+    // truncating the new change would roll back both.
     if (const auto& last = configurations_.newest();
         !installing_ && appends_change_after(last.index, part, trail_)
         && !mutated(mutant::g17_long_rollback))
@@ -422,12 +433,14 @@ void raft_peer::receive_entries(replica_id from, message message, output& out) {
 
 engine_update raft_peer::receive_vote_request(replica_id from,
                                               const message& message) {
-  // G15: otherwise the engine refuses until its own timer fires.
+  // Workaround G15: forget a leader that has timed out. Otherwise C-Raft
+  // rejects vote requests until its own election timer fires.
   if (!installing_)
     engine_.forget_silent_leader(now_);
   auto update = engine_.receive(from, message, now_);
-  // G16: of two candidates at once, the lower rank stands aside. Links keep
-  // order, so the other's request arrives before its answer to ours.
+  // Workaround G16: to avoid a split vote, the lower-ranked of two simultaneous
+  // candidates yields. Cluster links preserve order, so the rival's request
+  // arrives before its response to our request.
   if (message.pre_vote && election_rank(from) > election_rank(self_))
     for (const auto& each : update.messages)
       stands_aside_ = stands_aside_ || each.content.granted;
@@ -520,10 +533,9 @@ std::vector<log_entry> raft_peer::entries_for(log_index from, log_index to,
 }
 
 /// Splits the entries into messages of at most `raft_message_bytes_max` (or one
-/// larger entry). The engine does not notice, because it counts only entries.
-/// If some entries are not in memory now, they are left out. To the follower
-/// this looks like a lost message, and it asks again. Even an empty message is
-/// sent, because it is the heartbeat too.
+/// larger entry). This is invisible to C-Raft, which only counts entries.
+/// Entries that are not in memory are omitted; the follower treats that as a
+/// lost message and asks again. An empty message is still sent, as a heartbeat.
 void raft_peer::send_entries(const engine_update::addressed& one, output& out) {
   auto from = log_index{one.content.index.value() + 1};
   auto to
@@ -563,8 +575,8 @@ void raft_peer::send(const engine_update::addressed& one, output& out) {
     send_entries(one, out);
     return;
   }
-  // G5: the engine of a standby believes that it may vote. It becomes a
-  // candidate when its leader is silent, but nobody else must hear of that.
+  // Workaround G5: a standby's C-Raft instance is configured as a voter, so it
+  // becomes a candidate when the leader times out. Drop its vote requests.
   if (one.content.kind == message_kind::request_vote && !votes()
       && !mutated(mutant::g5_standby_candidate))
     return;

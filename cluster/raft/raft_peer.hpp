@@ -1,7 +1,7 @@
 // One Raft server of one shard. It has no thread, clock or disk: the caller
-// passes an event and the time, and gets a list of things to do. The engine is
-// C-Raft 0.22.1 (`raft_step()`) behind a C bridge, with the guards of
-// docs/internals/raft_engine.md, section 4.
+// passes an event and the time, and gets a list of actions. The engine is
+// C-Raft 0.22.1 (`raft_step()`) behind a C bridge. G1, G2, ... refer to the
+// workarounds in docs/internals/raft_engine.md, section 4.
 #pragma once
 
 #include "cluster/raft/configuration.hpp"
@@ -30,10 +30,10 @@ struct outgoing_message {
 };
 
 /// What the caller must do, in this order:
-/// 1. Persist `state` and the changes of the log. They may share one batch.
-/// 2. Send `messages` in order, but only when every `state` so far is on disk:
-///    no server may hear of a term or a vote that a crash could undo. Entries
-///    may still be unwritten: `persisted` tells the engine about them.
+/// 1. Persist `state` and the log changes. They may share one batch.
+/// 2. Send `messages` in order, but only once every `state` so far is on disk,
+///    so that no peer receives a term or vote that a crash could undo. Entries
+///    need not be on disk yet; report them later with `persisted`.
 /// 3. Apply entries up to `commit`.
 struct output {
   std::optional<hard_state> state;
@@ -44,31 +44,32 @@ struct output {
   log_index commit;
   role now = role::follower;
   log_term term;
-  /// 0: unknown.
+  /// 0 if the leader is unknown.
   replica_id leader;
-  /// The engine refused (not leader, or busy) and appended nothing.
+  /// The call was rejected (not leader, or busy) and nothing was appended.
   bool refused = false;
-  /// Replace the log and the tables by the snapshot that `receive` just
-  /// accepted, in one synced batch, then call `snapshot_installed`. The data
-  /// was fetched before. Apply nothing in between: `commit` does not move.
+  /// If set, replace the log and the tables with this snapshot in one synced
+  /// batch, then call `snapshot_installed`. The caller fetched the data before
+  /// calling `receive`. Apply nothing meanwhile; `commit` does not advance.
   std::optional<snapshot_meta> install;
-  /// The message was ignored, because its leader lacks entries that this server
-  /// knows as committed. So a quorum has lost data, and this may be the only
-  /// copy: pass no more messages.
+  /// The message was ignored because the sending leader lacks entries that are
+  /// committed on this server. A quorum has therefore lost data, and this
+  /// replica may be the only copy. The caller must stop passing in messages.
   bool is_contradicted = false;
 };
 
-/// Reads entries `from` to `to`, both included, from the caller's log, to send
-/// them to a follower. It must not wait for a disk: it returns what is in
-/// memory from `from` on, maybe nothing, and starts to load the rest. Missing
-/// entries count as lost on the network: the engine asks for them again, at the
-/// latest after a heartbeat.
+/// Reads entries `from` to `to`, inclusive, from the caller's log for sending
+/// to a follower. It must not block on disk: it returns the leading entries
+/// that are in memory, possibly none, and starts loading the rest. Missing
+/// entries are treated as lost in transit, and C-Raft requests them again by
+/// the next heartbeat.
 using log_reader
   = std::function<std::vector<log_entry>(log_index from, log_index to)>;
 
-/// Returns the state that this replica can send to another one now. Its index
-/// is at least that of the last `snapshot_taken`. Keep the log above it until
-/// the other replica has it, or it will need one snapshot after the other.
+/// Returns the snapshot that this replica can send to a follower now. Its index
+/// is at least that of the last `snapshot_taken`. Keep the log after that index
+/// until the follower has installed the snapshot, or the follower will
+/// immediately need another one.
 using snapshot_source = std::function<snapshot_meta()>;
 
 /// The snapshot that `message` offers, if any. Fetch its data first, and only
@@ -82,73 +83,77 @@ class raft_peer {
 public:
   raft_peer(const peer_options& options, log_reader reader);
 
-  /// Sets the source of snapshots for followers that are too far behind. They
-  /// get the last `snapshot_taken` otherwise. Call it before `start`.
+  /// Sets the source of snapshots for followers that are too far behind. The
+  /// default is the last `snapshot_taken`. Call this before `start`.
   void set_snapshot_source(snapshot_source source) {
     source_ = std::move(source);
   }
 
-  /// Call it first, with the state on disk. A sole voter leads at once, in a
-  /// new term: a standby may have entries of the old one that are lost here.
+  /// Call this first, with the state read from disk. A sole voter becomes
+  /// leader immediately, in a new term, because a standby may have entries from
+  /// the old term that this server has lost.
   output start(const shard_log& found, mono_ms now);
 
-  /// Leader only: appends an entry, and gives it its index and term. Refuses
-  /// and appends nothing if this server does not lead, is handing over, or has
-  /// `limits::raft_uncommitted_max` uncommitted entries (G6). A `change` is
-  /// also refused during another change, before an entry of this term is
-  /// committed (G7: submit a barrier), and if it changes more than one member
-  /// or a voter cannot follow yet (G5).
+  /// Appends an entry and assigns its index and term. The entry is rejected if
+  /// this server is not the leader, is transferring leadership, or has
+  /// `limits::raft_uncommitted_max` uncommitted entries (G6).
+  ///
+  /// A `change` is also rejected during another change, before an entry of this
+  /// term is committed (G7: submit a barrier first), or if it changes more than
+  /// one member or a voter has not caught up (G5).
   output submit(entry_kind kind, shared_bytes payload, mono_ms now);
 
-  /// The log is on disk up to `index`, whose entry has the term `term`. Reports
-  /// about truncated entries are ignored. Do not pass on the report of a write
-  /// that began before the newest `truncate_from`.
+  /// Reports that the log is on disk up to the entry with `index` and `term`.
+  /// Reports about truncated entries are ignored. Do not report a write that
+  /// began before the latest `truncate_from`.
   output persisted(log_index index, log_term term, mono_ms now);
 
-  /// Takes the bytes of another replica's message. Ignores malformed ones.
+  /// Handles an encoded message from another replica. Ignores malformed input.
   output receive(replica_id from, std::string_view bytes, mono_ms now);
 
   /// Call it when `now` has reached `next_timeout()`.
   output timeout(mono_ms now);
 
-  /// The connection to the leader has closed. A follower then acts as if the
-  /// leader had been silent for long, and stands for election after
-  /// `limits::raft_early_election`. A false alarm costs only a pre-vote, which
-  /// the others refuse. Ask for `next_timeout` afterwards.
+  /// Call this when the connection to the leader closes. A follower then starts
+  /// an election after `limits::raft_early_election`, instead of the full
+  /// election timeout. A false alarm costs only a rejected pre-vote. Read
+  /// `next_timeout` again afterwards.
   void suspect_leader(mono_ms now);
 
   /// Call it when a committed `change` entry was applied.
   output configuration_applied(log_index index, std::string_view configuration,
                                mono_ms now);
 
-  /// The tables on disk contain everything up to `meta.index`. The engine keeps
-  /// `trailing` entries before that. Persist `meta` before this call. Delete
-  /// entries up to `meta.index - trailing` only after it. Ignored if a newer
-  /// snapshot exists or is being installed.
+  /// Reports that the tables on disk contain everything up to `meta.index`.
+  /// C-Raft keeps `trailing` entries before that index. Persist `meta` before
+  /// this call, and delete entries up to `meta.index - trailing` only after it.
+  /// Ignored if a newer snapshot exists or is being installed.
   output snapshot_taken(const snapshot_meta& meta, std::uint64_t trailing,
                         mono_ms now);
 
-  /// Forgets the entries up to `through`, which must be below the index of the
-  /// last snapshot. Delete them only after this call. Not during an install.
+  /// Compacts the log up to `through`, which must be below the last snapshot's
+  /// index. Delete the entries from disk only after this call. Do not call this
+  /// while a snapshot is being installed.
   output cut_log(log_index through, mono_ms now);
 
   /// Call it when the snapshot of `output::install` is on disk.
   output snapshot_installed(const snapshot_meta& meta, mono_ms now);
 
-  /// Leader only: hands leadership to a voter (0: the best one) without waiting
-  /// for an election timeout. `refused` if that is impossible now. If it fails
-  /// later, this server continues to lead after at most one election timeout.
+  /// Leader only: transfers leadership to the voter `to` (0 lets C-Raft choose)
+  /// without waiting for an election timeout. Sets `refused` if that is not
+  /// possible now. If the transfer fails later, this server resumes as leader
+  /// within one election timeout.
   output transfer(replica_id to, mono_ms now);
 
   /// When to call `timeout`: at least `limits::raft_timer_min` after the last
   /// call. Every call may change it.
   [[nodiscard]] mono_ms next_timeout() const noexcept;
-  /// A standby is never a candidate for others, even without a leader.
+  /// A standby (non-voter) is reported as a follower, never as a candidate.
   [[nodiscard]] role current_role() const noexcept;
   [[nodiscard]] log_term current_term() const noexcept {
     return engine_.state().term;
   }
-  /// 0: unknown.
+  /// Returns 0 if the leader is unknown.
   [[nodiscard]] replica_id leader() const noexcept { return engine_.leader(); }
   [[nodiscard]] log_index first_index() const noexcept {
     return trail_.first();
@@ -161,7 +166,7 @@ public:
   [[nodiscard]] bool has(log_index index, log_term term) const noexcept {
     return index <= trail_.snapshot() || trail_.term_at(index) == term;
   }
-  /// 0 if the entry is neither in the log nor the last snapshot's.
+  /// Returns 0 unless the entry is in the log or is the snapshot's last entry.
   [[nodiscard]] log_term term_at(log_index index) const noexcept {
     return trail_.term_at(index);
   }
@@ -175,19 +180,19 @@ public:
   [[nodiscard]] const std::vector<member>& members() const noexcept {
     return configurations_.newest().members;
   }
-  /// Leader only: the last entry certainly on a replica's disk; 0: unknown.
+  /// Leader only: the last index known to be on a replica's disk, or 0.
   [[nodiscard]] log_index match_index(replica_id of) const noexcept {
     return engine_.match(of);
   }
 
 private:
-  /// Carries out what a step asks for. `offered` are the entries that the
-  /// caller gave to the step: the engine accepted the last `count` of them.
+  /// Translates a C-Raft update into `out`. `offered` holds the entries passed
+  /// to the step, of which C-Raft accepted the last `update.count`.
   void absorb(const engine_update& update, std::span<log_entry> offered,
               output& out);
   void absorb_entries(const engine_update& update, std::span<log_entry> offered,
                       output& out);
-  /// Every call ends with this: it reports state, commit index and role.
+  /// Ends every step by adding the hard state, commit index and role to `out`.
   output finish(output out);
   /// Whether this server is a voter in the newest configuration in its log.
   [[nodiscard]] bool votes() const;
@@ -195,10 +200,10 @@ private:
   [[nodiscard]] bool sole_voter() const;
   void begin_own_term();
   [[nodiscard]] log_index on_majority() const;
-  /// Sets the time. The engine needs a clock that never goes back.
+  /// Advances C-Raft's clock, which must never go backwards.
   mono_ms at(mono_ms now) { return now_ = std::max(now_, now + skipped_); }
 
-  // what only a leader does
+  // leader only
   [[nodiscard]] bool may_submit(const log_entry& entry) const;
   [[nodiscard]] bool may_submit_change(const log_entry& entry) const;
 
@@ -224,15 +229,16 @@ private:
   term_index trail_;
   configuration_history configurations_;
   hard_state state_;       // as last reported to the caller
-  log_index durable_;      // own log, as last reported by the caller
+  log_index durable_;      // last index on disk, as reported by the caller
   log_index commit_;       // as last reported to the caller
-  log_index applied_;      // known as applied: at the start, or by an install
+  log_index applied_;      // applied index at startup or at the last install
   snapshot_meta snapshot_; // the last one taken or installed
   bool installing_ = false;
-  bool stands_aside_ = false; // until the timer fires again (G16)
-  mono_ms now_ = 0;           // the engine's clock
-  mono_ms skipped_ = 0;       // how far that is ahead of the caller's
-  mono_ms not_before_ = 0;    // no timeout; on the caller's clock
+  /// Yields to a rival candidate until the next timeout (G16).
+  bool stands_aside_ = false;
+  mono_ms now_ = 0;        // the engine's clock
+  mono_ms skipped_ = 0;    // how far `now_` is ahead of the caller's clock
+  mono_ms not_before_ = 0; // earliest next timeout, on the caller's clock
 };
 
 } // namespace caucus::replication

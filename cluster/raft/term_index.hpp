@@ -1,6 +1,6 @@
-// Remembers the term of each entry in the log. The engine knows the terms too
-// but does not show them, and the guards need them. If the two records ever
-// differ, one of them has a bug.
+// Tracks the term of each Raft log entry. The workarounds in guards.hpp need
+// the terms, and C-Raft does not expose its own copy. Any difference between
+// the two copies is a bug.
 #pragma once
 
 #include "cluster/raft/invariant.hpp"
@@ -15,7 +15,8 @@ namespace caucus::replication {
 /// so a long log costs only a few bytes. Aborts on corrupt state (G9).
 class term_index {
 public:
-  /// Forgets everything. The log now starts after a snapshot (0, 0: none).
+  /// Resets the index to an empty log after the given snapshot. Pass 0, 0 if
+  /// there is no snapshot.
   void restart(log_index snapshot, log_term snapshot_term) {
     require((snapshot.value() == 0) == (snapshot_term.value() == 0),
             "a snapshot must have both an index and a term");
@@ -69,7 +70,7 @@ public:
     return first();
   }
 
-  /// 0 if `index` is neither in the log nor the snapshot's.
+  /// Returns 0 unless the entry is in the log or is the snapshot's last entry.
   [[nodiscard]] log_term term_at(log_index index) const noexcept {
     auto at = index.value();
     if (at > offset_ && at <= last_)

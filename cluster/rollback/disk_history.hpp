@@ -1,4 +1,4 @@
-// What nodes tell each other about their disks, to detect a rollback.
+// The disk write histories that nodes exchange to detect a disk rollback.
 #pragma once
 
 #include "model/ids.hpp"
@@ -9,31 +9,32 @@
 
 namespace caucus::cluster {
 
-/// One process that has written to a data folder.
+/// One run of the server process on a data directory.
 struct disk_run {
   static constexpr version_number added_in = 4;
 
   std::uint64_t id = 0;    // random
-  std::uint64_t begin = 0; // the store's last sequence number before its start
+  std::uint64_t begin = 0; // RocksDB's last sequence number before this run
 
   bool operator==(const disk_run&) const = default;
 };
 
-/// Identifies the synced writes of one data folder, as index and term identify
-/// the entries of a Raft log. A folder that was rolled back uses the same
-/// sequence numbers again, but in another run.
+/// Identifies the synced writes of one data directory, much as index and term
+/// identify Raft log entries. After a rollback, the directory reuses the same
+/// sequence numbers, but under a different run id.
 struct disk_history {
   static constexpr version_number added_in = 4;
 
   node_id node{};
-  std::uint64_t folder = 0;     // its random id: node numbers are reused
-  std::uint64_t synced = 0;     // the store's sequence number at a log sync
+  /// The data directory's random id, needed because node ids are reused.
+  std::uint64_t folder = 0;
+  std::uint64_t synced = 0;     // RocksDB's sequence number at a WAL sync
   std::vector<disk_run> runs{}; // oldest first
 
   bool operator==(const disk_history&) const = default;
 };
 
-/// Why a node must never link to another one again.
+/// Why a node is quarantined, which permanently bars it from cluster links.
 enum class quarantine_cause : std::uint8_t {
   none = 0,
   rolled_back = 1,  // its disk has lost writes that it had acknowledged
@@ -41,7 +42,8 @@ enum class quarantine_cause : std::uint8_t {
   last = contradicted,
 };
 
-/// What one node knows. It stores this, and sends it in each link's handshake.
+/// The disk histories known to one node. The node persists the report and sends
+/// it in every cluster link handshake.
 struct disk_report {
   static constexpr version_number added_in = 4;
 

@@ -1,5 +1,6 @@
-// A single node has no peer that remembers how far it has synced. Its clients
-// do that instead, with a stamp in their cursors.
+// Rollback detection for a single node, which has no peer to record how far it
+// has synced. Instead, the node embeds that position (a "stamp") in the cursors
+// that it returns to clients.
 #pragma once
 
 #include "cluster/rollback/rollback_detector.hpp"
@@ -10,13 +11,14 @@
 
 namespace caucus::cluster {
 
-/// Identifies everything that this node has synced so far, in base64url of a
-/// fixed length. Empty: the detector has not started.
+/// Encodes this node's synced write position as fixed-length base64url. Returns
+/// an empty string if the detector has not started.
 [[nodiscard]] std::string make_stamp(const rollback_detector& detector);
 
-/// errc::cursor_expired: this data folder has lost writes that `stamp` covers.
-/// errc::bad_request: it is malformed. Accepts what it cannot verify: an empty
-/// stamp, another folder's, and one that is older than all remembered runs.
+/// Returns errc::cursor_expired if this data directory has lost writes that
+/// `stamp` covers, and errc::bad_request if the stamp is malformed. Stamps that
+/// cannot be verified are accepted: those that are empty, come from another
+/// data directory, or predate all recorded runs.
 [[nodiscard]] errc check_stamp(const rollback_detector& detector,
                                std::string_view stamp);
 

@@ -1,4 +1,4 @@
-// Detects data folders that have gone back in time.
+// Detects data directories that were rolled back to an older state.
 #include "cluster/rollback/rollback_detector.hpp"
 
 #include "cluster/node_label.hpp"
@@ -19,7 +19,8 @@ constexpr const char* advice_after_lost_commits
     "with the directory whose messages you want to keep "
     "(docs/guides/recover.md)";
 
-/// The run that has written `sequence`. 0: it is too old to be known.
+/// Returns the id of the run that wrote `sequence`, or 0 if it predates all
+/// recorded runs.
 std::uint64_t find_writing_run(const disk_history& history,
                                std::uint64_t sequence) {
   std::uint64_t id = 0;
@@ -43,13 +44,15 @@ bool are_forked(const disk_history& first, const disk_history& second) {
   return one != 0 && other != 0 && one != other;
 }
 
-/// A run's first synced write is its own report.
+/// The result is at least `begin + 1`, because every run starts by syncing its
+/// `disk_report`.
 std::uint64_t last_synced(const rollback_detector& detector,
                           const disk_history& own) {
   return std::max(own.runs.back().begin + 1, detector.synced());
 }
 
-/// Half of a random id is enough for a stamp, and keeps cursors short.
+/// Truncates a random id to 32 bits, which suffices to detect a rollback and
+/// keeps client cursors short.
 std::uint32_t shorten_for_stamp(std::uint64_t id) {
   return static_cast<std::uint32_t>(id);
 }
@@ -143,8 +146,9 @@ disk_report rollback_detector::make_report() const {
   return current;
 }
 
-/// Only a node itself can tell that a history is ahead of its disk. To others,
-/// a shorter history may just be a late message.
+/// Whether this node has lost writes that a peer recorded in `seen`. Only the
+/// node itself can detect this: to a peer, a shorter history may just be a
+/// delayed message.
 bool rollback_detector::has_lost(const disk_history& seen) const {
   if (!has_started() || !is_same_folder(own_, seen))
     return false;
@@ -171,8 +175,8 @@ rollback_detector::check_peer(const disk_report& peer) {
   const auto forked = find_fork(make_report(), peer);
   if (forked == peer.own.node)
     return describe_quarantine(*forked, quarantine_cause::rolled_back);
-  // Each of the two may have formed a quorum with the node that was rolled
-  // back. Raft would overwrite the commits of one of them.
+  // This node and the peer may each have formed a quorum with the rolled-back
+  // node. If they connected, Raft would overwrite one side's commits.
   if (forked)
     return node_problem{
       node_label(std::min(own_.node, peer.own.node)) + " and "

@@ -1,5 +1,5 @@
-// Detects data folders that have gone back in time, as after the restore of a
-// VM snapshot (docs/internals/failure_model.md#a-disk-is-rolled-back).
+// Detects data directories that were rolled back, for example by restoring a VM
+// snapshot (docs/internals/failure_model.md#a-disk-is-rolled-back).
 #pragma once
 
 #include "cluster/health/node_problem.hpp"
@@ -12,44 +12,48 @@
 
 namespace caucus::cluster {
 
-/// A node of which the two reports know different histories: one from before
-/// its rollback, and one from after it. Empty: the reports are consistent.
+/// Returns a node for which the two reports hold diverging histories, from
+/// before and after a rollback. Returns nullopt if the reports are consistent.
 [[nodiscard]] std::optional<node_id> find_fork(const disk_report& first,
                                                const disk_report& second);
 
-/// What the node `node` itself and its peers report. `cause` is not `none`.
+/// The status message about a quarantined node, as reported by the node and by
+/// its peers. `cause` must not be `none`.
 [[nodiscard]] node_problem describe_quarantine(node_id node,
                                                quarantine_cause cause);
 
-/// Remembers how far each node has synced its disk, and decides whether two
-/// nodes may link. It uses no clock, and accepts late or repeated messages.
-/// Thread safe.
+/// Tracks how far each node has synced its disk, and decides whether two nodes
+/// may open a cluster link. It uses no clock, and tolerates late or duplicate
+/// messages. Thread safe.
 class rollback_detector {
 public:
-  /// Call it once, before other threads use the detector. Store `report()` with
-  /// a sync before any link exists. `read_synced` returns the sequence number
-  /// of this run's last log sync, or 0, and must not block.
+  /// Call this once, before other threads use the detector. Persist and sync
+  /// `report()` before opening any cluster link. `read_synced` returns the
+  /// sequence number of this run's last WAL sync, or 0, and must not block.
   void start(disk_report stored, disk_run run,
              std::function<std::uint64_t()> read_synced);
 
   [[nodiscard]] bool has_started() const { return read_synced_ != nullptr; }
 
-  /// Covers every vote and entry that this run has acknowledged so far.
+  /// The last synced sequence number. It covers every vote and Raft log entry
+  /// that this run has acknowledged.
   [[nodiscard]] std::uint64_t synced() const {
     return has_started() ? read_synced_() : 0;
   }
 
   [[nodiscard]] disk_report report() const;
 
-  /// Takes a peer's handshake. Returns why the two must not link, if so.
-  /// Quarantines this node if the peer knows writes that it has lost.
+  /// Checks the report in a peer's handshake, and returns a problem if the link
+  /// must be rejected. Quarantines this node if the peer has a record of writes
+  /// that this node has lost.
   [[nodiscard]] std::optional<node_problem> check_peer(const disk_report& peer);
 
-  /// Takes a linked peer's own history, before the messages that it covers.
-  /// False: the peer was rolled back, so drop them and close the link.
+  /// Records a connected peer's history. Call this before processing the
+  /// messages that the history covers. Returns false if the peer was rolled
+  /// back; the caller must then drop those messages and close the link.
   [[nodiscard]] bool record(const disk_history& peer);
 
-  /// Permanent. Only the first cause is kept.
+  /// Quarantines this node permanently. Only the first cause is kept.
   void enter_quarantine(quarantine_cause cause);
   [[nodiscard]] quarantine_cause quarantine() const { return quarantine_; }
   [[nodiscard]] bool is_quarantined() const {
@@ -63,10 +67,10 @@ private:
   disk_history& find_or_add(const disk_history& other);
 
   std::function<std::uint64_t()> read_synced_;
-  disk_history own_; // as at the start
+  disk_history own_; // this node's history at startup
   std::atomic<quarantine_cause> quarantine_{quarantine_cause::none};
   mutable std::mutex mutex_;
-  std::vector<disk_history> others_; // at most one for each node number
+  std::vector<disk_history> others_; // at most one per node id
 };
 
 } // namespace caucus::cluster
