@@ -10,16 +10,16 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGE = ROOT / "docs/reference/storage_format.md"
-HEAD = "| table | key after the head | row | when an owner goes | notes |\n|---|---|---|---|---|\n"
+HEAD = "| Table | Key suffix | Row | Cleanup | Notes |\n|---|---|---|---|---|\n"
 
 
 def describe_rule(owner, rule):
     rule = re.sub(r"\.since\([\w:]+\)", "", rule)
     rule = re.sub(r"with\(data_table::(\w+)\)", r"with `\1`", rule)
-    rule = re.sub(r"^by_(handler|command)", "by apply", rule).replace("by_sweep", "by the sweep")
-    rule = re.sub(r'\.except\("(.*)"\)', r" (stays: \1)", rule)
+    rule = re.sub(r"^by_(handler|command)", "by the state machine", rule).replace("by_sweep", "by the sweep")
+    rule = re.sub(r'\.except\("(.*)"\)', r" (kept: \1)", rule)
     rule = re.sub(r'\("(.*)"\)', r" (\1)", rule)
-    return f"*{owner.replace('_', ' ')}:* {rule}"
+    return f"*{owner.replace('_', ' ').replace('person', 'user')}:* {rule}"
 
 
 def describe_tables(notes):

@@ -114,7 +114,7 @@ export function operationsPage(contract) {
 
 // -- permissions.md -----------------------------------------------------------------
 
-const SENDERS = { member: "everybody", admin: "admins, services", service: "services" };
+const SENDERS = { member: "all users", admin: "admins, services", service: "services" };
 const PRIVILEGED = {
   operators: "operators",
   admin_keys: "operators, admin API keys",
@@ -123,7 +123,15 @@ const PRIVILEGED = {
 const WORDS = {
   nothing: "",
   never: "",
-  admin_unless_open: "admin, unless open",
+  session: "connection",
+  own_user: "caller's shard",
+  named_user: "target user's shard",
+  open_group: "none if public",
+  admin_unless_open: "admin, or member if public",
+  signals: "minor update",
+  stores: "writes",
+  takes_away: "removes",
+  not_even_marks: "none (also waits for receipts)",
   always: "logged",
   unless_service: "counted",
 };
@@ -148,19 +156,19 @@ export function rightsPage({ declarations, commands }, page) {
       .join(", "),
   ]);
   return page
-    .replace(/^\| sender \|.*(\n\|.*)*/m, table(["sender", "[operations](operations.md)"], requests))
+    .replace(/^\| Callers \|.*(\n\|.*)*/m, table(["Callers", "[Operations](operations.md)"], requests))
     .replace(
-      /^\| command \|.*(\n\|.*)*/m,
+      /^\| Command \|.*(\n\|.*)*/m,
       table(
         [
-          "command",
-          "runs at",
-          "who may send it",
-          "required role",
-          "effect",
-          "paged",
-          "runs concurrently with",
-          "audit of service calls",
+          "Command",
+          "Handled by",
+          "Callers",
+          "Conversation role",
+          "Effect",
+          "Paginated",
+          "Runs concurrently with",
+          "Service calls",
         ],
         rows,
       ),

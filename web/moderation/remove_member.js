@@ -9,7 +9,7 @@ export function actingRole({ role }, client) {
 }
 
 /** Whether the user may mute or remove somebody with this role. The rules are
- * in docs/reference/protocol/messages.md. */
+ * in docs/reference/operations.md. */
 export function outranks(group, client, role = "member") {
   const mine = actingRole(group, client);
   return !group.mutedUntil && (mine === "owner" || (mine === "admin" && role === "member"));

@@ -144,7 +144,7 @@ prepare.count = 0;
 
 /// Runs the command, and returns everything that the client receives for it.
 async function run({ op, fields, sender }, scene, at = node) {
-  if (op !== "hello") return (sender === "everybody" ? whale : shop).ask(op, fields(scene));
+  if (op !== "hello") return (sender === "all users" ? whale : shop).ask(op, fields(scene));
   const client = await Client.open(at, { user: "whale", ...fields(scene) });
   await client.close();
   return client.session;

@@ -52,10 +52,10 @@ const mayStore = ["conv.create", "conv.draft", "conv.join", "msg.report"];
 
 const ways = [
   ...commands
-    .filter(({ sender }) => sender === "everybody")
+    .filter(({ sender }) => sender === "all users")
     .map(command => ({
       ...command,
-      mustFail: command.site === "conversation" && command.effect === "stores" && !mayStore.includes(command.op),
+      mustFail: command.site === "conversation" && command.effect === "writes" && !mayStore.includes(command.op),
       take: scene => scene.client.ask(command.op, command.fields(scene)),
     })),
   { name: "their hook", take: async ({ hook }) => hook && (await post(hook)).text() },
@@ -121,7 +121,7 @@ async function tryWays(steps, list) {
 
 /// Whether an attempt needs its own test data. For example, revoking a shared link would make a
 /// later attempt fail for the wrong reason.
-const needsOwnScene = ({ effect, needsStream, needsFile }) => effect === "takes away" || needsStream || needsFile;
+const needsOwnScene = ({ effect, needsStream, needsFile }) => effect === "removes" || needsStream || needsFile;
 
 describe("no entry point bypasses a moderation action", { concurrency: 2 }, () => {
   for (const [name, steps] of Object.entries(sanctions))

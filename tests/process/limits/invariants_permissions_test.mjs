@@ -12,7 +12,7 @@ import { until } from "../lib/wait.mjs";
 const rights = [...readText("docs/reference/permissions.md").matchAll(/^\| \*\*(\w+)\*\* \| (.*) \| (.*) \|$/gm)].map(
   ([, name, scope, uses]) => ({
     name,
-    isPersonal: scope === "a user",
+    isPersonal: scope === "user",
     ops: [...new Set(uses.match(/(?<=`)\w+\.\w+/g))],
   }),
 );

@@ -30,7 +30,7 @@ function loginOf(user, secondsAgo = 0) {
 }
 
 const remove = ({ op, fields, sender }, user) =>
-  shop.ask(op, { ...fields({ user }), as: sender === "everybody" ? user : undefined });
+  shop.ask(op, { ...fields({ user }), as: sender === "all users" ? user : undefined });
 
 for (const command of removals)
   test(`invariants 1, 2, 4 and 5: ${command.op} is charged, ordered and idempotent`, async () => {
@@ -57,7 +57,7 @@ test("invariants 3 and 7: members can delete only their own account, and privile
         const [who, user] = [await newUser(role), await newUser()];
         const client = isOwnSession ? await Client.open(node, loginOf(who)) : shop;
         const { error } = await outcome(client.ask(op, { ...fields({ user }), as: isOwnSession ? undefined : who }));
-        const isPrivilege = sender !== "everybody";
+        const isPrivilege = sender !== "all users";
         assert.equal(error, isPrivilege && role === "member" ? "forbidden" : undefined);
         if (!isOwnSession || (isPrivilege && !error))
           // with `as`, a denial is audited too

@@ -102,23 +102,23 @@ const senders = [
 ];
 
 const roleAllows = ({ sender }, who) =>
-  sender === "everybody" || who === "shop" || (who === "root" && sender === "admins, services");
+  sender === "all users" || who === "shop" || (who === "root" && sender === "admins, services");
 
 /// Returns the error code that the permissions table requires, or undefined if the command is allowed.
 function refusal(command, { as, who }, open) {
-  if (as && command.site === "session") return "bad_request";
+  if (as && command.site === "connection") return "bad_request";
   if (command.op === "hello") return "already_hello";
   if (!roleAllows(command, who)) return "forbidden";
   if (command.op === "invite.revoke" && ["stranger", "member", "author"].includes(who)) return "forbidden";
   if (command.rank === "") return undefined;
   const isOwner = ["owner", "root", "shop"].includes(who);
   const isAdmin = isOwner || who === "admin";
-  if (who === "stranger") return command.rank === "open group" && open ? undefined : "conv_not_found";
+  if (who === "stranger") return command.rank === "none if public" && open ? undefined : "conv_not_found";
   const may = {
     member: true,
     author: who === "author",
-    "open group": open || isAdmin,
-    "admin, unless open": open || isAdmin,
+    "none if public": open || isAdmin,
+    "admin, or member if public": open || isAdmin,
     "author or admin": who === "author" || isAdmin,
     admin: isAdmin,
     owner: isOwner,
@@ -128,12 +128,12 @@ function refusal(command, { as, who }, open) {
 
 /// How many lines the command must leave in the audit log.
 function linesFor(command, { by, as, who }, open) {
-  if (as ? command.site === "session" : !roleAllows(command, who)) return 0;
+  if (as ? command.site === "connection" : !roleAllows(command, who)) return 0;
   if (command.op === "report.count") return 0; // reads no user's data
   const isAboutOthersLinks = ["invite.list", "invite.revoke"].includes(command.op);
   const needsRole = isAboutOthersLinks || (command.rank !== "" && !(command.op === "conv.join" && open));
-  if (by !== "shop") return who === "root" && (needsRole || command.sender !== "everybody") ? 1 : 0;
-  const isOwn = !as && !isAboutOthersLinks && ["own user", "session"].includes(command.site);
+  if (by !== "shop") return who === "root" && (needsRole || command.sender !== "all users") ? 1 : 0;
+  const isOwn = !as && !isAboutOthersLinks && ["caller's shard", "connection"].includes(command.site);
   const actsForUser = as && command.effect !== "reads" && !["msg.append", "typing"].includes(command.op);
   return (actsForUser || (command.audit === "logged" && !isOwn) ? 1 : 0) + (who === "root" && needsRole ? 1 : 0);
 }
@@ -159,7 +159,7 @@ async function audited(act) {
 
 for (const command of commands)
   test(`invariants 3 and 7: ${command.name} follows the permissions table, and privileged use is audited`, async () => {
-    for (const open of command.rank.includes("open") ? [false, true] : [false]) {
+    for (const open of command.rank.includes("public") ? [false, true] : [false]) {
       const scenes = await parallel(senders, 8, async sender =>
         withFile(await withLink(await newScene({ open, stream: command.needsStream }), [command]), [command], sender),
       );
@@ -273,8 +273,8 @@ const comparable = (value, { conv = "CONV", user }) =>
 /// Runs the commands on fresh test data, in one frame or sequentially. Returns the responses, the
 /// number of distinct `id`s in them, and the stored state afterwards.
 async function play(list, { together }) {
-  const isAboutUser = list[0].site.endsWith("user") || list[0].op === "conv.create";
-  const by = isAboutUser || list.some(({ sender }) => sender !== "everybody") ? "shop" : "owner";
+  const isAboutUser = list[0].site.endsWith("'s shard") || list[0].op === "conv.create";
+  const by = isAboutUser || list.some(({ sender }) => sender !== "all users") ? "shop" : "owner";
   const stream = list.some(({ needsStream }) => needsStream);
   const needsGroup = !isAboutUser || list.some(({ needsLink }) => needsLink);
   const plain = {
@@ -295,7 +295,7 @@ async function play(list, { together }) {
   const steps = list.map(({ op, fields, sender }) => ({
     op,
     ...fields(scene),
-    as: isAboutUser && sender === "everybody" ? user : undefined,
+    as: isAboutUser && sender === "all users" ? user : undefined,
   }));
   const answers = [];
   for (const frame of together ? [steps] : steps.map(step => [step]))
@@ -332,7 +332,7 @@ const forgetEvents = () =>
 
 const subjects = [
   commands.filter(({ site, op }) => site === "conversation" && op !== "conv.create"),
-  commands.filter(({ site }) => site.endsWith("user")),
+  commands.filter(({ site }) => site.endsWith("'s shard")),
 ];
 
 for (const group of subjects)
@@ -422,7 +422,7 @@ test("invariant 5: sending a command twice stores the same as sending it once", 
 // -- invariant 6 --------------------------------------------------------------
 
 test("invariant 6: whatever takes access or data away works on a full disk", async () => {
-  const sender = ({ sender }) => (sender === "everybody" ? clients.owner : shop);
+  const sender = ({ sender }) => (sender === "all users" ? clients.owner : shop);
   const scenes = await parallel(commands, 4, async command => {
     const scene = await withLink(
       await newScene({ open: true, author: "owner", stream: command.needsStream }),
@@ -454,11 +454,11 @@ test("invariant 6: whatever takes access or data away works on a full disk", asy
   for (const [i, command] of commands.entries()) {
     const { op, name, effect, fields, takesAway } = command;
     const ask = make => outcome(sender(command).ask(op, make(scenes[i])));
-    if (effect === "takes away" || takesAway) {
+    if (effect === "removes" || takesAway) {
       const { error, changed } = await ask(takesAway ?? fields);
       assert(error === undefined && changed !== false, `${name}: ${error}`);
-    } else if (effect !== "signals") {
-      assert.equal((await ask(fields)).error, effect === "stores" ? "unavailable" : undefined, name);
+    } else if (effect !== "minor update") {
+      assert.equal((await ask(fields)).error, effect === "writes" ? "unavailable" : undefined, name);
     }
     if (op === "conv.remove" || op === "conv.delete")
       // The outbox must also work on a full disk.
