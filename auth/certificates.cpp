@@ -1,4 +1,4 @@
-// Reads when X.509 certificates expire.
+// Reads the expiry time of X.509 certificates.
 #include "auth/certificates.hpp"
 
 #include "support/freed_by.hpp"
@@ -25,7 +25,7 @@ std::optional<unix_ms> find_earliest_expiry(std::string_view pem) {
     const auto expiry = static_cast<unix_ms>(::timegm(&when)) * 1000;
     earliest = std::min(earliest.value_or(expiry), expiry);
   }
-  ERR_clear_error(); // OpenSSL reports the end of the text as an error
+  ERR_clear_error(); // OpenSSL reports the end of the input as an error
   return earliest;
 }
 

@@ -1,4 +1,4 @@
-// Reads when X.509 certificates expire.
+// Reads the expiry time of X.509 certificates.
 #pragma once
 
 #include "model/time.hpp"
@@ -8,8 +8,8 @@
 
 namespace caucus::auth {
 
-/// The earliest expiry of all certificates in a PEM text, such as a chain.
-/// Empty if the text has no certificate that can be read.
+/// Returns the earliest expiry time of the certificates in `pem`, which may be
+/// a chain. Empty if `pem` contains no readable certificate.
 [[nodiscard]] std::optional<unix_ms> find_earliest_expiry(std::string_view pem);
 
 } // namespace caucus::auth

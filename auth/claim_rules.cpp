@@ -1,4 +1,4 @@
-// Decides by a provider's claims who may log in.
+// Login restrictions based on an identity provider's claims.
 #include "auth/claim_rules.hpp"
 
 #include "support/text.hpp"
@@ -53,7 +53,7 @@ std::string read_option_fields(std::string_view text, option_fields fields,
       return name + "= must be true or false";
   }
   rules.domains = ascii_lowercase(rules.domains);
-  // Half a rule would admit everybody.
+  // Without `domain=` or `group=`, the rule would silently admit every user.
   const claim_rules defaults;
   if (rules.domains.empty() && rules.domain_claim != defaults.domain_claim)
     return "domain_claim= requires domain=";

@@ -1,5 +1,5 @@
-// Decides by a provider's claims who may log in. `--oidc` and `--jwt-issuer`
-// have the same rules.
+// Login restrictions based on an identity provider's claims, shared by `--oidc`
+// and `--jwt-issuer`.
 #pragma once
 
 #include "auth/claim_set.hpp"
@@ -11,36 +11,37 @@
 
 namespace caucus::auth {
 
-/// The fields of an option, and where their values go.
+/// Maps each NAME in a `NAME=VALUE,...` option to the variable that it sets.
 using option_fields
   = std::map<std::string_view, std::variant<std::string*, bool*>>;
 
 struct claim_rules {
-  /// Addresses count without `email_verified`, which some providers never send.
+  /// Accept email addresses without the `email_verified` claim, which some
+  /// identity providers never send.
   bool trusts_email = false;
-  std::string domains{}; // separated by blanks. Empty: any
+  std::string domains{}; // allowed domains, space-separated; empty: any
   std::string domain_claim = "email";
-  std::string group{}; // empty: any
+  std::string group{}; // required group; empty: no requirement
   std::string group_claim = "groups";
 };
 
-/// Reads `NAME=VALUE,...` into `fields` and `rules`. Returns one line if it
-/// fails.
+/// Parses `NAME=VALUE,...` into `fields` and `rules`. Returns an error message,
+/// or an empty string on success.
 [[nodiscard]] std::string read_option_fields(std::string_view text,
                                              option_fields fields,
                                              claim_rules& rules);
 
-// These reasons go into the log, so they never quote the value of a claim. An
-// empty reason means that the claims pass.
+// The functions below return a rejection reason, or an empty string if the
+// claims are accepted. Reasons are logged, so they never quote a claim's value.
 
 [[nodiscard]] std::string describe_missing_claim(const std::string& name);
 
-/// Why the address in the claim `name` may be somebody else's.
+/// Rejects the email address in the claim `name` if it is unverified.
 [[nodiscard]] std::string refusal_of_address(const claim_rules& rules,
                                              const claim_set& claims,
                                              const std::string& name);
 
-/// Why this person lacks the domain or the group.
+/// Rejects a user who is not in an allowed domain or in the required group.
 [[nodiscard]] std::string refusal_of_claims(const claim_rules& rules,
                                             const claim_set& claims);
 

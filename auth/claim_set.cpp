@@ -12,7 +12,7 @@ namespace caucus::auth {
 
 namespace {
 
-/// Null if it is absent.
+/// Returns JSON null if the field is absent.
 const nlohmann::json& find_field(const nlohmann::json& object,
                                  std::string_view name) {
   static const nlohmann::json absent;
@@ -29,7 +29,8 @@ struct claim_set::content {
 };
 
 claim_set::claim_set(std::string_view text) {
-  // Copying is recursive, so a deep value could overflow the stack.
+  // Limit the nesting depth: copying JSON is recursive, so a deeply nested
+  // value could overflow the stack.
   const auto is_shallow
     = [](int depth, auto, auto&) { return depth <= limits::oidc_depth_max; };
   auto parsed = std::make_shared<content>();
@@ -61,7 +62,7 @@ bool claim_set::has_value(std::string_view name,
 void claim_set::complete_from(const claim_set& more) {
   auto own = content_->fields;
   auto merged = std::make_shared<content>(*more.content_);
-  // `email_verified` is only about the address that it came with.
+  // `email_verified` applies only to the email address in the same claim set.
   if (const auto email = text("email"); email != more.text("email"))
     (email.empty() ? own : merged->fields).erase("email_verified");
   for (const auto& claim : own.items())

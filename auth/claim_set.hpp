@@ -7,18 +7,18 @@
 
 namespace caucus::auth {
 
-/// The name `realm_access.roles` looks into an object, unless a field has this
-/// whole name. Copies are cheap.
+/// Cheap to copy. A dotted name such as `realm_access.roles` refers to a nested
+/// field, unless a top-level field has exactly that name.
 class claim_set {
 public:
   claim_set() : claim_set("{}") {}
-  /// Empty unless `text` is a JSON object.
+  /// The set is empty if `text` is not a JSON object.
   explicit claim_set(std::string_view text);
 
   [[nodiscard]] bool has(std::string_view name) const;
-  /// Empty if the field is absent, or no text.
+  /// Returns an empty string if the field is absent or is not a string.
   [[nodiscard]] std::string text(std::string_view name) const;
-  /// Whether the field is `wanted`, or is a list that has it.
+  /// Whether the field equals `wanted`, or is an array that contains `wanted`.
   [[nodiscard]] bool has_value(std::string_view name,
                                const std::string& wanted) const;
 

@@ -14,22 +14,24 @@ namespace caucus::auth {
 
 namespace {
 
-/// No plain cursor begins with "A": its first byte is a length above 64.
+/// No unencrypted cursor begins with "A" in base64url, because its first byte
+/// is a length above 64.
 constexpr std::string_view encrypted_cursor_prefix = "A";
 constexpr std::size_t cursor_checksum_bytes = 4;
 constexpr std::size_t cursor_nonce_bytes
   = crypto_aead_xchacha20poly1305_ietf_NPUBBYTES;
 constexpr std::size_t cursor_tag_bytes
   = crypto_aead_xchacha20poly1305_ietf_ABYTES;
-/// Positions are varints, so their size needs hiding too. One block keeps the
-/// text below 400 characters.
+/// Cursors are padded to this block size, because the length of the varints
+/// would leak the log positions. One block encodes to under 400 characters.
 constexpr std::size_t cursor_block_bytes = 253;
 
 unsigned char* cursor_bytes(std::string& text) {
   return reinterpret_cast<unsigned char*>(text.data());
 }
 
-/// Each cluster has its own key, so a restore expires all cursors.
+/// The key depends on the cluster id, so restoring a backup expires all
+/// cursors.
 auto derive_cursor_key(token_key from, cluster_id cluster) {
   static_assert(key_ring::key_bytes == crypto_kdf_KEYBYTES);
   std::array<unsigned char, crypto_aead_xchacha20poly1305_ietf_KEYBYTES> key{};
@@ -38,7 +40,8 @@ auto derive_cursor_key(token_key from, cluster_id cluster) {
   return key;
 }
 
-/// Only chooses the error: it distinguishes a client's mistake from a restore.
+/// The checksum is not a security measure. It distinguishes a corrupt cursor
+/// (`bad_request`) from a cursor issued before a restore (`cursor_expired`).
 std::string checksum_of_box(const std::string& box, const user_id& user) {
   std::string checksum;
   append_big_endian(checksum, stable_hash(box + user.value()),
@@ -51,7 +54,7 @@ std::string encrypt_cursor(const cursor_codec& codec, std::string fields) {
   fields.resize(size + cursor_block_bytes);
   sodium_pad(&size, cursor_bytes(fields), size, cursor_block_bytes,
              fields.size());
-  // The oldest valid key, because another node may not have the newest one yet.
+  // Use the oldest valid signing key: other nodes may not have the newest yet.
   const auto key
     = derive_cursor_key(codec.keys.valid(codec.now).back(), codec.cluster);
   auto user = codec.user.value();
@@ -64,7 +67,7 @@ std::string encrypt_cursor(const cursor_codec& codec, std::string fields) {
   return box;
 }
 
-/// Also tries expired signing keys, so that a key rotation expires no cursor.
+/// Also tries expired signing keys, so that cursors survive a key rotation.
 std::optional<std::string> decrypt_cursor(const cursor_codec& codec,
                                           std::string box) {
   auto user = codec.user.value();

@@ -1,5 +1,5 @@
-// Encrypts the cursor of `sync`, because its log positions show when other
-// people write (docs/internals/decisions/0100-one-cursor.md).
+// Encrypts `sync` cursors, because their Raft log positions would reveal other
+// users' activity (docs/internals/decisions/0100-one-cursor.md).
 #pragma once
 
 #include "auth/key_ring.hpp"
@@ -8,27 +8,30 @@
 
 namespace caucus::auth {
 
-/// Converts one user's cursors to text and back, with XChaCha20-Poly1305. Below
-/// `version_1_1`, it writes the plain text of 1.0.0.
+/// Encrypts and decrypts one user's `sync` cursors with XChaCha20-Poly1305.
+/// Below cluster version `version_1_1`, it writes the unencrypted 1.0.0 format.
 struct cursor_codec {
   const key_ring& keys;
   user_id user;
   cluster_id cluster;
-  version_number version = 0; // of the cluster
+  version_number version = 0; // the cluster version
   unix_ms plain_end_ms = 0;   // see `setting_plain_cursors_end`
   unix_ms now = 0;
   std::string stamp{}; // for `to_text`; see cluster/rollback/disk_stamp.hpp
 
-  /// An encrypted text is different each time. Empty: the cursor is empty.
+  /// Encodes `cursor` for the client. Encryption is randomised, so the result
+  /// differs on each call. An empty cursor yields an empty string.
   [[nodiscard]] std::string to_text(const sync_cursor& cursor) const;
 
-  /// errc::bad_request: the text is damaged, or is another user's.
-  /// errc::cursor_expired: this cluster did not make it, or it is plain and
-  /// `plain_end_ms` has passed. `stamp_out` gets an encrypted text's stamp.
+  /// Decodes a client's cursor. `stamp_out` receives the disk stamp if the
+  /// cursor is encrypted. Errors:
+  /// - errc::bad_request: the cursor is corrupt or belongs to another user.
+  /// - errc::cursor_expired: another cluster issued it, or it is unencrypted
+  ///   and `plain_end_ms` has passed.
   [[nodiscard]] errc parse(std::string_view text, sync_cursor& out,
                            std::string* stamp_out = nullptr) const;
 
-  /// False: a client may have forged the text.
+  /// Only encrypted cursors are authenticated; a client can forge the others.
   [[nodiscard]] static bool is_encrypted(std::string_view text);
 };
 

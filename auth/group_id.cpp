@@ -1,4 +1,4 @@
-// Creates ids of groups. Whoever knows an open group's id may join.
+// Generates unguessable group ids.
 #include "auth/group_id.hpp"
 
 #include <array>
@@ -22,9 +22,9 @@ conv_id new_group_id() {
 
 conv_id group_id_for(std::string_view secret, const user_id& user,
                      std::string_view cid) {
-  // The secret also signs tokens, so the text says what this hash is for.
-  const auto text
-    = "group " + user.value() + ' ' + std::string{cid}; // no user has a space
+  // The secret also signs tokens, so the prefix provides domain separation.
+  // The input is unambiguous, because user ids contain no spaces.
+  const auto text = "group " + user.value() + ' ' + std::string{cid};
   std::array<unsigned char, letters> bytes{};
   crypto_generichash(
     bytes.data(), bytes.size(),

@@ -1,17 +1,17 @@
-// Creates ids of groups. Whoever knows an open group's id may join.
+// Generates unguessable group ids.
 #pragma once
 
 #include "model/ids.hpp"
 
 namespace caucus::auth {
 
-/// Returns a new id: `g:` and 22 random letters (103 bits), so nobody can guess
-/// it. While the group is open, whoever knows the id may join.
+/// Returns `g:` followed by 22 random letters (103 bits). The id must be
+/// unguessable, because any user who knows it can join a public group.
 [[nodiscard]] conv_id new_group_id();
 
-/// Returns the id of the group that this user creates with this `cid`: always
-/// the same one, and of the same form. Without the cluster's secret of 32 bytes
-/// nobody can compute it.
+/// Derives a group id from the creator and the idempotency key (`cid`), so that
+/// a retry yields the same id. The id has the usual format, and cannot be
+/// computed without the 32-byte `secret`.
 [[nodiscard]] conv_id group_id_for(std::string_view secret, const user_id& user,
                                    std::string_view cid);
 

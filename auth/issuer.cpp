@@ -1,5 +1,5 @@
-// Trusted external issuers of tokens: reads their options and keys, and checks
-// the tokens that they have signed.
+// External JWT issuers: parses their options and keys, and verifies their
+// tokens.
 #include "auth/issuer.hpp"
 
 #include "auth/jwt.hpp"
@@ -28,18 +28,19 @@ namespace caucus::auth {
 namespace {
 
 std::optional<signature_kind> kind_named(const char* algorithm) {
-  constexpr std::string_view names[]{"HS256", "RS256", "ES256"}; // by kind
+  constexpr std::string_view names[]{"HS256", "RS256", "ES256"}; // enum order
   const auto* found
     = std::find(std::begin(names), std::end(names),
                 std::string_view{algorithm == nullptr ? "" : algorithm});
   return found == std::end(names)
-           ? std::nullopt // `none` as well
+           ? std::nullopt // includes the algorithm `none`
            : std::optional{static_cast<signature_kind>(found - names)};
 }
 
 using json_of_token = char* (*)(jwt_t*, const char*);
 
-/// Returns null if the token has no such field. Without `name`: all fields.
+/// Returns a claim or header as JSON, or null if it is absent. If `name` is
+/// null, returns all fields.
 nlohmann::json json_in(json_of_token read, const jwt_ptr& token,
                        const char* name) {
   const std::unique_ptr<char, decltype(&std::free)> text{
@@ -64,7 +65,8 @@ jwt_ptr open_with(const issuer& who, std::string_view token,
              "no key of issuer " + who.name
                + " matches the token's `alg` and `kid`; check that the "
                  "issuer's keys are up to date"};
-  // libjwt does not report the algorithm of a token that it has not checked.
+  // Read the header directly: libjwt reports no algorithm for unverified
+  // tokens.
   const auto kind = kind_named(jwt_get_header(unchecked.get(), "alg"));
   const char* header = jwt_get_header(unchecked.get(), "kid");
   const std::string id = header == nullptr ? "" : header;
@@ -80,7 +82,8 @@ jwt_ptr open_with(const issuer& who, std::string_view token,
   return nullptr;
 }
 
-/// Seconds, perhaps with a fraction (RFC 7519, section 2). 0 if it is absent.
+/// Converts a time claim from (possibly fractional) seconds to milliseconds
+/// (RFC 7519, section 2). Returns 0 if the claim is absent.
 unix_ms time_in(const jwt_ptr& token, const char* claim) {
   const auto value = json_in(&jwt_get_grants_json, token, claim);
   constexpr double latest = 253402300799; // the end of the year 9999
@@ -88,7 +91,8 @@ unix_ms time_in(const jwt_ptr& token, const char* claim) {
   return static_cast<unix_ms>(std::clamp(seconds, 0.0, latest) * 1000);
 }
 
-/// Checks the audience and the times. `why` is empty if they are good.
+/// Validates `aud`, `nbf`, `iat` and `exp`. The returned `why` is empty on
+/// success.
 token_refusal refusal_of_signed(const jwt_ptr& token, const issuer& who,
                                 unix_ms now) {
   const auto its_token = "a token from " + who.name;
@@ -98,7 +102,8 @@ token_refusal refusal_of_signed(const jwt_ptr& token, const issuer& who,
   if (time_in(token, "nbf") > now + in_ms(limits::jwt_clock_skew))
     return {token_fault::not_before,
             its_token + " is not valid yet (`nbf`); check for clock skew"};
-  // A revocation ends only the tokens that were issued before it.
+  // A token with a future `iat` would survive revocation, which covers only the
+  // tokens issued up to that moment.
   if (time_in(token, "iat") > now + in_ms(limits::jwt_clock_skew))
     return {token_fault::not_before, its_token + " has an `iat` in the future"};
   if (time_in(token, "exp") <= now)
@@ -107,11 +112,11 @@ token_refusal refusal_of_signed(const jwt_ptr& token, const issuer& who,
 }
 
 struct opened_token {
-  jwt_ptr token{}; // null: it is refused
+  jwt_ptr token{}; // null if the token was rejected
   const issuer* who = nullptr;
 };
 
-/// Checks everything except the user.
+/// Verifies an external token, except for its user claim.
 opened_token open_external(std::span<const issuer> issuers,
                            std::string_view token, std::size_t bytes_max,
                            unix_ms now, token_refusal& refusal) {
@@ -134,7 +139,7 @@ opened_token open_external(std::span<const issuer> issuers,
   if (who == issuers.end())
     return refuse(token_fault::issuer,
                   "no --jwt-issuer matches the token's `iss`");
-  // The issuer demands checks that we do not know (RFC 7515, section 4.1.11).
+  // `crit` lists mandatory extensions, and we support none (RFC 7515, 4.1.11).
   if (!json_in(&jwt_get_headers_json, unchecked, "crit").is_null())
     return refuse(token_fault::malformed,
                   "the token has an unsupported `crit` header");
@@ -146,7 +151,7 @@ opened_token open_external(std::span<const issuer> issuers,
                              : opened_token{};
 }
 
-/// As long as an HS256 signature (RFC 7518, section 3.2).
+/// At least the size of an HS256 signature (RFC 7518, section 3.2).
 constexpr std::size_t secret_bytes_min = 32;
 constexpr int rsa_bits_min = 2048;
 
@@ -154,7 +159,7 @@ using pkey_ptr = std::unique_ptr<EVP_PKEY, freed_by<&EVP_PKEY_free>>;
 using bio_ptr = std::unique_ptr<BIO, freed_by<&BIO_free>>;
 using context_ptr = std::unique_ptr<EVP_PKEY_CTX, freed_by<&EVP_PKEY_CTX_free>>;
 
-/// The signature that this key verifies, or nothing if we cannot use the key.
+/// Returns the key's signature algorithm, or nothing if the key is unsupported.
 std::optional<signature_kind> kind_of(const EVP_PKEY* key) {
   char curve[32] = {};
   if (EVP_PKEY_is_a(key, "RSA") == 1 && EVP_PKEY_get_bits(key) >= rsa_bits_min)
@@ -258,14 +263,15 @@ std::optional<issuer_key> read_jwk(const nlohmann::json& jwk) {
   return issuer_key{std::move(id), signature_kind::hs256, std::move(secret)};
 }
 
-// -- files --------------------------------------------------------------------
+// -- key files ----------------------------------------------------------------
 
-// Each of these adds the keys of a file to `keys`, or returns what is wrong.
+// The functions below parse a key file into `keys`. They return an error
+// message, or an empty string on success.
 
 std::string read_public(const std::string& text,
                         std::vector<issuer_key>& keys) {
   const bio_ptr in{BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))};
-  // OpenSSL would ask for a passphrase on the terminal.
+  // Without this callback, OpenSSL could prompt for a passphrase.
   const auto never = [](char*, int, int, void*) { return -1; };
   const pkey_ptr key{PEM_read_bio_PUBKEY(in.get(), nullptr, never, nullptr)};
   auto made = key_of(key.get(), {});
@@ -284,12 +290,12 @@ std::string read_set(const std::string& text, std::vector<issuer_key>& keys) {
 
 std::string read_secret(std::string text, bool base64,
                         std::vector<issuer_key>& keys) {
-  // Public keys are known to everybody, so they must never serve as secrets.
+  // A public key used as an HMAC secret would let anyone forge tokens.
   if (text.starts_with("-----BEGIN"))
     return "is a PEM key, not a shared secret";
   if (text.ends_with('\n'))
     text.pop_back();
-  if (base64) { // tools break long lines
+  if (base64) { // base64 tools wrap long lines
     std::erase_if(text, [](char c) {
       return c == '\n' || c == '\r' || c == ' ' || c == '\t';
     });
@@ -314,7 +320,7 @@ std::string read_keys(const issuer_options& options, const std::string& text,
 
 // -- tokens -------------------------------------------------------------------
 
-/// The types are those of RFC 7519, section 4.1, and RFC 7515, section 4.1.
+/// The expected types come from section 4.1 of RFC 7519 and of RFC 7515.
 std::string find_mistyped(const jwt_ptr& token) {
   const auto is_text = [](const nlohmann::json& x) { return x.is_string(); };
   const auto claims = json_in(&jwt_get_grants_json, token, nullptr);

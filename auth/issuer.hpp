@@ -1,4 +1,4 @@
-// Trusted external issuers of tokens: their options, keys and checks.
+// External JWT issuers: configuration, keys and token verification.
 #pragma once
 
 #include "auth/claim_rules.hpp"
@@ -17,25 +17,25 @@
 
 namespace caucus::auth {
 
-/// The operator's description of an issuer (`--jwt-issuer`).
+/// The parsed value of one `--jwt-issuer` option.
 struct issuer_options {
-  std::string issuer;             // its `iss` claim
+  std::string issuer;             // the expected `iss` claim
   std::string audience;           // required in `aud`; empty: not checked
-  std::string user_claim = "sub"; // the claim with the user's name
-  /// Paths of files. Exactly one must be given.
+  std::string user_claim = "sub"; // the claim that holds the user id
+  /// Key file paths. Exactly one of the four must be set.
   std::string key;      // a public key in PEM: RSA or EC P-256
   std::string jwks;     // several keys, a JWK set (RFC 7517)
   std::string secret;   // raw bytes; a final newline is ignored
-  std::string secret64; // the same, encoded in base64
+  std::string secret64; // like `secret`, but base64-encoded
   claim_rules rules{};
 };
 
 /// The algorithms that we accept (RFC 7518, section 3.1).
 enum class signature_kind : std::uint8_t { hs256, rs256, es256 };
 
-/// A key for one kind of signature. The algorithm that a token names only
-/// selects a key. It never changes how the key is used, which would allow
-/// forgery (RFC 8725, section 3.1).
+/// A verification key, bound to one algorithm. A token's `alg` header only
+/// selects the key and never changes how it is used. This prevents algorithm
+/// confusion attacks (RFC 8725, section 3.1).
 struct issuer_key {
   std::string id; // `kid`; empty: tried for every token
   signature_kind kind = signature_kind::hs256;
@@ -54,25 +54,25 @@ struct issuer {
 /// `secret` or `secret64` can replace `key`.
 [[nodiscard]] expected<issuer_options> parse_issuer(std::string_view text);
 
-/// Reads the issuer's keys from the bytes of its `file`. Refuses RSA below 2048
-/// bits, other curves, and secrets that have less than 32 bytes. In a JWK set
-/// it skips unsuitable keys, but fails if none is left.
+/// Parses the issuer's keys from `file`, the contents of its key file. Rejects
+/// RSA keys below 2048 bits, curves other than P-256, and secrets shorter than
+/// 32 bytes. Skips unsuitable keys in a JWK set, but fails if none remains.
 [[nodiscard]] expected<issuer> load_issuer(const issuer_options& options,
                                            const std::string& file);
 
-/// Returns the keys of a JWK set that we can use. Never throws. Returns none if
-/// the text is no JWK set.
+/// Returns the supported keys of a JWK set, or an empty list if `text` is not a
+/// JWK set. Never throws.
 [[nodiscard]] std::vector<issuer_key> read_jwks(std::string_view text);
 
-/// Checks a token of one of `issuers`: form, algorithm, signature, audience,
-/// user and times. Returns errc::none and fills `out`, or returns bad_token or
-/// token_expired and fills `refusal`.
+/// Verifies a token from one of `issuers`: format, algorithm, signature,
+/// audience, user and validity period. Returns errc::none and fills `out`, or
+/// returns bad_token or token_expired and fills `refusal`.
 [[nodiscard]] errc verify_external(const std::vector<issuer>& issuers,
                                    std::string_view token, unix_ms now,
                                    claims& out, token_refusal& refusal);
 
-/// Makes the same checks, except for the user and the token's size. Returns all
-/// claims as JSON.
+/// Like `verify_external`, but checks neither the user nor the token size.
+/// Returns all claims as JSON.
 [[nodiscard]] expected<std::string, token_refusal>
 verified_claims(const issuer& who, std::string_view token, unix_ms now);
 

@@ -1,4 +1,4 @@
-// The cluster's service keys on this node: finds a key by its text.
+// This node's in-memory copy of the cluster's API keys.
 #include "auth/key_registry.hpp"
 
 #include "support/encoding/base64.hpp"
@@ -73,7 +73,7 @@ std::vector<service_key> key_registry::take(std::vector<service_key> keys) {
 errc key_registry::find(std::string_view text, unix_ms now, service_key& out) {
   const auto hash = hash_of_key(text);
   std::lock_guard lock{mutex_};
-  // Compares each hash in full, so that timing reveals nothing about them.
+  // Compare all hashes in constant time, to prevent timing attacks.
   const service_key* found = nullptr;
   for (const auto& key : keys_)
     if (key.hash.size() == hash.size()

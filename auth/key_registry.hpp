@@ -1,4 +1,4 @@
-// The cluster's service keys on this node: finds a key by its text.
+// This node's in-memory copy of the cluster's API keys.
 #pragma once
 
 #include "model/accounts/token_rule.hpp"
@@ -13,36 +13,38 @@
 
 namespace caucus::auth {
 
-/// Every key begins with this, and no other token does.
+/// Distinguishes API keys from all other tokens.
 inline constexpr std::string_view key_prefix = "ck_";
 
 /// `count` random bytes as base64url.
 [[nodiscard]] std::string random_text(std::size_t count);
 
-/// The text of a new key: `key_prefix` and 32 random bytes as base64url.
+/// Generates an API key: `key_prefix` and 32 random bytes as base64url.
 [[nodiscard]] std::string new_key();
 
-/// The SHA-256 of a key's text. The cluster stores only this.
+/// Returns the SHA-256 hash of an API key. The cluster stores only the hash.
 [[nodiscard]] std::string hash_of_key(std::string_view text);
 
 [[nodiscard]] token_facts facts_of(const service_key& key) noexcept;
 
-/// A rule that refuses these keys, but no others of the same name.
+/// Returns a revocation rule for exactly these API keys. Other keys with the
+/// same name stay valid.
 [[nodiscard]] token_rule rule_against(const std::vector<service_key>& keys);
 
-/// Thread safe.
+/// Authenticates API keys and tracks the day of their last use. Thread safe.
 class key_registry {
 public:
-  /// Takes the keys of a newer cluster map. Returns the old keys that it
-  /// removes or changes: their sessions must end. Each old secret counts as a
-  /// key.
+  /// Replaces the API keys with those of a newer cluster map. Returns the keys
+  /// that were removed or changed, whose connections must be closed. Each
+  /// previous secret of a rotated key is treated as a separate key.
   [[nodiscard]] std::vector<service_key> take(std::vector<service_key> keys);
 
-  /// Finds the key with this text, and notes that it is used today. Returns
+  /// Looks up the API key `text` and records today as its last use. Returns
   /// errc::none and fills `out`, or returns bad_token or token_expired.
   [[nodiscard]] errc find(std::string_view text, unix_ms now, service_key& out);
 
-  /// The keys that were used here on a later day than the cluster map says.
+  /// Returns the keys whose last use on this node is more recent than the day
+  /// recorded in the cluster map.
   [[nodiscard]] std::vector<service_key> used() const;
 
 private:

@@ -1,5 +1,5 @@
-// The keys in `token.key`. The file has the first key, and then each later key
-// with its `id` and `older_end_ms`.
+// The signing keys. `token.key` contains the initial key, followed by each
+// later key with its `id` and `older_end_ms`.
 #include "auth/key_ring.hpp"
 
 #include "model/limits/accounts.hpp"

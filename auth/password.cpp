@@ -1,4 +1,4 @@
-// Hashes and checks passwords with argon2id (RFC 9106), by libsodium.
+// Hashes and verifies passwords with argon2id (RFC 9106), using libsodium.
 #include "auth/password.hpp"
 
 #include "model/limits.hpp"
@@ -19,7 +19,8 @@ namespace caucus::auth {
 
 namespace {
 
-/// Costs as much to check as a real hash, but no known password matches it.
+/// A dummy hash: as slow to verify as a real hash, but matches no known
+/// password.
 constexpr std::string_view nobody
   = "$argon2id$v=19$m=65536,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA$"
     "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
@@ -36,7 +37,8 @@ bool read_cost(const char* hash, hash_cost& cost) {
          == 3;
 }
 
-/// Does the work that `hash` costs less than one of ours.
+/// Performs dummy work, so that a low-cost `hash` takes as long to verify as a
+/// hash with our default cost parameters.
 void pad_to_own_cost(const char* hash) {
   constexpr std::uint64_t passes = crypto_pwhash_OPSLIMIT_INTERACTIVE;
   constexpr std::uint64_t bytes = crypto_pwhash_MEMLIMIT_INTERACTIVE;
@@ -50,15 +52,16 @@ void pad_to_own_cost(const char* hash) {
       = crypto_pwhash_str(unused.data(), "", 0, passes, bytes - spent);
 }
 
-/// Reads all of the text, but computes no hash. 0: it has our cost. 1: it has
-/// another one. -1: it is no hash.
+/// Parses `hash` without computing a hash. Returns 0 if it has our default cost
+/// parameters, 1 if it has different ones, and -1 if it is malformed.
 int compare_cost(const std::string& hash) {
   return crypto_pwhash_str_needs_rehash(hash.c_str(),
                                         crypto_pwhash_OPSLIMIT_INTERACTIVE,
                                         crypto_pwhash_MEMLIMIT_INTERACTIVE);
 }
 
-/// Covers only an online attacker's first guesses. Rate limits slow the rest.
+/// A short blocklist that covers only an online attacker's first guesses. Rate
+/// limits slow down further guessing.
 constexpr std::string_view common_password_words[]{
   "abc",      "abcd",     "admin",    "administrator", "asdf",   "baseball",
   "caucus",   "changeme", "computer", "contrasena",    "dragon", "football",
@@ -90,7 +93,8 @@ bool is_key_sequence(const std::string& folded) {
             });
 }
 
-/// Whether `folded` has only `word`, once or repeated, and a trivial addition.
+/// Whether `folded` is just `word`, possibly repeated, plus a few digits or a
+/// keyboard sequence.
 bool is_variation_of(std::string_view word, std::string folded) {
   constexpr std::size_t digits_max = 6;
   if (word.empty() || folded.find(word) == folded.npos)
@@ -103,7 +107,8 @@ bool is_variation_of(std::string_view word, std::string folded) {
              && folded.find_first_not_of("0123456789") == folded.npos);
 }
 
-/// Such as "aaaaaaaa" or "12341234". `text` must have more than four bytes.
+/// Detects passwords such as "aaaaaaaa" or "12341234". `text` must be longer
+/// than four bytes.
 bool is_short_repetition(std::string_view text) {
   return text.starts_with(text.substr(3)) || text.starts_with(text.substr(4));
 }
@@ -140,7 +145,7 @@ std::string_view find_password_problem(std::string_view password,
   names.push_back(fold_password(user));
   names.push_back(fold_password(user.substr(0, user.find('@'))));
   names.push_back(fold_password(display_name));
-  auto spelled = normal; // as in "P@$$word"
+  auto spelled = normal; // undo substitutions, as in "P@$$word"
   std::ranges::replace(spelled, '@', 'a');
   std::ranges::replace(spelled, '$', 's');
   for (const auto& folded : {fold_password(normal), fold_password(spelled)}) {
@@ -180,7 +185,7 @@ bool needs_rehash(const std::string& hash) {
 }
 
 bool verify_password(std::string_view hash, std::string_view password) {
-  std::array<char, crypto_pwhash_STRBYTES> text{}; // includes a final zero
+  std::array<char, crypto_pwhash_STRBYTES> text{}; // NUL-terminated
   if (hash.empty() || hash.size() >= text.size())
     hash = nobody;
   hash.copy(text.data(), hash.size());

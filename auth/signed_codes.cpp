@@ -30,7 +30,8 @@ struct card_claims {
 template <class Claims>
 errc verify_sealed(const token_authority& tokens, std::string_view purpose,
                    std::string_view code, unix_ms now, Claims& out) {
-  // The codes of files and cards are longer, because they have texts.
+  // File and link preview codes embed metadata, so the size limit does not
+  // apply.
   if (purpose != file_purpose && purpose != card_purpose
       && code.size() > limits::access_code_bytes_max)
     return errc::bad_token;

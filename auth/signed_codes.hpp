@@ -1,6 +1,6 @@
-// The signed codes of setup links, reset links, files and link previews. A code
-// proves only that this cluster has made it. For setup links and reset links, a
-// stored row says whether it has been used.
+// Signed codes for setup links, password reset links, file downloads and link
+// previews. The signature proves only that this cluster issued the code.
+// Whether a setup or reset link has been used is stored separately.
 #pragma once
 
 #include "auth/token.hpp"
@@ -9,7 +9,7 @@
 
 namespace caucus::auth {
 
-/// Where somebody has got a setup link from.
+/// Where a setup link was printed: in the log, or by `caucus admin setup-link`.
 enum class setup_source : std::uint8_t { log, terminal };
 
 [[nodiscard]] std::string
@@ -29,9 +29,10 @@ make_setup_code(const token_authority& tokens, unix_ms now,
                                      std::string_view code, unix_ms now,
                                      reset_link& out);
 
-/// All that a download needs, so any node can serve it without reading a row.
+/// The file metadata embedded in a signed URL, so that any node can serve the
+/// download without a database lookup.
 struct addressed_file {
-  std::string object; // its name in the file store
+  std::string object; // the object name in the file store
   std::uint64_t size = 0;
   std::string name{};
   std::string type{};
@@ -42,14 +43,15 @@ struct file_address {
   unix_ms expires_ms = 0;
 };
 
-/// The caller has checked that the user may read the file. The address is valid
-/// for half of limits::file_address_lifetime to all of it. It changes only once
-/// in each half, so that browsers can cache the file.
+/// Creates a signed download URL. The caller must have checked that the user
+/// may read the file. The expiry is rounded down to a multiple of half of
+/// limits::file_address_lifetime, so the URL stays the same for that long and
+/// browsers can cache the file.
 [[nodiscard]] file_address sign_file_address(const token_authority& tokens,
                                              const addressed_file& file,
                                              unix_ms now);
 
-/// What the CODE of an address says.
+/// The payload of a signed download URL.
 struct file_claims {
   addressed_file file;
   unix_ms expires_ms = 0;
@@ -60,7 +62,8 @@ struct file_claims {
                                     std::string_view code, unix_ms now,
                                     file_claims& out);
 
-/// It is valid for as long as the card's picture waits to be sent.
+/// Signs a link preview. The code is valid for limits::upload_lifetime, which
+/// is how long the preview's image is kept if it is never sent.
 [[nodiscard]] std::string make_card_code(const token_authority& tokens,
                                          const link_card& card, unix_ms now);
 

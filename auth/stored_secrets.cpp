@@ -1,4 +1,4 @@
-// Creates and checks the secrets of hooks and invite links.
+// Creates and verifies the secrets of incoming webhooks and invite links.
 #include "auth/stored_secrets.hpp"
 
 #include "auth/key_registry.hpp"
@@ -10,7 +10,8 @@ namespace caucus::auth {
 
 std::string new_hook_token(const conv_id& group) {
   std::string token;
-  // On average this takes as many rounds as there are shards.
+  // Retry until the token maps to the group's shard. The expected number of
+  // attempts equals the number of shards.
   do {
     std::array<std::uint32_t, hook_token_size> numbers{};
     randombytes_buf(numbers.data(), sizeof numbers);
@@ -26,12 +27,13 @@ std::string make_invite_code(const token_authority& tokens,
   std::string seed(crypto_generichash_BYTES, '\0');
   if (cid.empty())
     randombytes_buf(seed.data(), seed.size());
-  else // no id has a space
+  else // ids never contain the separator (a space)
     seed = tokens.seal("invite", link.creator.value() + ' ' + link.conv.value()
                                    + ' ' + cid);
   const auto shard
     = link.has_group() ? shard_of(link.conv) : shard_of(link.creator);
-  // On average this takes as many rounds as there are shards.
+  // Retry until the code maps to `shard`. The expected number of attempts
+  // equals the number of shards.
   for (unsigned round = 0;; ++round) {
     const auto text = std::to_string(round) + ' ' + seed;
     std::array<unsigned char, invite_code_size> bytes{};

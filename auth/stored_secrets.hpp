@@ -1,5 +1,5 @@
-// Creates and checks the secrets of hooks and invite links. As with service
-// keys, the store recognises them by their hashes.
+// Creates and verifies the secrets of incoming webhooks and invite links. Like
+// API keys, they are verified against a stored hash.
 #pragma once
 
 #include "auth/token.hpp"
@@ -8,12 +8,13 @@
 
 namespace caucus::auth {
 
-/// A random token whose id leads to the shard of `group`.
+/// Generates a random incoming webhook token that maps to the shard of `group`.
 [[nodiscard]] std::string new_hook_token(const conv_id& group);
 
-/// A code that nobody can guess, in the shard of the link's group or else of
-/// its creator. The same creator, group and `cid` give the same code, unless
-/// the `cid` is empty or the key of tokens was rotated in between.
+/// Generates an unguessable invite code that maps to the group's shard, or to
+/// the creator's shard if there is no group. The same creator, group and
+/// idempotency key (`cid`) yield the same code, unless `cid` is empty or the
+/// signing key was rotated in between.
 [[nodiscard]] std::string make_invite_code(const token_authority& tokens,
                                            const invite_row& link,
                                            const std::string& cid);
@@ -21,14 +22,14 @@ namespace caucus::auth {
 [[nodiscard]] stored_secret hide_secret(const token_authority& tokens,
                                         std::string_view text);
 
-/// Puts the secret into `text`. Does nothing if there is none, or if the
-/// cluster's `token.key` was lost.
+/// Decrypts `stored` into `text`. Leaves `text` unchanged if `stored` is empty
+/// or the cluster's `token.key` was lost.
 void reveal_secret(const token_authority& tokens,
                    const std::optional<stored_secret>& stored,
                    std::string& text);
 
-/// Whether `text` is the secret. A row of 1.0.0-rc.1 has only `clear`. The time
-/// that this takes does not tell how much of `text` is right.
+/// Compares `text` with the stored secret in constant time. Rows written by
+/// 1.0.0-rc.1 have only the plaintext secret, `clear`.
 [[nodiscard]] bool matches_secret(std::string_view text,
                                   const std::optional<stored_secret>& stored,
                                   std::string_view clear);

@@ -1,5 +1,5 @@
-// Issues and checks session tokens: JWTs (RFC 7519) with HS256, by libjwt.
-// Stores the secret that signs them in a file that only its owner may read.
+// Issues and verifies session tokens: HS256 JWTs (RFC 7519), using libjwt.
+// Stores the signing keys in a file that only its owner can read.
 #include "auth/token.hpp"
 
 #include "auth/issuer.hpp"
@@ -30,7 +30,7 @@ namespace caucus::auth {
 namespace {
 
 constexpr const char* admin_role = "admin";
-constexpr const char* activation_role = "invitation"; // as rc.1 signed it
+constexpr const char* activation_role = "invitation"; // the name in rc.1 tokens
 
 constexpr std::size_t seal_bytes = 16;
 
@@ -50,7 +50,8 @@ std::string seal_with(std::string_view key, std::string_view purpose,
   return to_base64url(mac.append(bytes));
 }
 
-/// The key that a token names, unverified. Not positive: none.
+/// Returns the signing key id from a token without verifying it. The result is
+/// 0 or negative if the token has no key id.
 unix_ms claimed_key_id(std::string_view token) {
   const auto found = decode_jwt(token, {});
   return found && text_in(found, "iss") == own_issuer
@@ -87,21 +88,21 @@ std::uint64_t hash_of(std::string_view token) noexcept {
 }
 
 bool is_recent_login(unix_ms login_ms, const token_facts& token, unix_ms now) {
-  if (login_ms == 0 && token.serial == 0) // a renewal would have added a serial
+  if (login_ms == 0 && token.serial == 0) // no serial: never renewed
     login_ms = token.issued_ms;
   return now - login_ms <= in_ms(limits::admin_login_age_max);
 }
 
 /// The claims in a token of this cluster.
 struct token_authority::grants {
-  std::string user; // empty: none
-  std::string role; // empty: none
+  std::string user; // empty in operator tokens
+  std::string role; // empty in user tokens
   unix_ms expires_ms = 0;
   std::uint64_t epoch = 0;
   unix_ms issued_ms = 0;
   unix_ms login_ms = 0;
   unix_ms key_id = 0;
-  std::uint64_t login_id = 0; // only with a `serial`
+  std::uint64_t login_id = 0; // the session id; requires `serial`
   std::uint64_t serial = 0;
   std::string created_by{};
 };
@@ -128,7 +129,8 @@ bool token_authority::has_key_ended(std::optional<unix_ms> key_id,
   return key_id && *key_id < ring_->oldest_valid_id(now);
 }
 
-/// Not every newer key will come: a restore may have lost it.
+/// Whether the unknown signing key `id` may still be propagating to this node.
+/// A key may also never arrive, because restoring a backup can lose it.
 bool token_authority::may_await_key(unix_ms id, unix_ms now) const {
   return id > now - in_ms(limits::token_key_spread_time) || is_cut_off_();
 }
@@ -282,7 +284,8 @@ constexpr std::size_t box_nonce_bytes = crypto_secretbox_NONCEBYTES;
 constexpr std::size_t box_overhead
   = box_nonce_bytes + crypto_secretbox_MACBYTES;
 
-/// The label has no zero byte, so no code of `seal` reveals this key.
+/// Derives the encryption key from a signing key. The label has no zero byte,
+/// unlike every MAC input of `seal`, so a signed code cannot leak the result.
 auto derive_box_key(std::string_view secret_bytes) {
   constexpr unsigned char label[] = {'b', 'o', 'x'};
   std::array<unsigned char, crypto_secretbox_KEYBYTES> key{};
@@ -299,7 +302,8 @@ std::string token_authority::encrypt(std::string_view bytes) const {
   std::string box(box_overhead + bytes.size(), '\0');
   auto* nonce = reinterpret_cast<unsigned char*>(box.data());
   const auto key = ring_->newest().bytes;
-  // A synthetic nonce, as in SIV (RFC 5297): only equal bytes share one.
+  // A synthetic nonce, as in SIV (RFC 5297): only equal plaintexts share a
+  // nonce.
   const auto keyed = seal_with(key, "nonce", bytes);
   crypto_generichash(nonce, box_nonce_bytes,
                      reinterpret_cast<const unsigned char*>(keyed.data()),
@@ -356,7 +360,8 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
   if (!grants.user.empty()) {
     jwt_add_grant(raw, "sub", grants.user.c_str());
     jwt_add_grant_int(raw, "epoch", static_cast<long>(grants.epoch));
-    // A unique id, so that tokens of the same second can be revoked one by one.
+    // A unique id lets tokens issued in the same second be revoked
+    // individually.
     jwt_add_grant(raw, "jti", random_text(18).c_str());
   }
   if (!grants.role.empty())
@@ -370,7 +375,7 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
     jwt_add_grant(raw, "sid", std::to_string(grants.login_id).c_str());
     jwt_add_grant_int(raw, "serial", static_cast<long>(grants.serial));
   }
-  // Seconds cannot tell whether it was made before a reset or after it.
+  // `iat` has whole seconds, too coarse to order the link against a reset.
   if (grants.role == activation_role)
     jwt_add_grant_int(raw, "iat_ms", static_cast<long>(now % 1000));
   jwt_add_grant_int(raw, "iat", static_cast<long>(now / 1000));
@@ -427,7 +432,7 @@ errc token_authority::open(std::string_view token, unix_ms now,
   return out.expires_ms <= now ? errc::token_expired : errc::none;
 }
 
-// -- the secret ---------------------------------------------------------------
+// -- the signing key file -----------------------------------------------------
 
 bool replace_private_file(const std::filesystem::path& file,
                           std::string_view bytes) {

@@ -1,4 +1,5 @@
-// Counts why tokens were refused, for operators. Clients only get `bad_token`.
+// Counts rejected tokens by reason, for operators. Clients are not given the
+// reason, only `bad_token`.
 #pragma once
 
 #include <array>
@@ -12,7 +13,7 @@
 
 namespace caucus::auth {
 
-/// The reason for refusing a token: a wrong claim, or use in the wrong place.
+/// Why a token was rejected.
 enum class token_fault : std::uint8_t {
   malformed,
   issuer,
@@ -21,25 +22,25 @@ enum class token_fault : std::uint8_t {
   user,
   not_before,
   expired,
-  role,  // a user's token where an operator's is needed, or vice versa
+  role,  // a user token used as an operator token, or vice versa
   ended, // revoked
-  owner, // the account has another issuer, or a password
-  key,   // there is no such service key
+  owner, // the account uses another issuer or a password
+  key,   // unknown API key
 };
 
-/// The counter's label for each `token_fault`, in the same order.
+/// The metric label for each `token_fault`, in enum order.
 inline constexpr std::array<std::string_view, 11> token_fault_names{
   "malformed", "iss",  "signature", "aud",   "user", "nbf",
   "exp",       "role", "ended",     "owner", "key"};
 
 struct token_refusal {
   token_fault fault = token_fault::malformed;
-  /// For the log. May quote the operator's options, but never the token, where
-  /// a stranger could write anything.
+  /// The log message. It may quote configuration options, but never the token,
+  /// whose contents an attacker controls.
   std::string why{};
 };
 
-/// Counts refused tokens and passes each reason to a listener. Thread safe.
+/// Counts rejected tokens and passes each reason to a listener. Thread safe.
 class token_refusals {
 public:
   using listener = std::function<void(const token_refusal&)>;

@@ -1,4 +1,4 @@
-// Makes and checks one-time passwords, with OpenSSL's HMAC.
+// Generates and verifies one-time codes, using OpenSSL's HMAC.
 #include "auth/totp.hpp"
 
 #include "auth/key_registry.hpp"
@@ -30,7 +30,8 @@ std::string random_letters(std::string_view alphabet, std::size_t count) {
   return text;
 }
 
-/// Apps show `123 456`, and phones capitalize.
+/// Strips separators and converts to lower case: authenticator apps display
+/// `123 456`, and phone keyboards capitalise input.
 std::string normalize_otp(std::string_view typed) {
   std::string code;
   for (const char c : typed)
@@ -65,7 +66,7 @@ std::optional<std::string> read_totp_secret(std::string_view text) {
 
 std::string make_totp_url(std::string_view server_name, const user_id& user,
                           std::string_view secret) {
-  // In the label, a colon ends the issuer, even if it is escaped.
+  // A colon separates issuer and account in the URL's label, even if escaped.
   std::string name{server_name};
   std::erase(name, ':');
   const auto issuer = url_encoded(name.empty() ? "Caucus" : name);

@@ -1,5 +1,5 @@
-// Time-based one-time passwords (RFC 6238) as all authenticator apps make them:
-// SHA-1, 6 digits and steps of 30 s. Also the recovery codes.
+// Recovery codes and TOTP (RFC 6238) for 2FA. Uses the parameters that all
+// authenticator apps support: SHA-1, 6 digits and 30 s time steps.
 #pragma once
 
 #include "model/ids.hpp"
@@ -11,34 +11,38 @@
 
 namespace caucus::auth {
 
-/// 160 random bits in base32 (RFC 4648), as people type them into an app.
+/// Returns 160 random bits in base32 (RFC 4648), as authenticator apps expect.
 [[nodiscard]] std::string new_totp_secret();
 
-/// The bytes of a secret. Empty unless `new_totp_secret` could have made it.
+/// Decodes a TOTP secret. Returns nothing unless `text` is 32 base32
+/// characters.
 [[nodiscard]] std::optional<std::string>
 read_totp_secret(std::string_view text);
 
-/// The `otpauth:` address, for a QR code.
+/// Returns the `otpauth:` URL for the enrolment QR code.
 [[nodiscard]] std::string make_totp_url(std::string_view server_name,
                                         const user_id& user,
                                         std::string_view secret);
 
 [[nodiscard]] std::uint64_t totp_step_at(unix_ms time);
 
-/// Empty if OpenSSL fails.
+/// Returns the 6-digit code for a time step, or an empty string if OpenSSL
+/// fails.
 [[nodiscard]] std::string make_totp_code(std::string_view key,
                                          std::uint64_t step);
 
-/// The latest step around `now` that has this code; 0: none. The time that this
-/// takes does not tell how much of the code is right.
+/// Returns the latest time step near `now` whose code equals `typed`, or 0 if
+/// there is none. Compares in constant time.
 [[nodiscard]] std::uint64_t find_totp_step(std::string_view key,
                                            std::string_view typed, unix_ms now);
 
-/// 120 random bits, so that neither guesses nor a stolen hash can find it.
+/// Returns 120 random bits, enough to resist brute force even if the hash
+/// leaks.
 [[nodiscard]] std::string new_recovery_code();
 
-/// Ignores case, spaces and hyphens. Needs no key, so it works after any
-/// restore. Empty: `typed` does not have the length of a recovery code.
+/// Hashes a recovery code, ignoring case, spaces and hyphens. The hash is
+/// unkeyed, so codes still work after a restore without the signing key.
+/// Returns an empty string if `typed` has the wrong length.
 [[nodiscard]] std::string hash_recovery_code(const user_id& user,
                                              std::string_view typed);
 

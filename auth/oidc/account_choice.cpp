@@ -1,4 +1,4 @@
-// Decides which account a person gets at their first single sign-on.
+// Chooses the account for a user's first SSO login.
 #include "auth/oidc/account_choice.hpp"
 
 #include "support/text.hpp"
@@ -21,7 +21,7 @@ std::string bare_name(std::string_view name) {
   return bare;
 }
 
-/// `Ann` resembles `ann@a.example`, but that does not resemble `ann@b.example`.
+/// Fuzzy match: `ann@a.example` matches `Ann`, but not `ann@b.example`.
 bool resembles(const std::string& id, const std::string& alias) {
   const auto id_at = id.find('@');
   const auto alias_at = alias.find('@');
@@ -41,7 +41,8 @@ std::set<user_id> find_spellings(const user_id& id,
   return spellings;
 }
 
-/// Names only the alias, because the id may be a colleague's address.
+/// Rejects a new account if an unclaimed or disabled account has a similar id.
+/// The message omits that id, which may be a colleague's email address.
 std::string refusal_of_new_account(const newcomer& person,
                                    const std::vector<user_row>& found) {
   for (const auto& row : found)
@@ -84,7 +85,7 @@ newcomer choose_account(newcomer person, const std::vector<user_row>& found) {
     person.refusal = refusal_of_new_account(person, found);
     return person;
   }
-  person.needs_invite = false; // whoever made the account has invited them
+  person.needs_invite = false; // an existing account counts as an invitation
   if (spellings.size() == 1)
     id = *spellings.begin();
   else if (!spellings.contains(id))

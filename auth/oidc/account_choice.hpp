@@ -1,5 +1,6 @@
-// Decides which account a person gets at their first single sign-on. In doubt
-// it refuses, because a second, empty account would be theirs for good.
+// Chooses the account for a user's first SSO login. Ambiguous cases are
+// rejected, because the user would otherwise be linked permanently to a new,
+// empty account instead of their existing account.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -9,25 +10,28 @@
 
 namespace caucus::auth::oidc {
 
-/// A person whose identity has no account yet.
+/// A user whose SSO identity is not yet linked to an account.
 struct newcomer {
-  std::vector<user_id> ids{}; // to try, the best one first
-  bool is_vouched = false;    // the only id may claim an account
+  std::vector<user_id> ids{}; // candidate user ids, best first
+  bool is_vouched = false;    // `trust_user`: may claim an existing account
   bool needs_invite = false;
-  /// Names under which an import may have brought the person. They prove
-  /// nothing, and may be empty.
+  /// Usernames under which the user may have been imported. They do not prove
+  /// ownership of an account, and may be empty strings.
   std::vector<std::string> aliases{};
-  std::string refusal{}; // for people. Empty: `ids` has at least one
+  // A user-facing rejection reason. If empty, `ids` has at least one entry.
+  std::string refusal{};
 };
 
-/// The texts to search the directory for, before `choose_account`.
+/// Returns the directory search terms whose results `choose_account` needs.
 [[nodiscard]] std::vector<std::string> search_texts(const newcomer& person);
 
-/// Whether an account that the search has found matters to `choose_account`.
+/// Whether `account` resembles one of the user's aliases, and is therefore
+/// relevant to `choose_account`.
 [[nodiscard]] bool may_belong_to(const newcomer& person,
                                  const user_id& account);
 
-/// Corrects `person` by the accounts that were found. They may repeat.
+/// Returns `person`, with the user id corrected or a rejection reason set,
+/// based on the existing accounts in `found`. `found` may contain duplicates.
 [[nodiscard]] newcomer choose_account(newcomer person,
                                       const std::vector<user_row>& found);
 

@@ -51,7 +51,7 @@ void add_claims(const options& settings, const claim_set& more, person& known) {
   known.refusal = refusal_of_claims(settings.rules, claims);
 }
 
-/// The id that the provider vouches for, with `trust_user`.
+/// Reads the user id from the provider's claims. Used with `trust_user=true`.
 expected<std::string> read_trusted_id(const options& settings,
                                       const claim_set& claims) {
   const auto& name = settings.user_claim;
@@ -177,7 +177,7 @@ expected<provider_tokens> read_tokens(std::string_view text) {
       !error.empty() && is_plain_name(error))
     return unexpected{"the token endpoint returned " + error};
   provider_tokens tokens{fields.text("id_token"), fields.text("access_token")};
-  // The access token becomes part of a header.
+  // Prevent header injection: the access token is sent in an HTTP header.
   const auto is_printable = [](char c) { return c >= ' ' && c <= '~'; };
   if (tokens.id_token.empty()
       || !std::ranges::all_of(tokens.access_token, is_printable))
@@ -234,7 +234,7 @@ expected<person> add_userinfo(const options& settings, person known,
 
 std::string identity_of(const options& settings, const person& known) {
   return to_hex(
-    sha256(settings.issuer + ' ' + known.subject)); // no URL has ' '
+    sha256(settings.issuer + ' ' + known.subject)); // URLs contain no spaces
 }
 
 newcomer describe_newcomer(const options& settings, const person& known) {

@@ -1,5 +1,5 @@
-// The authorization code flow of OpenID Connect, with PKCE (RFC 7636): what a
-// node sends to the provider, and how it reads the answers. Sends nothing.
+// The OpenID Connect authorization code flow with PKCE (RFC 7636). Builds the
+// requests to the identity provider and parses its responses, without any I/O.
 #pragma once
 
 #include "auth/issuer.hpp"
@@ -14,18 +14,18 @@
 
 namespace caucus::auth::oidc {
 
-/// What discovery finds out.
+/// The identity provider's endpoints and keys, from OIDC discovery.
 struct provider {
   std::string authorization_url{};
   std::string token_url{};
   std::string keys_url{};
-  std::string userinfo_url{}; // empty: none
+  std::string userinfo_url{}; // empty if there is no UserInfo endpoint
   bool wants_secret_in_body = false;
   std::vector<issuer_key> keys{};
 };
 
-/// What the client remembers during one login. The PKCE challenge and the nonce
-/// are hashes of `verifier`, so no node has to remember anything.
+/// The state that the client keeps during a login. The PKCE challenge and the
+/// nonce are hashes of `verifier`, so nodes need no per-login state.
 struct attempt {
   std::string redirect_uri{};
   std::string verifier{};
@@ -41,32 +41,34 @@ struct provider_tokens {
   std::string access_token{};
 };
 
-/// The claims about a person that a login needs. Empty: the claim is absent.
+/// The user's claims that a login needs. Absent claims are empty.
 struct person {
   std::string subject{};
   std::string user{};
   std::string name{};
   std::optional<bool> is_admin{};
-  std::string refusal{}; // why this person may not log in. Empty: they may
+  std::string refusal{}; // why the login is denied; empty if it is allowed
   claim_set claims{};
 };
 
 struct id_token_error {
   std::string text{}; // for the log
-  /// None of the keys has signed it. The provider may have a new one.
+  /// No known key matches the signature. The provider may have rotated its
+  /// keys.
   bool needs_other_key = false;
 };
 
 [[nodiscard]] std::string discovery_url(const options& settings);
 
-/// Reads everything except the keys.
+/// Parses the OIDC discovery document. Leaves `provider::keys` empty.
 [[nodiscard]] expected<provider> read_discovery(const options& settings,
                                                 std::string_view text);
 
-/// Leaves out shared secrets, because everybody can fetch this JWK set.
+/// Parses the provider's JWK set. Ignores symmetric keys, because the set is
+/// public.
 [[nodiscard]] std::vector<issuer_key> read_public_keys(std::string_view text);
 
-/// Where the browser goes to log in.
+/// Returns the provider URL to which the browser is redirected for login.
 [[nodiscard]] std::string make_login_url(const options& settings,
                                          const provider& endpoints,
                                          const attempt& login,
@@ -80,25 +82,25 @@ struct id_token_error {
 
 [[nodiscard]] expected<provider_tokens> read_tokens(std::string_view text);
 
-/// Follows OpenID Connect Core 1.0, section 3.1.3.7.
+/// Validates an ID token (OpenID Connect Core 1.0, section 3.1.3.7).
 [[nodiscard]] expected<person, id_token_error>
 check_id_token(const options& settings, const std::vector<issuer_key>& keys,
                const attempt& login, std::string_view token, unix_ms now);
 
-/// Whether the UserInfo endpoint may know more. Many providers put only `sub`
-/// into the ID token.
+/// Whether to query the UserInfo endpoint for missing claims. Many providers
+/// put only `sub` into the ID token.
 [[nodiscard]] bool lacks_claims(const options& settings, const person& known);
 
-/// Adds the absent claims from an answer of the UserInfo endpoint.
+/// Fills in missing claims from the UserInfo response `text`.
 [[nodiscard]] expected<person>
 add_userinfo(const options& settings, person known, std::string_view text);
 
-/// Names a person for good: a hash of the issuer and `sub`. Every other claim
-/// may change, or pass to somebody else.
+/// Returns the user's permanent SSO identity: a hash of the issuer and `sub`.
+/// Any other claim may change or be reassigned to another user.
 [[nodiscard]] std::string identity_of(const options& settings,
                                       const person& known);
 
-/// What the claims say about the account for the person's first login.
+/// Derives candidate user ids and aliases from the claims, for a first login.
 [[nodiscard]] newcomer describe_newcomer(const options& settings,
                                          const person& known);
 

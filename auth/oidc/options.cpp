@@ -1,4 +1,4 @@
-// The option `--oidc`: the provider for single sign-on.
+// Parses `--oidc`, which configures the identity provider for SSO.
 #include "auth/oidc/options.hpp"
 
 #include "support/host_port.hpp"
@@ -28,7 +28,7 @@ expected<options> parse_options(std::string_view text) {
     return unexpected{std::move(error)};
   if (settings.issuer.empty() || settings.client_id.empty())
     return unexpected{"requires issuer=URL and client_id="};
-  // The issuer appears in the log, and in the list of settings.
+  // Credentials in the issuer URL would leak into logs and the settings list.
   if (settings.issuer.find('@') != std::string::npos)
     return unexpected{"issuer= must not contain @, a username or a password"};
   if (!is_secure_url(settings.issuer))
@@ -36,7 +36,7 @@ expected<options> parse_options(std::string_view text) {
       "issuer= must begin with https://, unless it is on loopback"};
   if ((' ' + settings.scope + ' ').find(" openid ") == std::string::npos)
     return unexpected{"scope= must contain openid"};
-  // With two domains, two people could have the same name.
+  // Stripping two different domains could map two users to the same username.
   if (const auto& domains = settings.rules.domains;
       settings.strips_domain
       && (!settings.trusts_user || domains.empty()
@@ -55,7 +55,8 @@ bool is_secure_url(std::string_view url) {
     return false;
   if (!url.starts_with("http://") || parsed->has_credentials)
     return url.starts_with("https://");
-  // Only these spellings: 1.0.0 nodes in the same cluster reject `127.1`.
+  // Accept only canonical loopback hosts: 1.0.0 nodes in the same cluster
+  // reject variants such as `127.1`.
   const auto address = split_address(parsed->authority);
   const auto host = address ? address->host : parsed->authority;
   return host == "localhost" || host == "127.0.0.1" || host == "::1";

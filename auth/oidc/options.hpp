@@ -1,4 +1,4 @@
-// The option `--oidc`: the provider for single sign-on.
+// Parses `--oidc`, which configures the identity provider for SSO.
 #pragma once
 
 #include "auth/claim_rules.hpp"
@@ -12,16 +12,17 @@ namespace caucus::auth::oidc {
 struct options {
   std::string issuer{};
   std::string client_id{};
-  std::string secret_file{}; // empty: a public client
+  std::string secret_file{}; // empty for a public OAuth client
   std::string label = "single sign-on";
   std::string scope = "openid profile email";
   std::string user_claim = "preferred_username";
   std::string name_claim = "name";
   std::string admin_claim = "groups";
-  /// People with this value in `admin_claim` are admins, and the others are
-  /// not. Empty: claims do not decide roles.
+  /// Users are admins if and only if `admin_claim` contains this value. If
+  /// empty, claims do not affect roles.
   std::string admin_value{};
-  /// People cannot choose their `user_claim`, so it may claim an account.
+  /// Users cannot change `user_claim` at the provider, so the claim is accepted
+  /// as proof that they own the existing account with that name.
   bool trusts_user = false;
   /// `ann@DOMAIN` in `user_claim` means the account `ann`.
   bool strips_domain = false;
@@ -34,8 +35,8 @@ struct options {
 /// Parses `issuer=URL,client_id=...`, in any order.
 [[nodiscard]] expected<options> parse_options(std::string_view text);
 
-/// Whether codes and secrets may go to this URL: it has TLS, or it is on this
-/// machine.
+/// Whether it is safe to send codes and secrets to `url`: it must use HTTPS or
+/// a loopback host.
 [[nodiscard]] bool is_secure_url(std::string_view url);
 
 } // namespace caucus::auth::oidc
