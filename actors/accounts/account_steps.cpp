@@ -37,10 +37,10 @@ task<bool> account_steps::create_account(create_user row) {
     co_return true;
   if (code_of(created) != errc::user_exists)
     co_return created.error();
-  // A retry finds the name taken by its own first try. The hash shows that,
-  // because each hash has a salt of its own.
+  // The account may have been created by an earlier attempt of this request.
+  // The password hash identifies the request, because its salt is unique.
   const auto owner = AWAIT_RESULT(find_credentials(row.user));
-  if (!owner) // any other code would say that nothing was done
+  if (!owner) // only `timeout` means that the outcome is unknown
     co_return error_with(errc::timeout);
   co_return owner->has_value() && (*owner)->password_hash == row.password_hash;
 }
@@ -55,8 +55,10 @@ account_steps::revoke(user_id user, command change, retry_kind kind) {
   co_return AWAIT(check_sessions(user));
 }
 
-/// The barrier follows the command in the log. A new leader has all sessions
-/// checked anyway.
+/// Revalidates the user's connections once a timed-out revocation has
+/// committed: the read barrier is ordered after it in the Raft log. A barrier
+/// failure is ignored, because a leader change revalidates all connections
+/// anyway.
 task<> account_steps::check_sessions_after_commit(user_id user) {
   AWAIT_RESULT(
     ask(self_, services_->actors.router, read_barrier{shard_of(user)}));
@@ -69,7 +71,7 @@ task<storage::credentials_row> account_steps::check_sessions(user_id user) {
   co_return credentials;
 }
 
-/// After an error, clients read the name again when they reconnect.
+/// Best effort: if the event is lost, clients reload the name on reconnect.
 void account_steps::announce_profile(const user_id& user) {
   ask(self_, services_->actors.router, profile_changed{user}).detach();
 }

@@ -1,4 +1,5 @@
-// The steps that registrations, logins and their links are made of.
+// Asynchronous building blocks for registration, login, and invite, setup and
+// password reset links.
 #pragma once
 
 #include "actors/accounts/password_queue.hpp"
@@ -9,7 +10,8 @@
 
 namespace caucus {
 
-/// An empty `text` means the standard sentence for `code`.
+/// Builds an error response. An empty `text` selects the default message for
+/// `code`.
 [[nodiscard]] inline net::account_answer
 account_refusal(errc code, std::string_view text = {}) {
   net::account_answer result;
@@ -26,7 +28,8 @@ account_refusal(errc code, std::string_view text = {}) {
 
 using account_task = task<net::account_answer>;
 
-/// Part of the accounts actor. Each request is retried while that may help.
+/// The operations shared by the accounts actor's request handlers. Requests to
+/// other actors are retried on transient errors.
 class account_steps : actor_scoped {
 public:
   account_steps(caf::scheduled_actor* self, services_ptr services,
@@ -46,40 +49,44 @@ public:
                             retry_policy{mono_now(self_), kind});
   }
 
-  /// Reads the user's password hash and token rule, or fails with
+  /// Reads the user's password hash and token revocation state, or fails with
   /// errc::user_not_found.
   task<storage::credentials_row> require_credentials(const user_id& user);
-  /// The same, but empty if there is no such user.
+  /// Like `require_credentials`, but returns nothing for an unknown user.
   task<std::optional<storage::credentials_row>> find_credentials(user_id user);
   task<user_row> read_user(user_id user);
 
-  /// Fails if apply refuses the command.
+  /// Commits a Raft command. Fails if the state machine rejects it.
   task<apply_result> commit(shard_id shard, const command& command,
                             retry_kind kind = retry_kind::idempotent);
 
-  /// Returns false if somebody else has the name, or it is reserved.
+  /// Returns false if the username is taken or reserved.
   task<bool> create_account(create_user row);
 
-  /// Commits a command that revokes tokens, and closes their sessions. It
-  /// closes them even after errc::timeout, if the command is committed later.
+  /// Commits a Raft command that revokes tokens, and closes the connections
+  /// that use them. If the command commits after errc::timeout was returned,
+  /// the connections are still closed.
   task<storage::credentials_row> revoke(user_id user, command change,
                                         retry_kind kind
                                         = retry_kind::idempotent);
 
-  /// Closes the sessions whose tokens are invalid. The others read their role
-  /// again.
+  /// Closes the user's connections whose tokens are no longer valid. The
+  /// remaining connections reload the user's role.
   task<storage::credentials_row> check_sessions(user_id user);
 
-  /// Makes a token, unless the second factor forbids it. It belongs to the
-  /// login of the token `renewed`, or else to a new one.
+  /// Issues a token, provided that the 2FA check has passed. The token
+  /// continues the session of `renewed` if given, and otherwise starts a new
+  /// session.
   account_task issue_token(storage::credentials_row row,
                            second_factor_check check, net::caller from,
                            std::optional<auth::claims> renewed = {});
 
-  /// Sends the event `profile`. Whoever claims an account may rename it.
+  /// Publishes a `profile` event. Needed because claiming an existing account
+  /// may change its display name.
   void announce_profile(const user_id& user);
 
-  /// Changes `setting_setup`. errc::conflict: it has neither of the two values.
+  /// Compare-and-swap on `setting_setup`. Fails with errc::conflict if the
+  /// current value is neither `before` nor `after`.
   task<admin_answer> change_setup(std::string_view before,
                                   std::string_view after);
 

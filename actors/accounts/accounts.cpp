@@ -22,8 +22,9 @@ namespace caucus {
 
 namespace {
 
-/// Why these credentials are invalid, as a text for people. Empty: valid.
-/// An operator may invite any id, such as that of an imported user.
+/// Validates a registration. Returns a user-facing error message, or an empty
+/// string. An activation link (`is_invited`) permits any valid user id, such as
+/// an imported user's.
 std::string_view credentials_fault(const net::credentials& who,
                                    bool is_invited) {
   if (!(is_invited ? valid_user_id(who.user) : valid_own_name(who.user)))
@@ -62,7 +63,7 @@ net::account_answer refuse_password(password_queue::verdict checked) {
 }
 
 class accounts_state : actor_scoped {
-  /// Comes first, because `make_behavior` needs its deduced type.
+  /// Defined before `make_behavior`, which needs the deduced return type.
   template <class Request>
   auto handler() {
     return [this](const Request& request) -> caf::result<net::account_answer> {
@@ -96,7 +97,8 @@ private:
     if (who.setup.empty()) {
       if (!services_->settings.are_current(mono_now(self_)))
         co_return error_with(errc::unavailable);
-      // Comes first, so that a closed server does not reveal which names exist.
+      // Checked first, so that usernames cannot be probed if registration is
+      // closed.
       if (services_->settings.get().invites.mode == registration::closed)
         co_return error_with(errc::forbidden,
                              "Registration is closed on this server.");
@@ -126,7 +128,7 @@ private:
           ? "Registration on this server requires an activation link."
           : "This activation link has expired, or is for a different "
             "username.");
-    // Looks for a taken name before the slow hash. Apply makes the final check.
+    // Fail early on a taken username; the state machine makes the final check.
     const auto owner = AWAIT(steps_.find_credentials(user));
     if (owner && !(row.claims && owner->password_hash.empty()))
       co_return error_with(errc::user_exists);
@@ -143,8 +145,9 @@ private:
     password_queue::verdict checked;
   };
 
-  /// Unknown and disabled users, and users without a password here, take the
-  /// same path. So neither the answer nor its timing reveals which users exist.
+  /// Unknown, disabled and passwordless users are treated like a wrong
+  /// password, so neither the response nor its timing reveals which users
+  /// exist.
   task<password_holder> check_password(net::credentials who) {
     if (!valid_user_id(who.user)
         || who.password.size() > limits::password_typed_bytes_max)
@@ -165,13 +168,14 @@ private:
     const auto& row = holder.credentials;
     if (auth::needs_rehash(row.password_hash)
         && services_->settings.cluster_version() >= version_1_0)
-      renew_hash(row, who).detach(); // after an error, the next login does it
+      renew_hash(row, who).detach(); // on failure, the next login retries
     std::optional<auth::claims> renewed;
     if (!who.token.empty()) {
       renewed = AWAIT(authenticate(who.token));
       if (renewed->user != row.user)
         co_return error_with(errc::bad_token);
-      // Only the new token counts as a recent login. The old one may be stolen.
+      // Only the new token counts as a recent login, because the session's
+      // previous token may have been stolen.
       renewed->login_ms = services_->now();
     }
     const auto check = AWAIT(second_factor_check::of_code(
@@ -191,7 +195,8 @@ private:
     return remove_second_factor_of(steps_, request.user);
   }
 
-  /// Gives an imported hash our own cost.
+  /// Replaces an imported password hash with a hash that uses our cost
+  /// parameters.
   task<> renew_hash(storage::credentials_row row, net::credentials who) {
     const auto hash = AWAIT(steps_.passwords().hash(
       {{who.from.address}, who.user, true}, who.password));
@@ -211,13 +216,14 @@ private:
     return preview_invite_link(steps_, request.code);
   }
 
-  // -- users with a token -----------------------------------------------------
+  // -- authenticated requests -------------------------------------------------
 
   struct token_holder : auth::claims {
     storage::credentials_row credentials;
   };
 
-  /// Fails unless both this node and the user's shard accept the token.
+  /// Verifies the token locally, then checks for revocation in the user's
+  /// shard.
   task<token_holder> authenticate(std::string token) {
     const auto& tokens = steps_.tokens();
     auth::claims who;
@@ -246,7 +252,7 @@ private:
     co_return AWAIT(describe_second_factor(steps_, who.credentials));
   }
 
-  /// A retry is harmless: it revokes whatever tokens exist by then.
+  /// Logout is safe to retry: it revokes whichever tokens exist at that time.
   account_task on(logout_account request) {
     const auto who = AWAIT(authenticate(request.token));
     // An external issuer's clock may be ahead of ours. `max` makes sure that
@@ -272,8 +278,8 @@ private:
 
   account_task on(refresh_token request) {
     const auto who = AWAIT(authenticate(request.token));
-    // Only a password gives a right to further tokens. Otherwise the back end
-    // or the external issuer decides how long its users stay logged in.
+    // Only accounts with a password can renew tokens. For other accounts, the
+    // backend or the external issuer controls how long users stay logged in.
     if (who.token.issuer != 0 || who.credentials.password_hash.empty())
       co_return error_with(errc::forbidden,
                            "this token cannot be renewed here: request a new "
@@ -281,7 +287,9 @@ private:
     const auto check = second_factor_check::of_token(who.credentials, who);
     auto answer
       = AWAIT(steps_.issue_token(who.credentials, check, request.from, who));
-    // Checked last, or a thief could trade a forged token for one of a new key.
+    // Checked last. Otherwise, during a rotation, an attacker could exchange a
+    // token forged with a stolen signing key for a token signed with the new
+    // key.
     if (steps_.tokens().has_key_ended(who.key_id, services_->now()))
       co_return error_with(errc::bad_token);
     co_return answer;
@@ -305,8 +313,9 @@ private:
       co_return error_with(errc::bad_request, problem);
     const auto hash
       = AWAIT(steps_.passwords().hash(user, request.new_password));
-    // Retried only if nothing was done. If the first try had succeeded
-    // unnoticed, a second one would find that the epoch has changed.
+    // Retry only if the command was certainly not applied. After an
+    // unacknowledged success, a retry would fail because the token epoch has
+    // changed.
     const auto changed = AWAIT(
       steps_.revoke(who.user,
                     set_password{who.user, hash, who.credentials.tokens.epoch,

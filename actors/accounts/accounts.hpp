@@ -1,4 +1,4 @@
-// The actors behind registration, login, and users' tokens.
+// The actors that handle registration, login and user tokens.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -6,7 +6,7 @@
 
 namespace caucus {
 
-/// Hashes and checks passwords with argon2id, on a thread of its own.
+/// Hashes and verifies passwords with argon2id, on a dedicated thread.
 hasher_actor spawn_hasher(caf::actor_system& system);
 
 struct accounts_deps {

@@ -1,8 +1,9 @@
-// Registers people with an invite link.
+// Registers users through an invite link.
 //
-// The link and the account are in different shards. So there are three steps:
-// reserve a use for the name, create the account, join the group. After a crash
-// between them, the same name can still register, or accept the link.
+// The link and the account are in different shards, so registration has three
+// steps: reserve one use of the link for the username, create the account, and
+// join the group. After a crash between steps, the same username can still
+// register or accept the invite.
 #include "actors/accounts/invite_link.hpp"
 
 #include "actors/accounts/invite_lookup.hpp"
@@ -14,7 +15,7 @@ namespace {
 account_task create_invited_account(account_steps& steps, invite_row invite,
                                     create_user row) {
   const auto shard = shard_of_invite(invite.code);
-  // Each hash has a salt of its own, so it tells attempts apart.
+  // The salted password hash is unique, so it identifies this attempt.
   const invite_reservation use{row.user, stable_hash(row.password_hash) | 1};
   AWAIT(steps.commit(shard,
                      reserve_invite{invite.code, use, steps.services().now()}));
@@ -23,14 +24,15 @@ account_task create_invited_account(account_steps& steps, invite_row invite,
   auto answer
     = code == errc::none ? account_success(row.user) : account_refusal(code);
   if (code == errc::none && invite.has_group()) {
-    // The account exists, so this is a success even if the group refuses.
+    // The account exists, so registration succeeds even if joining fails.
     const auto joined = AWAIT_RESULT(steps.ask_router(
       conv_call{invite.conv, row.user, {}, frame::invite_accept{invite.code}}));
     if (joined)
       answer.conv = invite.conv;
   } else if (created || code == errc::unavailable || code == errc::overloaded) {
-    // After other errors the account may exist. Then, or if this fails, the use
-    // stays counted, which is the safe side.
+    // Confirm or release the reservation only if the outcome is certain.
+    // Otherwise, or if this commit fails, it still counts against the link's
+    // usage limit.
     AWAIT_RESULT(
       steps.commit(shard, settle_invite{invite.code, use, code == errc::none}));
   }
@@ -61,7 +63,7 @@ account_task preview_invite_link(account_steps& steps, std::string code) {
   auto& preview = answer.invite;
   preview.state = info.state;
   preview.creator_name = info.creator.name;
-  // Whoever has a dead link must not follow what becomes of the group.
+  // An invite link that is no longer valid must not reveal group details.
   if (info.state == invite_state::active) {
     preview.may_register
       = steps.services().settings.get().invites.may_register(info.creator.role);
@@ -84,12 +86,13 @@ account_task register_by_invite(account_steps& steps, net::credentials who) {
   create_user row{.user = user,
                   .name = who.name.empty() ? who.user : who.name,
                   .now_ms = steps.services().now()};
-  // Where everybody may register, an account owes nothing to the link.
+  // With open registration the invite was not required, so the account inherits
+  // neither its provenance nor its creator's restriction.
   if (policy.mode != registration::open) {
     row.provenance = info.invite.provenance;
     row.restricted = passes_on_restriction(info.creator);
   }
-  // Looks for a taken name before the slow hash. Apply makes the final check.
+  // Fail early on a taken username; the state machine makes the final check.
   const auto owner = AWAIT(steps.find_credentials(user));
   if (owner)
     co_return error_with(errc::user_exists);

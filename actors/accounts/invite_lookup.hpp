@@ -1,12 +1,12 @@
-// Finds an invite link by its code, as a list that has one row at most.
+// Looks up an invite link by its code, using a list query limited to one row.
 #pragma once
 
 #include "actors/messages/list_messages.hpp"
 
 namespace caucus {
 
-/// `code` must be a `valid_invite_code` if it is to let somebody in, because
-/// any prefix matches.
+/// The query matches by prefix. Before granting access based on the result,
+/// check that `code` is complete with `valid_invite_code`.
 [[nodiscard]] inline read_list make_invite_lookup(const std::string& code,
                                                   const user_id& viewer,
                                                   unix_ms now) {
@@ -15,7 +15,7 @@ namespace caucus {
           .shards = {shard_of_invite(code)}};
 }
 
-/// Null: there is no such link.
+/// Returns null if the invite link was not found.
 [[nodiscard]] inline const frame::invite_info*
 invite_in(const frame::reply& reply) {
   const auto* page = get_if<frame::invite_page>(&reply);

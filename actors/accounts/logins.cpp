@@ -1,5 +1,6 @@
-// A login is in the list before its token exists, so none can hide. Only an
-// unfinished upgrade, and a disk without any room, issue tokens without a row.
+// Session management. A session is recorded before its token is issued, so the
+// user's session list is complete. Tokens are issued without a record only
+// during an unfinished upgrade or when the disk is completely full.
 #include "actors/accounts/logins.hpp"
 
 #include "auth/key_registry.hpp"
@@ -11,13 +12,15 @@ namespace caucus {
 
 namespace {
 
-/// A header may have any bytes, but honest programs send printable ASCII.
+/// Strips everything except printable ASCII from an untrusted User-Agent
+/// header.
 std::string printable_agent(std::string agent) {
   std::erase_if(agent, [](char c) { return c < ' ' || c > '~'; });
   return agent;
 }
 
-/// Returns the serial for the login's tokens.
+/// Records or updates the session, and returns the serial number for its
+/// tokens.
 task<std::uint64_t> put_into_list(account_steps& steps, auth::claims who,
                                   net::caller from,
                                   std::optional<token_facts> by) {
@@ -35,7 +38,8 @@ task<std::uint64_t> put_into_list(account_steps& steps, auth::claims who,
   const auto* result = applied.as<login_result>();
   if (result == nullptr)
     co_return error_with(errc::internal);
-  // Whenever the list is full: an earlier try may have ended a login.
+  // If the session list is full, this attempt or an earlier one may have
+  // evicted a session, whose connections must be closed.
   if (result->is_list_full)
     AWAIT_RESULT(steps.check_sessions(who.user));
   co_return result->serial;
@@ -52,8 +56,8 @@ unix_ms whole_seconds(unix_ms time) {
   return time - time % 1000;
 }
 
-/// On a full disk, people can still log in and read. The list cannot record the
-/// token, so its life is short.
+/// Lets users log in and read while the disk is full. The token cannot be
+/// recorded in the session list, so it gets a short lifetime.
 auth::claims make_full_disk_claims(auth::claims who, const token_rule& rule,
                                    unix_ms now) {
   const auto soon = whole_seconds(now + in_ms(limits::unlisted_token_lifetime));
@@ -63,8 +67,9 @@ auth::claims make_full_disk_claims(auth::claims who, const token_rule& rule,
   return who;
 }
 
-/// Gives a token from before the list a row, so that its holder can tell it
-/// from the others. Fails if the account has no logins.
+/// Records a session for a token that predates the session list, so that the
+/// caller's current session appears in it. Fails if the account uses neither a
+/// password nor SSO.
 task<> require_listed(account_steps& steps, auth::claims who,
                       storage::credentials_row row, net::caller from) {
   if (row.password_hash.empty() && row.identity.empty())
@@ -75,8 +80,8 @@ task<> require_listed(account_steps& steps, auth::claims who,
     AWAIT(put_into_list(steps, who, from, who.token));
 }
 
-/// Puts the login into the list, and signs its token. It is private to this
-/// file, so that no token goes around the second factor.
+/// Records the session and signs its token. File-local, so that callers cannot
+/// bypass the 2FA check in `issue_token`.
 account_task make_login_token(account_steps& steps,
                               storage::credentials_row row, net::caller from,
                               std::optional<auth::claims> renewed,
@@ -96,7 +101,7 @@ account_task make_login_token(account_steps& steps,
     const auto by = renewed ? std::optional{who.token} : std::nullopt;
     const auto serial = AWAIT_RESULT(put_into_list(steps, who, from, by));
     const auto code = code_of(serial);
-    // The shard's leader may hear of the upgrade's end after this node.
+    // The shard leader may see the new cluster version later than this node.
     const bool is_leader_behind
       = code == errc::upgrade_pending && !row.lists_all_logins;
     if (serial)
@@ -148,7 +153,7 @@ account_task read_logins(account_steps& steps, auth::claims who,
   std::erase_if(found.all,
                 [now](const login_state& state) { return state.is_over(now); });
   for (auto& state : found.all)
-    state.login = state.kept_at(now); // `expire_logins` comes hours later
+    state.login = state.kept_at(now); // `expire_logins` may lag by hours
   auto answer = account_success(who.user);
   answer.logins.assign(found.all.rbegin(), found.all.rend());
   answer.own_login = who.token.hash;
@@ -164,7 +169,8 @@ account_task end_listed_logins(account_steps& steps, auth::claims who,
   const bool others = id == net::other_logins;
   const end_login change{who.user, others ? who.token.hash : leading_number(id),
                          steps.services().now(), others};
-  // A request that ends nothing must not write: it costs its sender little.
+  // Skip the Raft write if no session matches: this request has a low
+  // rate-limit cost.
   const auto matches = [&](std::uint64_t login) {
     return others ? login != change.id : std::to_string(login) == id;
   };

@@ -1,21 +1,24 @@
-// Issues the tokens of logins, and lists and ends logins (decision 0124).
+// Issues session tokens, and lists and revokes sessions (decision 0124).
 #pragma once
 
 #include "actors/accounts/account_steps.hpp"
 
 namespace caucus {
 
-// Below, `who` is a token that `row` allows.
+// In the functions below, the token `who` must already be validated against
+// `row`.
 
-/// Ends the token's own login, or only this token if it has none in the list.
+/// Revokes the token's session, or only the token if no session is recorded for
+/// it.
 task<> end_own_login(account_steps& steps, auth::claims who,
                      storage::credentials_row row);
 
-/// Answers with the user's logins, the last renewed one first.
+/// Returns the user's sessions, most recently renewed first.
 account_task read_logins(account_steps& steps, auth::claims who,
                          storage::credentials_row row, net::caller from);
 
-/// `id`: as in the list, or `net::other_logins`. An unknown one is no error.
+/// Revokes the session `id`, or all other sessions if `id` is
+/// `net::other_logins`. An unknown id is not an error.
 account_task end_listed_logins(account_steps& steps, auth::claims who,
                                storage::credentials_row row, net::caller from,
                                std::string id);

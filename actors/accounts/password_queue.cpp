@@ -1,4 +1,4 @@
-// Gives passwords to the hashers in turns, and counts the wrong ones.
+// Dispatches passwords to the hashers round-robin, and counts failed attempts.
 #include "actors/accounts/password_queue.hpp"
 
 #include "actors/runtime/actor_clock.hpp"
@@ -29,14 +29,14 @@ password_queue::check(requester who, std::string hash, std::string password) {
     wrong_.forget(who.user, who.from.address);
   else if (is_right)
     count_wrong_password(who.user, who.from.address);
-  end_turn(own); // only now, so that the next guess sees the count
+  end_turn(own); // after counting, so that the next attempt is throttled
   if (!is_right)
     co_return error_with(errc::internal);
   co_return verdict{*is_right};
 }
 
-/// fail2ban counts lines, so `events` must not join these. The speed of the
-/// hashers bounds them.
+/// Logs directly instead of through `events`, which merges repeated lines:
+/// fail2ban needs one line per failure. Hashing speed bounds the log rate.
 void password_queue::count_wrong_password(const std::string& user,
                                           net::address_key address) {
   wrong_.add(user, address, mono_now(self_));

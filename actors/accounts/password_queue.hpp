@@ -1,4 +1,4 @@
-// Decides which password the hashers work on next.
+// Schedules password hashing and verification across the hasher threads.
 #pragma once
 
 #include "actors/accounts/accounts.hpp"
@@ -8,12 +8,12 @@
 
 namespace caucus {
 
-/// Each hasher works on one password at a time. Addresses take turns. Every
-/// second turn belongs to users with a valid token, so that a flood of logins
-/// from strangers does not delay them.
+/// Each hasher handles one password at a time. Client IP prefixes are served
+/// round-robin. Every second slot is reserved for authenticated users, so that
+/// a flood of login attempts cannot starve them.
 ///
-/// errc::unavailable: too many wait, the turn came too late, or the client
-/// left.
+/// Requests fail with errc::unavailable if the queue is full, they have waited
+/// too long, or the client has disconnected.
 class password_queue : actor_scoped {
 public:
   struct requester {
@@ -24,7 +24,8 @@ public:
 
   struct verdict {
     bool is_right = false;
-    /// Not 0: nothing was checked, because of too many wrong passwords.
+    /// If non-zero, the attempt was throttled after too many wrong passwords,
+    /// and the password was not verified.
     mono_ms wait_ms = 0;
   };
 
@@ -37,7 +38,7 @@ public:
 
 private:
   struct turn {
-    hasher_actor hasher; // null if a guess must wait
+    hasher_actor hasher; // null if the attempt is throttled
     mono_ms wait_ms = 0;
   };
 
@@ -60,7 +61,7 @@ private:
   services_ptr services_;
   std::vector<hasher_actor> idle_;
   wrong_passwords wrong_;
-  queue strangers_{limits::passwords_waiting_max}; // by address
+  queue strangers_{limits::passwords_waiting_max}; // by IP prefix
   queue users_{limits::passwords_waiting_max};     // by user
   bool strangers_turn_ = true;
 };

@@ -1,7 +1,8 @@
-// Checks a reset link, and sets the password that its holder has chosen.
+// Verifies a password reset link and sets the new password.
 //
-// A link works only while its maker could make it again. The maker's rights are
-// in another shard, so they are read here. Apply repeats all other checks.
+// A link is valid only while its creator still has permission to create it.
+// That is checked here, because the creator's account is in another shard. The
+// state machine repeats all other checks.
 #include "actors/accounts/reset_link.hpp"
 
 #include "auth/password.hpp"
@@ -27,8 +28,8 @@ caf::error reset_is_gone() {
   return error_with(errc::forbidden, storage::reset_link_is_gone);
 }
 
-/// Returns whether the link's maker is an operator. Fails if the link has
-/// ended.
+/// Returns whether the reset link's creator is an operator. Fails if the link
+/// is no longer valid.
 task<bool> check_reset_maker(account_steps& steps, reset_link link,
                              storage::credentials_row credentials) {
   if (!credentials.reset || credentials.reset->link != link)
@@ -40,7 +41,8 @@ task<bool> check_reset_maker(account_steps& steps, reset_link link,
       co_return reset_is_gone();
     co_return false;
   }
-  // Ending a login also ends the links that a thief has made in it.
+  // Revoking a stolen session must also invalidate the reset links created in
+  // it.
   const auto maker_login = AWAIT(steps.require_credentials(link.by));
   if (!maker_login.tokens.allows(credentials.reset->by_token))
     co_return reset_is_gone();

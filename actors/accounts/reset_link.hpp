@@ -1,11 +1,12 @@
-// Checks a reset link, and sets the password that its holder has chosen.
+// Verifies a password reset link and sets the new password.
 #pragma once
 
 #include "actors/accounts/account_steps.hpp"
 
 namespace caucus {
 
-/// Answers with a token. Without a password, it answers whose link it is.
+/// Sets the password and returns a token. If the request has no password, only
+/// returns the account that the link is for.
 account_task follow_reset_link(account_steps& steps,
                                net::reset_request request);
 

@@ -1,10 +1,10 @@
-// Creates the first operator, once in the life of a cluster.
+// Creates the cluster's first operator account from the one-time setup link.
 //
-// The link's state is in the control group, and the account in a shard. So
-// there are three steps: reserve the link for a name, create the account, mark
-// the link as used. A reservation passes to another name only if an ordinary
-// account has taken the first one. So neither a race nor a crash between the
-// steps can make two operators, or waste the link.
+// The link's state is in the control group and the account is in a shard, so
+// there are three steps: reserve the link for a username, create the account,
+// and mark the link as used. The reservation moves to another username only if
+// an ordinary account has taken the reserved name. Therefore, neither a race
+// nor a crash between steps can create two operators or waste the link.
 #include "actors/accounts/setup_link.hpp"
 
 #include "auth/signed_codes.hpp"
@@ -19,13 +19,13 @@ net::account_answer setup_is_used() {
                          "operator to invite you.");
 }
 
-/// Marks the link as used by `name`. If that fails, the reservation still
-/// refuses everybody, and the next attempt finishes it.
+/// Marks the setup link as used. A failure is harmless: the reservation for
+/// `name` still blocks the link, and the next attempt completes this step.
 task<> finish_setup(account_steps& steps, std::string name) {
   AWAIT_RESULT(steps.change_setup(name, setup_finished));
 }
 
-/// `state`: `setting_setup`, as this node has last heard.
+/// `state` is this node's last known value of `setting_setup`.
 account_task create_first_operator(account_steps& steps, net::credentials who,
                                    std::string state) {
   create_user row{.user = user_id{who.user},
@@ -86,7 +86,8 @@ account_task register_first_operator(account_steps& steps,
                          "This setup link has expired. Run `caucus admin "
                          "setup-link` to create a new one.");
   if (!state.empty() && state != setup_on_demand && state != who.user) {
-    // Goes on only if this reservation can no longer lead to an operator.
+    // The link is reserved for another username. Continue only if an ordinary
+    // account has taken that name.
     const auto holder = AWAIT(steps.find_credentials(user_id{state}));
     if (!holder)
       co_return error_with(

@@ -1,4 +1,4 @@
-// Slows down password guessing: how long to wait after wrong passwords.
+// Throttles password guessing with exponential backoff.
 #pragma once
 
 #include "model/limits.hpp"
@@ -13,13 +13,15 @@
 
 namespace caucus {
 
-/// Counts wrong passwords per user and site, so that nobody can lock out a
-/// user who comes from another site. After many guesses from all addresses
-/// together, each address has only one free try. Unknown user names count as
-/// well, so that the pause does not show which users exist.
+/// Counts wrong passwords per user and IP prefix, so that an attacker cannot
+/// lock out a user on another network. Once a user's failures across all
+/// prefixes reach a threshold, each prefix is throttled after its first
+/// failure. Unknown usernames are counted too, so throttling does not reveal
+/// which users exist.
 class wrong_passwords {
 public:
-  /// Milliseconds until this address may try a password of this user; 0: now.
+  /// Returns how many milliseconds `from` must wait before its next login
+  /// attempt for `user`, or 0.
   [[nodiscard]] mono_ms wait(std::string_view user, net::address_key from,
                              mono_ms now) const {
     const auto* mine = find(key_of(user, from), now);
@@ -54,7 +56,7 @@ public:
     }
   }
 
-  /// The password was right: forgets the wrong ones of this address.
+  /// Resets the failure count of this IP prefix after a correct password.
   void forget(std::string_view user, net::address_key from) {
     counts_.erase(key_of(user, from));
   }
@@ -62,7 +64,7 @@ public:
   [[nodiscard]] std::size_t size() const noexcept { return counts_.size(); }
 
 private:
-  /// Stands for all addresses: counts the guesses at a user from everywhere.
+  /// A pseudo-address that counts a user's failures across all IP addresses.
   static constexpr net::address_key anywhere = ~net::address_key{0};
 
   struct count {
@@ -77,7 +79,7 @@ private:
     return both;
   }
 
-  /// Null if there is no count, or only an old one.
+  /// Returns null if the counter is missing or has expired.
   [[nodiscard]] const count* find(const std::string& key, mono_ms now) const {
     const auto i = counts_.find(key);
     return i == counts_.end()
@@ -86,7 +88,7 @@ private:
              : &i->second;
   }
 
-  /// Checks all counts, so it runs at most once per second.
+  /// Removes expired counters. A full scan, so it runs at most once per second.
   void drop_old(mono_ms now) {
     if (now < next_drop_ms_)
       return;

@@ -1,5 +1,6 @@
-// Changes a second factor. Its owner shows the password and a code each time,
-// and needs no token: somebody who must enroll has none.
+// Changes a user's 2FA settings. Each change requires the password and a
+// one-time code, but no token: when 2FA is mandatory, users cannot get a token
+// until they have enrolled.
 #include "actors/accounts/second_factor/enrollment.hpp"
 
 #include "auth/totp.hpp"
@@ -11,7 +12,7 @@ namespace {
 
 using factor_action = net::second_factor_change::kind;
 
-/// Returns the codes, and puts their hashes into `change`.
+/// Generates and returns recovery codes, and adds their hashes to `change`.
 std::vector<std::string> add_recovery_codes(set_second_factor& change) {
   std::vector<std::string> codes;
   while (codes.size() < limits::recovery_codes) {
@@ -39,13 +40,13 @@ account_task enable_second_factor(account_steps& steps,
   if (!key)
     co_return error_with(errc::bad_request,
                          "`secret` must be 32 base32 characters (A-Z, 2-7)");
-  // Comes first, so that a typing error does not use up the other code.
+  // Verify `new_otp` first, so that a typo in it does not consume `otp`.
   const auto confirmed = second_factor_check::of_new_secret(
     steps, credentials.user, *key, request.new_otp);
   if (!confirmed.has_passed())
     co_return confirmed.answer();
-  // The retry of a request whose answer was lost needs no `otp`: its sender
-  // knows the secret, and so all of its codes.
+  // If this secret is already stored, the request is a retry and needs no
+  // `otp`: a client that has the secret can compute any code.
   auto proof = confirmed;
   if (!credentials.second_factor
       || credentials.second_factor->secret != confirmed.secret())

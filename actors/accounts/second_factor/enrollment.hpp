@@ -1,20 +1,21 @@
-// Turns a second factor on and off, and renews its recovery codes.
+// Enables and disables 2FA, and regenerates recovery codes.
 #pragma once
 
 #include "actors/accounts/account_steps.hpp"
 
 namespace caucus {
 
-/// The caller has checked the password against `credentials`.
+/// The caller must have verified the password against `credentials`.
 account_task change_own_second_factor(account_steps& steps,
                                       storage::credentials_row credentials,
                                       net::second_factor_change request);
 
-/// The caller has checked the user's token.
+/// Returns the user's 2FA status. The caller must have verified the token.
 account_task describe_second_factor(account_steps& steps,
                                     storage::credentials_row credentials);
 
-/// The caller has checked that an operator asks.
+/// Removes a user's 2FA. The caller must have verified that the request comes
+/// from an operator.
 account_task remove_second_factor_of(account_steps& steps, user_id user);
 
 } // namespace caucus

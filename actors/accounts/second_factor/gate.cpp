@@ -1,4 +1,4 @@
-// Checks one-time codes, and whether an account needs a second factor.
+// Verifies one-time codes, and determines whether an account requires 2FA.
 #include "actors/accounts/second_factor/gate.hpp"
 
 #include "actors/accounts/account_steps.hpp"
@@ -15,7 +15,8 @@ std::string secret_in(const storage::credentials_row& credentials) {
                                    : std::string{};
 }
 
-/// Names the user, so that the audit log never drops this failure.
+/// Builds a 2FA error. It includes the user id, so that the audit log never
+/// drops this failure.
 net::account_answer refuse_second_factor(const user_id& user, errc code,
                                          std::string_view text = {}) {
   auto refusal = account_refusal(code, text);
@@ -63,8 +64,8 @@ second_factor_check::of_code(account_steps& steps,
         "code, then set up your authenticator app again.")};
     attempt.step = auth::find_totp_step(*key, otp, attempt.now_ms);
   }
-  // Right and wrong codes take the same path, so a guess that the log has not
-  // counted tells nothing.
+  // Correct and incorrect codes are both committed through Raft, so an attacker
+  // learns nothing from a guess unless it has been counted.
   const auto applied = AWAIT(steps.commit(shard_of(credentials.user), attempt));
   auto answer
     = answer_to_code(credentials.user, get<otp_result>(applied.content));

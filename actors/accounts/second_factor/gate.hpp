@@ -1,4 +1,4 @@
-// The second factor's check before a token is issued (decision 0123).
+// The 2FA check that precedes issuing any token (decision 0123).
 #pragma once
 
 #include "actors/runtime/task.hpp"
@@ -10,23 +10,23 @@ namespace caucus {
 
 class account_steps;
 
-/// What the sender of a code has shown already.
+/// How the user authenticated before submitting a one-time code.
 enum class first_factor : std::uint8_t { password, reset_link, provider };
 
-/// Says whether a user has passed the second factor. Only these functions make
-/// one, and `account_steps::issue_token` needs one. So a new way to a token
-/// cannot forget the check.
+/// The result of a 2FA check. Only the factory functions below can create it,
+/// and `account_steps::issue_token` requires it, so a new login method cannot
+/// skip 2FA by accident.
 class second_factor_check {
 public:
-  /// Passes if the account has no second factor, or `otp` is right. The code is
-  /// then used up. Call it only after `shown` was found to be right, or
-  /// strangers could pause the account.
+  /// Passes if the account has no 2FA, or if `otp` is correct, which consumes
+  /// the code. Verify the first factor (`shown`) beforehand; otherwise anyone
+  /// could lock out the account by submitting wrong codes.
   static task<second_factor_check> of_code(account_steps& steps,
                                            storage::credentials_row credentials,
                                            std::string otp, first_factor shown);
 
-  /// Passes if `credentials` allows the token: a new secret revokes all tokens,
-  /// so a valid one was issued after a one-time code.
+  /// Passes if the token has not been revoked. Setting a 2FA secret revokes all
+  /// tokens, so any valid token was issued after a 2FA check.
   [[nodiscard]] static second_factor_check
   of_token(const storage::credentials_row& credentials,
            const auth::claims& who);
@@ -38,16 +38,17 @@ public:
 
   [[nodiscard]] bool has_passed() const { return answer_.error == errc::none; }
 
-  /// The refusal, or a success without a token.
+  /// The error response, or a success response that has no token yet.
   [[nodiscard]] const net::account_answer& answer() const { return answer_; }
 
-  /// The encrypted secret that the check was about. Empty: there is none.
+  /// The encrypted TOTP secret that was checked. Empty if 2FA is not enabled.
   [[nodiscard]] const std::string& secret() const { return secret_; }
 
-  /// The time step of the code that has confirmed a new secret.
+  /// The TOTP time step of the code that confirmed a new secret.
   [[nodiscard]] std::uint64_t step() const { return step_; }
 
-  /// When the user gave the code. Empty: just now, or no code is needed.
+  /// When the user entered the one-time code. Empty if the code came with this
+  /// request, or if no code is required.
   [[nodiscard]] std::optional<unix_ms> passed_ms() const { return passed_ms_; }
 
 private:
@@ -61,16 +62,16 @@ private:
   std::optional<unix_ms> passed_ms_;
 };
 
-/// Whether the setting requires a second factor of this user.
+/// Whether the server settings make 2FA mandatory for this user.
 task<bool> requires_second_factor(account_steps& steps,
                                   storage::credentials_row credentials);
 
-/// Whether the user needs a second factor and has none.
+/// Whether 2FA is mandatory for the user but not yet enabled.
 task<bool> lacks_second_factor(account_steps& steps,
                                storage::credentials_row credentials);
 
-/// Answers with a success if the account, as it is in `credentials`, may get a
-/// token.
+/// Returns success if a token may be issued: `check` has passed for the 2FA
+/// secret in `credentials`, and no mandatory enrolment is outstanding.
 task<net::account_answer> pass_gate(account_steps& steps,
                                     storage::credentials_row credentials,
                                     second_factor_check check);

@@ -1,6 +1,6 @@
-// Finds out from the provider who is logging in, and passes that person to the
-// accounts. It keeps nothing between the start of a login and its end, so the
-// two may reach different nodes.
+// Authenticates an SSO user with the identity provider, and passes the identity
+// to the accounts actor. No state is kept between the redirect and the
+// callback, so different nodes can handle the two requests.
 #include "actors/accounts/sign_on/relying_party.hpp"
 
 #include "actors/accounts/sign_on/sign_on_account.hpp"
@@ -47,9 +47,10 @@ public:
   }
 
 private:
-  // -- one login --------------------------------------------------------------
+  // -- login flow -------------------------------------------------------------
 
-  /// Admits a login, and fetches the provider's endpoints if they are stale.
+  /// Rejects the login if this node is overloaded or its settings are outdated.
+  /// Refetches the provider's endpoints and keys if they are stale.
   task<> prepare() {
     if (!deps_.services->settings.are_current(mono_now(self_)))
       AWAIT(failed_task(
@@ -101,8 +102,8 @@ private:
     co_return AWAIT(fetch_userinfo(*checked, tokens->access_token));
   }
 
-  /// If the provider does not answer, the login fails. Otherwise an admin would
-  /// lose the role.
+  /// A UserInfo failure fails the login: continuing without the claims could
+  /// remove the user's admin role.
   task<oidc::person> fetch_userinfo(oidc::person known, std::string token) {
     const auto answer
       = AWAIT(send({.url = provider_.userinfo_url,
@@ -132,7 +133,8 @@ private:
     co_return AWAIT(ask(self_, deps_.accounts, std::move(account)));
   }
 
-  /// Only the log gets the reason, because it describes the operator's setup.
+  /// Logs `reason` and returns a generic error, because the reason may reveal
+  /// the server's configuration.
   caf::error refuse(errc code, std::string_view reason) const {
     const bool is_down = code == errc::unavailable;
     deps_.services->events.add(log_level::warning,
@@ -152,7 +154,8 @@ private:
 
   // -- the provider's endpoints and keys --------------------------------------
 
-  /// All logins that wait share one fetch.
+  /// Waits for a fresh copy of the provider's endpoints and keys. Concurrent
+  /// logins share one fetch.
   task<> wait_for_provider() {
     const std::chrono::milliseconds pause{
       std::max<mono_ms>(next_fetch_at_ - mono_now(self_), 0)};
@@ -200,7 +203,8 @@ private:
 
   // -- monitoring -------------------------------------------------------------
 
-  /// Finds a broken provider before the first login, and notices its recovery.
+  /// Probes the provider periodically, to detect an outage before any user logs
+  /// in, and to detect recovery.
   task<> monitor_provider() {
     for (;;) {
       if (failures_.has_warnings() || mono_now(self_) >= stale_at_)
@@ -209,7 +213,7 @@ private:
     }
   }
 
-  /// Returns the error of a new fetch, or "".
+  /// Refetches the provider's configuration. Returns the error message, or "".
   task<std::string> probe() {
     const auto fetched = AWAIT_RESULT(wait_for_provider());
     co_return fetched ? std::string{} : printable_cause(discovery_error_);
@@ -244,11 +248,11 @@ private:
                             {"oidc_unavailable", "single sign-on (SSO)",
                              "check the identity provider, and the issuer in "
                              "`caucus admin settings oidc`"}};
-  std::string discovery_error_; // of the last fetch
-  oidc::provider provider_;     // without keys before the first fetch
+  std::string discovery_error_; // from the most recent fetch
+  oidc::provider provider_;     // has no keys until the first fetch
   mono_ms stale_at_ = 0;
   mono_ms next_fetch_at_ = 0;
-  std::vector<task_source<>> waiting_; // for a fetch that is due or under way
+  std::vector<task_source<>> waiting_; // logins awaiting the next fetch
   std::map<std::uint64_t, task_source<outbound::answer>> calls_;
   std::uint64_t last_call_ = 0;
 };

@@ -1,4 +1,4 @@
-// The actor that talks to the provider for single sign-on.
+// The OIDC relying party: the actor that calls the identity provider for SSO.
 #pragma once
 
 #include "actors/services/services.hpp"

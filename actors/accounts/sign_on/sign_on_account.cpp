@@ -1,6 +1,8 @@
-// Finds or creates the account of a person whom the provider has confirmed.
-// The account and the link to it are in two shards. The account comes first and
-// knows its identity, so the next login finds it even if the link was lost.
+// Finds or creates the account of a user authenticated through SSO.
+//
+// The account and the identity-to-account mapping are in different shards. The
+// account is written first and stores its SSO identity, so the next login finds
+// it even if the mapping was never written.
 #include "actors/accounts/sign_on/sign_on_account.hpp"
 
 #include "actors/accounts/invite_link.hpp"
@@ -17,7 +19,7 @@ namespace {
 
 // -- the first login ----------------------------------------------------------
 
-/// Finds the accounts that may be the person's already.
+/// Searches the directory for existing accounts that may belong to this user.
 task<std::vector<user_row>> find_similar_accounts(account_steps& steps,
                                                   sign_on_account person) {
   std::vector<user_row> found;
@@ -41,8 +43,8 @@ task<std::vector<user_row>> find_similar_accounts(account_steps& steps,
   co_return found;
 }
 
-/// Creates or claims the first of the newcomer's ids that is free, and uses up
-/// `invite`.
+/// Creates or claims an account under the first available candidate id, and
+/// consumes one use of `invite`.
 task<user_id> take_free_id(account_steps& steps, sign_on_account person,
                            std::optional<found_invite> invite) {
   const auto& services = steps.services();
@@ -67,7 +69,7 @@ task<user_id> take_free_id(account_steps& steps, sign_on_account person,
       co_return created.error();
     if (created && created->fresh && creation.claims)
       steps.announce_profile(user);
-    // The use of a link to a group stays reserved until `invite.accept`.
+    // For a group invite, the use stays reserved until `invite.accept`.
     if (invite && !(created && row.has_group()))
       AWAIT_RESULT(steps.commit(shard_of_invite(row.code),
                                 settle_invite{row.code, use, bool{created}}));
@@ -81,7 +83,8 @@ task<user_id> take_free_id(account_steps& steps, sign_on_account person,
                            "for an activation link with a new username.");
 }
 
-/// An activation link names the account, whatever the claims say.
+/// Takes the username from the activation link instead of the provider's
+/// claims.
 task<user_id> admit_by_activation(account_steps& steps,
                                   sign_on_account person) {
   const auto unchecked = auth::decode_jwt(person.activation, {});
@@ -117,12 +120,13 @@ task<user_id> admit_by_claims(account_steps& steps, sign_on_account person) {
 
 // -- every login --------------------------------------------------------------
 
-/// Finds the identity's account. Links a new one if there is none, or in place
-/// of `removed`. Of two first logins, the first link wins.
+/// Returns the account bound to the SSO identity. Binds a new account if there
+/// is none, or to replace the deleted account `removed`. If two first logins
+/// race, the first binding wins.
 task<user_id> find_bound_account(account_steps& steps, sign_on_account person,
                                  user_id removed) {
   const auto shard = shard_of_identity(person.identity);
-  if (removed.value().empty()) { // a link without a user only asks
+  if (removed.value().empty()) { // binding an empty user is just a lookup
     const auto known
       = AWAIT(steps.commit(shard, bind_identity{person.identity, {}, {}}));
     if (const auto* account = known.as<identity_result>())
@@ -136,7 +140,8 @@ task<user_id> find_bound_account(account_steps& steps, sign_on_account person,
   co_return get<identity_result>(linked.content).user;
 }
 
-/// Returns the account, with the role that the provider gives it.
+/// Returns the SSO user's account id, after updating the account's role from
+/// the provider's claims.
 task<user_id> enter_account(account_steps& steps, sign_on_account person,
                             user_id removed) {
   const auto user = AWAIT(find_bound_account(steps, person, removed));
