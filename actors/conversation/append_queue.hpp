@@ -1,4 +1,5 @@
-// Joins the appends of a conversation into few commands and few events.
+// Batches a conversation's `msg.append` calls into fewer Raft commands and
+// events.
 #pragma once
 
 #include "model/frames/stream_ops.hpp"
@@ -8,9 +9,8 @@
 
 namespace caucus {
 
-/// One batch is under way at a time, and the appends that arrive meanwhile make
-/// the next one. So none waits for a timer, and batches grow with the load.
-/// Plain class.
+/// One batch is in flight at a time, and appends that arrive meanwhile form the
+/// next batch. No timer is needed, and batches grow with the load.
 template <class Promise>
 class append_queue {
 public:
@@ -33,7 +33,7 @@ public:
     return !is_busy_ && !waiting_.empty();
   }
 
-  /// Returns the appends to propose. Call `finish` when they have a result.
+  /// Returns the next batch to propose. Call `finish` when its result arrives.
   [[nodiscard]] const std::vector<text_append>& start() {
     is_busy_ = true;
     proposed_ = std::move(waiting_.front());
@@ -48,12 +48,13 @@ public:
 
 private:
   std::list<batch> waiting_;
-  std::size_t last_bytes_ = 0; // of the last batch that waits
+  std::size_t last_bytes_ = 0; // the size of `waiting_.back()`
   batch proposed_;
   bool is_busy_ = false;
 };
 
-/// Returns one event for each message that has grown, with only its new text.
+/// Returns one event per streamed message, containing only the newly added
+/// text.
 [[nodiscard]] inline std::vector<frame::appended_event>
 make_appended_events(const conv_id& conv,
                      const std::vector<text_append>& appends,

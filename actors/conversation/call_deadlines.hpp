@@ -1,4 +1,4 @@
-// How long a caller waits for a commit.
+// Timeouts for calls that wait for a Raft commit.
 #pragma once
 
 #include "model/limits.hpp"
@@ -12,10 +12,10 @@
 
 namespace caucus {
 
-/// Calls in the order of arrival, each with a deadline of
-/// `limits::command_timeout`. Only the caller gives up then: the command itself
-/// goes on. Nobody reports answers here: copies of a `Promise` share one state,
-/// and `pending()` tells whether it was answered. Plain class.
+/// Tracks calls in arrival order, each with a deadline of
+/// `limits::command_timeout`. A timeout fails the call but does not cancel its
+/// Raft command. Completed calls need no explicit removal: copies of a
+/// `Promise` share their state, so `pending()` detects completion.
 template <class Promise>
 class call_deadlines {
 public:
@@ -23,7 +23,7 @@ public:
 
   void add(Promise call, mono_ms now) {
     drop_answered();
-    // Answered calls can pile up behind one that still waits: removes them.
+    // Remove completed calls that have accumulated behind a slow call.
     if (calls_.size() >= 2 * limits::conversation_pending_max)
       std::erase_if(calls_, [](const auto& x) { return !x.promise.pending(); });
     calls_.push_back({std::move(call), now});
@@ -39,7 +39,7 @@ public:
     return out;
   }
 
-  /// Removes and returns all calls that still wait.
+  /// Removes and returns all pending calls.
   [[nodiscard]] promises abandon() {
     promises out;
     for (auto& [promise, since] : std::exchange(calls_, {}))
@@ -48,7 +48,7 @@ public:
     return out;
   }
 
-  /// When the next deadline passes. Empty: no call waits.
+  /// Returns the earliest deadline, or nothing if no call is pending.
   [[nodiscard]] std::optional<mono_ms> next() {
     drop_answered();
     if (calls_.empty())

@@ -1,4 +1,4 @@
-// The commands of one sender that wait for a conversation's check.
+// Queues one sender's commands for the conversation's moderation webhook.
 #pragma once
 
 #include "model/limits/checks.hpp"
@@ -12,8 +12,8 @@ namespace caucus {
 using checked_command = std::variant<append_message, edit_message,
                                      react_message, update_conversation>;
 
-/// Several commands are checked at the same time, but they leave in the order
-/// of their arrival. Plain class; `Caller` is who waits for the result.
+/// Several commands are moderated concurrently, but they leave the queue in
+/// arrival order. `Caller` is a handle for responding to the sender.
 template <class Caller>
 class check_queue {
 public:
@@ -22,16 +22,17 @@ public:
     checked_command command;
     Caller caller;
     mono_ms since = 0;
-    unix_ms arrived_ms = 0; // as in `conv_call`
-    // Set one of these two when the check has ended.
+    unix_ms arrived_ms = 0; // see `conv_call::arrived_ms`
+    // Set either `verdict` or `error` when the webhook call completes.
     std::optional<check_verdict> verdict{};
     errc error = errc::none;
   };
 
   void push(item added) { items_.push_back(std::move(added)); }
 
-  /// The next item to check, or null. It stays valid until `pop` returns it.
-  /// Items that have waited too long end with errc::rate_limited instead.
+  /// Returns the next item to send to the webhook, or null. The pointer is
+  /// valid until `pop` returns the item. Items that have waited too long are
+  /// skipped and fail with errc::rate_limited.
   [[nodiscard]] item* start_next(mono_ms now) {
     while (started_ < std::min(items_.size(), limits::check_window)) {
       auto& next = items_[started_++];
@@ -42,9 +43,10 @@ public:
     return nullptr;
   }
 
-  /// Takes the oldest item if its check has ended. Unless it has an `error`,
-  /// its command is ready for the log. That includes a refused message, because
-  /// only apply knows whether it is the retry of a stored message.
+  /// Removes the oldest item if its webhook call has completed. Unless `error`
+  /// is set, its command is ready to propose. Even a rejected message is
+  /// proposed, because only the state machine can detect a retry of a stored
+  /// message.
   [[nodiscard]] std::optional<item> pop() {
     if (empty()
         || (!items_.front().verdict && items_.front().error == errc::none))
@@ -58,7 +60,7 @@ public:
       mark_command(*send, *first.verdict);
     else if (auto* edit = get_if<edit_message>(&first.command))
       mark_command(*edit, *first.verdict);
-    else // it has no body that the check could replace
+    else // other commands have no body for the webhook to replace
       first.error = errc::refused;
     return first;
   }
@@ -80,7 +82,8 @@ private:
     }
   }
 
-  /// The next message must not wait for one that will never be stored.
+  /// Removes a rejected message from the sender's `follows` ordering chain, so
+  /// that the next message does not depend on a message that is never stored.
   void skip_message(const append_message& refused) {
     for (auto& waiting : items_) {
       auto* next = get_if<append_message>(&waiting.command);
@@ -92,7 +95,7 @@ private:
   }
 
   std::deque<item> items_;
-  std::size_t started_ = 0; // the first so many of `items_`
+  std::size_t started_ = 0; // how many leading `items_` have been started
 };
 
 } // namespace caucus

@@ -1,5 +1,5 @@
-// The actor of one conversation: loads it from disk, checks who calls, and
-// passes each command to the part that does the work.
+// The conversation actor: loads the conversation from disk, authorises callers,
+// and dispatches each command to its handler.
 #include "actors/conversation/conversation.hpp"
 
 #include "actors/conversation/conversation_creation.hpp"
@@ -15,11 +15,12 @@ namespace caucus {
 
 namespace {
 
-/// Puts what the members of one conversation do in order, and tells them.
+/// Orders all operations on one conversation and publishes the resulting events
+/// to its members.
 ///
-/// The shard starts this actor at the first call. It ends when it is idle and
-/// the shard has no call under way (`retire`). All of its state is on disk, so
-/// it may crash at any time.
+/// The shard actor spawns this actor on the first call. It stops when it is
+/// idle and the shard confirms that no call is in flight (`retire`). All its
+/// state is on disk, so it can safely crash at any time.
 class conversation_state {
 public:
   static inline const char* name = "conversation";
@@ -79,8 +80,8 @@ private:
                || holds_alternative<frame::conv_add>(call.op));
   }
 
-  /// Reads the conversation from disk at the first call, and the rows that the
-  /// waiting calls need of a large group. Further calls wait behind them.
+  /// Loads the conversation from disk. For a large group, loads only the member
+  /// rows that the queued calls need. New calls are queued until the load ends.
   void load() {
     context_.phase = load_phase::loading;
     std::vector<user_id> users;
@@ -107,7 +108,7 @@ private:
       context_.refuse(promise, why);
   }
 
-  /// `found` has the rows for the first `calls` of those that wait.
+  /// `found` has the member rows for the first `calls` entries of `queued_`.
   void on_loaded(const conv_snapshot& found, std::size_t calls) {
     check_invariant(context_.phase == load_phase::loading,
                     "one load per conversation is in flight");
@@ -135,7 +136,8 @@ private:
       load();
   }
 
-  /// Services and admins need not be members. Apply checks again.
+  /// Whether the caller may access the conversation. Services and admins need
+  /// not be members. The state machine checks again.
   [[nodiscard]] bool lets_in(const conv_call& call) const {
     if (call.privileged || context_.cached->member(call.user) != nullptr)
       return true;
@@ -160,11 +162,12 @@ private:
              : held - rights_beyond_size(row, member->role, call.rights);
   }
 
-  /// Outsiders get errc::conv_not_found, so they do not learn that it exists.
+  /// Non-members get errc::conv_not_found, to hide that the conversation
+  /// exists.
   void run_command(const conv_call& call, const reply_promise& promise) {
     if (!holds_alternative<frame::conv_create>(call.op)
         && (!context_.cached || !lets_in(call))) {
-      context_.unpaid_units = 0; // no member must pay for an outsider
+      context_.unpaid_units = 0; // never charge a member for this load
       return context_.refuse(promise, errc::conv_not_found);
     }
     if (const auto missing = context_.cached
@@ -175,7 +178,7 @@ private:
     visit([&](const auto& request) { on(call, request, promise); }, call.op);
   }
 
-  /// Passes a command without an overload below to the part that takes it.
+  /// The default handler: dispatches to the component that accepts `Request`.
   template <class Request>
   void on(const conv_call& call, const Request& request,
           const reply_promise& promise) {
@@ -201,7 +204,8 @@ private:
     }
   }
 
-  /// A waiting read mark of another device must not undo this.
+  /// Flushes batched read receipts first, so that an earlier receipt from
+  /// another device cannot undo `mark.unread`.
   void on(const conv_call& call, const frame::mark_unread& request,
           const reply_promise& promise) {
     marks_.propose_batch();
@@ -217,7 +221,8 @@ private:
     checks_.check_and_add(call, std::move(command), promise);
   }
 
-  /// Only a member's call gets here. The relays do the rest.
+  /// Only authorises the watch, which the relays implement. Membership has
+  /// already been checked.
   void on(const conv_call&, const frame::presence_watch&,
           const reply_promise& promise) {
     if (context_.cached->is_direct())
@@ -239,7 +244,8 @@ private:
       call, "only a group's owners and admins may list its bans", promise);
   }
 
-  /// Refuses all but a group's admins. The connection then reads the list.
+  /// Succeeds only for the group's owners and admins, and for privileged
+  /// callers. The connection actor then reads the requested list itself.
   void confirm_group_admin(const conv_call& call, const char* refusal,
                            const reply_promise& promise) {
     if (context_.cached->is_direct()
@@ -250,8 +256,8 @@ private:
       context_.finish(promise, frame::done{});
   }
 
-  /// Deletes the conversation, and ends this actor. The outbox takes the
-  /// conversation off the members' lists and tells them (`conv.removed`).
+  /// Deletes the conversation and stops this actor. The outbox worker removes
+  /// it from each member's conversation list and sends `conv.removed`.
   void on(const conv_call& call, const frame::conv_delete&,
           const reply_promise& promise) {
     context_.start_deadline(promise);
@@ -261,7 +267,8 @@ private:
       [this, promise](const apply_result& result) {
         if (!context_.is_committed(result, promise))
           return;
-        // The job for more members has a pace instead of a price.
+        // The rate-limit cost is capped, because a throttled background job
+        // cleans up larger groups.
         const auto units = std::min<std::size_t>(
           context_.cached->row().member_count, limits::people_list_max);
         context_.finish(promise, frame::with_units(frame::done{}, units));
@@ -269,7 +276,7 @@ private:
       });
   }
 
-  /// The reader answers.
+  /// Delegates the query to a reader actor, which responds directly.
   void pass_to_reader(read_history query, const reply_promise& promise) {
     promise->take().delegate(context_.services->actors.reader(),
                              std::move(query));
@@ -290,7 +297,8 @@ private:
     read_history query{call.user, request, call.by, call.privileged};
     if (!request.linearizable)
       return pass_to_reader(std::move(query), promise);
-    // Only the real leader can commit. A leader that was cut off waits here.
+    // The read barrier needs a quorum, so a partitioned former leader blocks
+    // here instead of serving stale history.
     context_.start_deadline(promise);
     const auto shard = shard_of(context_.conv);
     context_.self
@@ -303,7 +311,9 @@ private:
             });
   }
 
-  /// Uses `await`, so that an older row never overtakes a newer one.
+  /// Reloads the `blocked` flag after a user blocks or unblocks the other.
+  /// `await` serialises reloads, so a stale value cannot overwrite a newer
+  /// value.
   caf::result<frame::reply> on_block() {
     ++context_.handled;
     is_load_stale_ = context_.phase == load_phase::loading;
@@ -328,7 +338,7 @@ private:
   message_checks checks_{context_, entries_};
   stream_appends appends_{context_, entries_};
   conversation_creation creation_{context_};
-  bool is_load_stale_ = false; // a block has changed since the load began
+  bool is_load_stale_ = false; // `blocked` changed during the load
   /// Calls that wait for `load`.
   std::vector<std::pair<conv_call, reply_promise>> queued_;
 };

@@ -1,5 +1,4 @@
-// What a conversation keeps in memory: its members, the head of its log, and
-// how far each member has read.
+// A conversation's in-memory state: members, latest seq and read positions.
 #pragma once
 
 #include "model/conversations/large_groups.hpp"
@@ -14,14 +13,14 @@
 
 namespace caucus {
 
-/// A conversation as of the last commit that its actor has seen. It copies the
-/// rows that apply returns, and knows no rule of its own. Of a large group it
-/// has only the members who were needed. Plain class.
+/// A conversation as of the last commit that its actor has seen. The cache only
+/// copies rows returned by the state machine, and never derives changes itself.
+/// For a large group, it holds only the members loaded on demand.
 class conversation_cache {
 public:
   using people = std::shared_ptr<const std::vector<user_id>>;
 
-  /// Who gets a frame, as in `fan_out`.
+  /// The recipients of a frame. The fields match those of `fan_out`.
   struct receivers {
     people users = std::make_shared<const std::vector<user_id>>();
     std::optional<group_audience> group{};
@@ -35,30 +34,32 @@ public:
     list_people();
   }
 
-  /// Ordinary messages keep only its `head` and `last_id` up to date.
+  /// Some fields may be stale: ordinary messages update only `head` and
+  /// `last_id` in the cached row.
   [[nodiscard]] const conversation_row& row() const noexcept { return row_; }
 
   [[nodiscard]] message_seq head() const noexcept { return row_.head; }
 
-  /// Whether it has all members.
+  /// Whether all members are cached, which is false for large groups.
   [[nodiscard]] bool is_complete() const noexcept {
     return !uses_channel(row_);
   }
 
-  /// The member's row. Null: not a member, or not loaded. The actor loads the
-  /// caller's row before it runs a call.
+  /// Returns null if the user is not a member or is not cached. The actor
+  /// always loads the caller's row before it runs a call.
   [[nodiscard]] const member_row* member(const user_id& user) const {
     const auto i = members_.find(user);
     return i == members_.end() ? nullptr : &i->second;
   }
 
-  /// Adds rows from disk. A row that is here already may be newer, and stays.
+  /// Adds rows read from disk. Keeps rows already cached, which may be newer.
   void add_loaded(const std::vector<member_row>& members) {
     for (const auto& member : members)
       members_.try_emplace(member.user, member);
   }
 
-  /// All members if `is_complete`, and right after the update that ends this.
+  /// All members. Valid only while `is_complete`, and immediately after the
+  /// update that turns the conversation into a large group.
   [[nodiscard]] const people& everyone() const noexcept { return everyone_; }
 
   /// The members who may read the entry `seq`.
@@ -69,7 +70,7 @@ public:
     return {seq >= shared_from_ ? everyone_ : select_members(seq, true)};
   }
 
-  /// The members whom `readers_of` leaves out.
+  /// The members who may not read the entry `seq` (hidden history).
   [[nodiscard]] receivers kept_from(message_seq seq) const {
     if (!is_complete())
       return {.group = group_audience{.last_removal = row_.last_removal,
@@ -77,8 +78,8 @@ public:
     return {select_members(seq, false)};
   }
 
-  /// Whether its members see each other's marks: true for direct
-  /// conversations and groups up to `limits::small_group_members_max`.
+  /// Whether members see each other's receipts: true for direct conversations
+  /// and for groups of up to `limits::small_group_members_max` members.
   [[nodiscard]] bool is_small() const noexcept {
     return is_direct() || row_.member_count <= limits::small_group_members_max;
   }
@@ -87,8 +88,9 @@ public:
     return row_.kind == conv_kind::direct;
   }
 
-  /// Members after `after` in name order, at most `limit`, with their marks as
-  /// `reader` may see them. `among` is sorted. Empty: everybody.
+  /// Returns up to `limit` members after `after`, ordered by user id, with the
+  /// read positions that `reader` may see. `among` is an optional sorted
+  /// filter.
   [[nodiscard]] std::vector<member_row>
   page(const user_id& reader, std::string_view after, std::size_t limit,
        const std::vector<user_id>& among = {}) const {
@@ -105,7 +107,7 @@ public:
         row.delivered = row.shown->delivered;
         row.read = row.shown->read;
       }
-    if (row_.unannounced) { // hides whether the other one knows of it
+    if (row_.unannounced) { // hide whether the peer has opened the conversation
       const auto other = peer_in(row_.conv, reader);
       if (member(other) == nullptr && other.value() > after && is_wanted(other))
         insert(rows, {.user = other});
@@ -113,18 +115,17 @@ public:
     return rows;
   }
 
-  // -- ids --------------------------------------------------------------------
-  // Ids rise within a conversation, even if some are never committed.
+  // -- message ids ------------------------------------------------------------
 
-  /// The next message's id must be above this one.
+  /// The next message id must exceed this value. Ids increase within a
+  /// conversation, even if some are never committed.
   [[nodiscard]] message_id floor() const noexcept { return floor_; }
 
   /// Call this when a message gets an id, even if it is never committed.
   void issued(message_id id) noexcept { floor_ = std::max(floor_, id); }
 
-  // -- what was committed -----------------------------------------------------
-  // Call these in the order of the log. They return who is a new member, unless
-  // the group was large.
+  // Call the `update` overloads for each committed change, in Raft log order.
+  // They return the newly added members, except in a large group.
 
   std::vector<user_id> update(const written_rows& changes) {
     const bool was_complete = is_complete();
@@ -132,7 +133,7 @@ public:
       row_ = *changes.row;
     const bool has_shrunk = !was_complete && is_complete();
     if (has_shrunk)
-      members_.clear(); // a loaded row may be ahead of the log
+      members_.clear(); // loaded rows may be newer than this update
     std::vector<user_id> newcomers;
     for (const auto& changed : changes.members)
       if (members_.insert_or_assign(changed.user, changed).second
@@ -145,7 +146,8 @@ public:
     return newcomers;
   }
 
-  /// The actor does not propose a block itself: see `block_changed`.
+  /// Blocks bypass `update`, because this actor does not propose them (see
+  /// `block_changed`).
   void set_blocked(bool blocked) noexcept { row_.blocked = blocked; }
 
   std::vector<user_id> update(const entry_result& written) {
@@ -185,7 +187,7 @@ private:
   std::map<user_id, member_row> members_;
   people everyone_;
   message_id floor_;
-  message_seq shared_from_; // no entry from here on is hidden from anybody
+  message_seq shared_from_; // all members can read entries from this seq on
 };
 
 } // namespace caucus

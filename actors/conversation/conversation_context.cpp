@@ -1,4 +1,4 @@
-// Answers the callers of a conversation, and sends its events.
+// Sends a conversation's responses and events.
 #include "actors/conversation/conversation_context.hpp"
 
 #include "actors/services/event_frames.hpp"
@@ -18,7 +18,7 @@ void conversation_context::refuse(const reply_promise& promise, errc why,
                                   std::string text) {
   promise->take().deliver(text.empty() ? caf::make_error(why)
                                        : caf::make_error(why, std::move(text)));
-  if (phase == load_phase::loaded && !cached) // nothing to keep in memory
+  if (phase == load_phase::loaded && !cached) // no such conversation
     retire_if_quiet();
 }
 
@@ -55,7 +55,7 @@ void conversation_context::retire_if_quiet() {
         if (granted)
           self->quit();
       },
-      [this](const caf::error&) { self->quit(); }); // no shard, so no calls
+      [this](const caf::error&) { self->quit(); }); // the shard has stopped
 }
 
 void conversation_context::abandon_state() {
@@ -140,8 +140,8 @@ frame::conv_added_event conversation_context::added_event() const {
           cached->is_small() ? *cached->everyone() : std::vector<user_id>{}};
 }
 
-/// One timer for all calls, so that a busy conversation starts it only once
-/// in `limits::command_timeout`.
+/// All calls share one timer, so a busy conversation arms it only about once
+/// per `limits::command_timeout`.
 void conversation_context::arm_timer() {
   const auto due = timer_armed_ ? std::nullopt : deadlines_.next();
   if (!due)

@@ -1,4 +1,4 @@
-// What the parts of a conversation's actor share.
+// State and helpers shared by the components of the conversation actor.
 #pragma once
 
 #include "actors/conversation/call_deadlines.hpp"
@@ -12,14 +12,15 @@
 
 namespace caucus {
 
-/// A call that waits for its answer.
+/// A call that has not been answered yet.
 struct open_call {
   using promise = caf::typed_response_promise<frame::reply>;
 
   open_call(promise answer, open_calls& calls, const user_id& user)
     : answer(std::move(answer)), counted(calls, user) {}
 
-  /// Ends the call. Deliver or delegate the result.
+  /// Stops counting the call as in flight, and returns the promise on which to
+  /// deliver or delegate the response.
   [[nodiscard]] promise take() {
     counted.release();
     return std::move(answer);
@@ -30,8 +31,8 @@ struct open_call {
 };
 using reply_promise = std::shared_ptr<open_call>;
 
-/// The conversation as it is on disk, and the ways to answer a caller, to
-/// commit a command, and to tell the members. Only its actor uses it.
+/// Holds the cached conversation, and provides helpers to respond to callers,
+/// commit Raft commands and publish events. Used only by the owning actor.
 class conversation_context {
 public:
   using audience = conversation_cache::receivers;
@@ -47,16 +48,17 @@ public:
   void refuse_for_overload(const reply_promise& promise);
   /// The caller gets errc::timeout after limits::command_timeout.
   void start_deadline(const reply_promise& promise);
-  /// Only the callers give up. The members still hear of what is committed.
+  /// Fails overdue calls with errc::timeout. Their Raft commands may still
+  /// commit, in which case members receive the events as usual.
   void on_deadline();
-  /// Asks the shard whether this actor may end, unless a call is open.
+  /// Asks the shard actor for permission to stop, if no call is in flight.
   void retire_if_quiet();
-  /// Ends this actor, because its state may be wrong: the outcome of a proposal
-  /// is unknown, or the conversation was deleted. The next call starts a new
-  /// actor from disk, after the shard has applied its log.
+  /// Stops this actor because its cache may be wrong: a proposal's outcome is
+  /// unknown, or the conversation was deleted. The next call spawns a new
+  /// actor, which loads from disk once the shard has applied its Raft log.
   void abandon_state();
 
-  /// Calls `f` with the answer. If there is none, the caller gets the error.
+  /// Sends a request and calls `f` with the response. Errors go to `promise`.
   template <class Actor, class Message, class F>
   void ask(const Actor& actor, Message message, const reply_promise& promise,
            F f) {
@@ -66,9 +68,9 @@ public:
       });
   }
 
-  /// Proposes to this node's replica, in this actor's term. The actor of a
-  /// newer leader would not learn of the result, and its members would be out
-  /// of date.
+  /// Proposes to the local replica, and only in this actor's Raft term. If the
+  /// command were forwarded to a newer leader, the conversation actor there
+  /// would miss the result and keep a stale member list.
   template <class F>
   void commit(const command& command, F then) {
     propose_to(self, services->actors.replicas.at(origin.shard.value()),
@@ -78,24 +80,25 @@ public:
 
   /// Whether the proposal was committed. If not, the caller gets the error.
   bool is_committed(const apply_result& result, const reply_promise& promise);
-  /// Calls `then` if the new members exist and have room for one more
-  /// conversation, or refuses the call. The caller is known to exist.
+  /// Calls `then` if the new members exist and are below their conversation
+  /// limit. Otherwise rejects the call. The caller is known to exist.
   void check_users(find_users query, const user_id& caller,
                    const reply_promise& promise, std::function<void()> then);
-  /// Updates the caller's own list of conversations, and then answers. If that
-  /// fails, the outbox does it later.
+  /// Updates the caller's conversation list before responding. If the update
+  /// fails, the outbox worker applies it later.
   void list_for_caller(const user_id& caller, membership_row membership,
                        const reply_promise& promise, frame::reply reply);
-  /// For a frame that has a `seq` in the conversation's log.
+  /// Delivery metadata for a frame that has a `seq` in the conversation's log.
   [[nodiscard]] net::outgoing ordered(message_seq seq) const;
-  /// For a frame that the user's next one of this kind may replace.
+  /// Delivery metadata for an ephemeral frame, which a newer frame of the same
+  /// kind and user may replace.
   [[nodiscard]] net::outgoing ephemeral(std::string_view kind,
                                         const user_id& user) const;
   void send_event(const audience& receivers, const frame::event& event,
                   net::outgoing how);
   void send_frame(const audience& receivers, std::string json,
                   net::outgoing how, unix_ms arrived_ms = 0);
-  /// The event for new members. Lists the people, unless the group is large.
+  /// The `conv.added` event. It lists the members, except in a large group.
   [[nodiscard]] frame::conv_added_event added_event() const;
 
   const conversation_actor::pointer self;
@@ -107,9 +110,12 @@ public:
   std::optional<conversation_cache> cached;
   caucus::pacer pacer;
   open_calls calls;
-  std::uint64_t handled = 0;      // as in `retire`
-  std::uint32_t unpaid_units = 0; // the price of loading, for the next answer
-  /// Refuses the calls that were never proposed, and so have a known outcome.
+  std::uint64_t handled = 0; // calls received so far; see `retire`
+  // The rate-limit cost of loading the conversation, charged to the next
+  // successful call.
+  std::uint32_t unpaid_units = 0;
+  /// Called by `abandon_state` to reject the calls that were never proposed.
+  /// Unlike proposed calls, they have certainly had no effect.
   std::function<void()> before_abandon;
 
 private:
@@ -117,7 +123,7 @@ private:
 
   shard_actor shard_;
   call_deadlines<open_call::promise>
-    deadlines_; // of calls that wait for a commit
+    deadlines_; // Timeouts of the calls that wait for a commit.
   bool timer_armed_ = false;
   bool retiring_ = false;
 };

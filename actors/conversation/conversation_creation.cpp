@@ -1,4 +1,4 @@
-// Creates a conversation, and tells its first members.
+// Creates a conversation and notifies its initial members.
 #include "actors/conversation/conversation_creation.hpp"
 
 #include "model/conversations/conv_rules.hpp"
@@ -17,7 +17,7 @@ void conversation_creation::on(const conv_call& call,
   if (!named)
     members.push_back(creator);
   members = sorted_unique(std::move(members));
-  // The first message of a direct conversation adds the other person.
+  // In a direct conversation, the peer becomes a member with the first message.
   const bool direct = request.kind == conv_kind::direct;
   const create_conversation command{
     .conv = context_.conv,
@@ -49,8 +49,9 @@ void conversation_creation::on(const conv_call& call,
                        });
 }
 
-/// If a service creates the direct conversation of others, it is the first
-/// person's until it has a message.
+/// If a service creates a direct conversation between two other users, the
+/// first user counts as its creator, and is its only member until the first
+/// message.
 user_id conversation_creation::creator_of(const conv_call& call) const {
   const auto people = people_in(context_.conv);
   const bool is_for_others
@@ -59,8 +60,9 @@ user_id conversation_creation::creator_of(const conv_call& call) const {
   return is_for_others ? people.front() : call.user;
 }
 
-/// Only a new conversation comes with its row. If one exists that this actor
-/// has not found on disk, the next try starts an actor that does.
+/// The result includes the conversation row only if the conversation is new. If
+/// it already exists but is not cached, this actor stops, so that the retry
+/// reloads it from disk.
 void conversation_creation::cache_created(const create_conversation& command,
                                           const apply_result& result,
                                           const reply_promise& promise) {
@@ -76,8 +78,9 @@ void conversation_creation::cache_created(const create_conversation& command,
   finish_create(command, result.fresh, promise);
 }
 
-/// Tells the members of a new conversation before any of its messages, but
-/// only the caller of a direct one. Then updates the caller's own list.
+/// Sends `conv.added` before any message can follow: to all members of a group,
+/// or only to the creator of a direct conversation. Then updates the caller's
+/// conversation list.
 void conversation_creation::finish_create(const create_conversation& command,
                                           bool fresh,
                                           const reply_promise& promise) {
@@ -85,7 +88,7 @@ void conversation_creation::finish_create(const create_conversation& command,
   const bool direct = context_.cached->is_direct();
   if (fresh) {
     auto event = context_.added_event();
-    event.conv.creator = caller; // even if the other one created it first
+    event.conv.creator = caller; // even if the peer created it first
     event.conv.created_ms = command.now_ms;
     context_.send_event(
       {.users = direct ? std::make_shared<const std::vector<user_id>>(1, caller)

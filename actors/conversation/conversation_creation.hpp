@@ -1,13 +1,13 @@
-// The command `conv.create`.
+// Handles `conv.create`.
 #pragma once
 
 #include "actors/conversation/conversation_context.hpp"
 
 namespace caucus {
 
-/// The outbox adds the conversation to the members' own lists; only the
-/// caller's list is updated at once. A back end chooses the id of its group,
-/// and need not be in it.
+/// Only the caller's conversation list is updated synchronously; the outbox
+/// worker updates the other members' lists. A backend can choose the group id,
+/// and need not be a member.
 class conversation_creation {
 public:
   explicit conversation_creation(conversation_context& context)

@@ -1,6 +1,6 @@
-// Turns the commands of members that add an entry into commands of the log.
-// Permissions are checked when the entry is applied (storage/): only then are
-// the rows exactly as the earlier entries left them.
+// Converts client commands that add a conversation entry into Raft commands.
+// The state machine (storage/) checks permissions, because only it sees the
+// effects of all earlier entries.
 #include "actors/conversation/entries.hpp"
 
 #include "model/conversations/mentions.hpp"
@@ -104,7 +104,8 @@ void note_rights(command& made, const conv_call& call, right_set held,
   if (auto* adds = get_if<add_people>(&made);
       adds != nullptr && version >= version_1_0)
     adds->rights = call.rights;
-  // The client's node may learn of `upgrade finish` before this one does.
+  // Strip 1.1 fields: the client's node may see `upgrade finish` before this
+  // node.
   if (auto* click = get_if<click_button>(&made);
       click != nullptr && version < version_1_1) {
     click->credential.reset();

@@ -1,11 +1,12 @@
-// Turns the commands of members that add an entry into commands of the log.
+// Converts client commands that add a conversation entry into Raft commands.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
 
 namespace caucus {
 
-// `request` is the command of `call`. The result has no id and no time yet.
+// `request` is the operation in `call`. The resulting Raft command has no id or
+// timestamp until `stamp_command` is called.
 command make_command(const conv_call& call, const frame::msg_send& request);
 command make_command(const conv_call& call, const frame::msg_edit& request);
 command make_command(const conv_call& call, const frame::msg_close& request);
@@ -24,7 +25,7 @@ command make_command(const conv_call& call, const frame::conv_mute& request);
 command make_command(const conv_call& call, const frame::conv_update& request);
 command make_command(const conv_call& call, const frame::msg_import& request);
 
-/// Gives such a command its id and its time.
+/// Sets the entry id and timestamp of a command from `make_command`.
 void stamp_command(command& change, message_id id, unix_ms now);
 
 template <class Request>
@@ -32,11 +33,11 @@ concept adds_entry = requires(const conv_call& call, const Request& request) {
   make_command(call, request);
 };
 
-/// The people who have written these messages, or reacted to them.
+/// Returns the users who wrote or reacted to the imported messages.
 [[nodiscard]] std::vector<user_id> authors_of(const import_messages& command);
 
-/// Passes the sender's rights on to a command whose apply needs them.
-/// `held` are those in the conversation.
+/// Copies the sender's permissions into the Raft command, if the state machine
+/// needs them. `held` is the sender's permission set in this conversation.
 void note_rights(command& made, const conv_call& call, right_set held,
                  version_number version);
 

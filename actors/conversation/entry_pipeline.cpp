@@ -1,4 +1,4 @@
-// Paces entries, gives them ids, commits them, and tells the members.
+// Throttles entries, assigns their ids, commits them and publishes the events.
 #include "actors/conversation/entry_pipeline.hpp"
 
 #include "actors/conversation/entries.hpp"
@@ -13,7 +13,7 @@ namespace caucus {
 
 namespace {
 
-/// Gives the id to the first message without one. True if all have one now.
+/// Assigns `id` to the next imported message. Returns true once all have an id.
 bool number_next(import_messages& command, message_id id) {
   auto& all = command.messages;
   const auto next = std::ranges::find(all, message_id{}, &imported_message::id);
@@ -54,7 +54,7 @@ void entry_pipeline::add_entry(caucus::command command, const user_id& caller,
   if (const auto* imported = get_if<import_messages>(&made->command))
     reserve_unknown_names(authors_of(*imported), promise, queue_draft);
   else if (newcomers.users.empty())
-    queue_draft(); // a send allocates no std::function
+    queue_draft(); // called directly, to avoid allocating a std::function
   else
     context_.check_users(std::move(newcomers), caller, promise, queue_draft);
 }
@@ -78,7 +78,7 @@ void entry_pipeline::refuse_unless_stored(const conv_call& call,
                                       mono_now(context_.self));
   made->missing_rights = missing;
   if (!policy_of(context_.cached->row()).check.empty())
-    made->check_reason.emplace(); // the stored body may be a replacement
+    made->check_reason.emplace(); // moderation may have replaced the body
   drafts_.push_back(std::move(made));
   propose_drafts();
 }
@@ -98,7 +98,7 @@ void entry_pipeline::propose_drafts() {
     context_.cached->issued(*id);
     auto* imported = get_if<import_messages>(&drafts_.front()->command);
     if (imported != nullptr && !number_next(*imported, *id))
-      continue; // each message needs an id
+      continue; // each imported message needs its own id
     const auto next = std::move(drafts_.front());
     drafts_.pop_front();
     context_.pacer.count_entry(now);
@@ -123,7 +123,8 @@ void entry_pipeline::answer_stream(const stream_outcome& outcome,
     context_.refuse(promise, error, outcome.reason);
 }
 
-/// Whoever sends one entry at a time is refused last.
+/// Load shedding: returns false if the entry would be delayed too long. Callers
+/// who already have a queued entry are rejected first.
 bool entry_pipeline::admit_entry(const user_id& caller) const {
   const auto wait
     = context_.pacer.wait_ms(mono_now(context_.self), drafts_.size());
@@ -137,7 +138,8 @@ bool entry_pipeline::admit_entry(const user_id& caller) const {
   return !is_refused;
 }
 
-/// Whoever registered such a name would own what is stored under it.
+/// Reserves the usernames of imported authors who have no account. Otherwise
+/// anyone could register such a name and own the imported messages.
 void entry_pipeline::reserve_unknown_names(std::vector<user_id> names,
                                            const reply_promise& promise,
                                            std::function<void()> then) {
@@ -170,7 +172,8 @@ void entry_pipeline::reserve_by_shard(std::vector<user_id> names,
 }
 
 void entry_pipeline::propose_later(std::chrono::milliseconds wait) {
-  // The pace may have fallen since these were admitted.
+  // Reject entries that would now wait too long, because the allowed rate has
+  // dropped since they were admitted.
   const auto oldest
     = mono_now(context_.self) - in_ms(limits::pacing_wait_max - wait);
   for (; !drafts_.empty() && drafts_.front()->since < oldest;
@@ -193,7 +196,7 @@ void entry_pipeline::lease_more_ids() {
       [this](const id_lease& got) {
         leasing_ = false;
         if (got.count == 0 || got.first <= context_.cached->floor())
-          return refuse_drafts(errc::internal); // a retry would never end
+          return refuse_drafts(errc::internal); // retrying would loop forever
         ids_.add(got, mono_now(context_.self));
         propose_drafts();
       },
@@ -211,7 +214,8 @@ void entry_pipeline::propose(const std::shared_ptr<draft>& made,
   });
 }
 
-/// `entry` is a conv_entry, or says which one the first try has made.
+/// `entry` is the new conv_entry, or for a retry the duplicate_result that
+/// identifies the original entry.
 frame::reply entry_pipeline::reply_of(const draft& made,
                                       const auto& entry) const {
   if (holds_alternative<append_message>(made.command))
@@ -224,7 +228,7 @@ frame::reply entry_pipeline::reply_of(const draft& made,
   return frame::entry_made{context_.conv, entry.seq, entry.id, entry.ts};
 }
 
-/// Answers the caller and tells the members, after the commit.
+/// Handles the commit result: responds to the caller and notifies the members.
 void entry_pipeline::finish_draft(const draft& made,
                                   const apply_result& result) {
   if (result.error == errc::refused && !made.missing_rights.empty())
@@ -243,7 +247,7 @@ void entry_pipeline::finish_draft(const draft& made,
     return finish_import(made, *imported);
   if (const auto* closed = result.as<stream_result>())
     return answer_stream(closed->outcomes.at(0), result.units, made.promise);
-  // A retry, or there was nothing to change: nobody is told.
+  // The command was a duplicate or a no-op, so no event is published.
   const auto* first = result.as<duplicate_result>();
   context_.finish(
     made.promise,
@@ -260,7 +264,7 @@ void entry_pipeline::finish_entry(const draft& made,
     += entry.is_message() ? 1 : 0;
   if (const auto* author = context_.cached->member(entry.from);
       author != nullptr && author->unread && entry.is_message())
-    members_.send_preferences(entry.from); // a message may remove the mark
+    members_.send_preferences(entry.from); // sending may clear `mark.unread`
   const auto& row = context_.cached->row();
   check_invariant(entry.seq > row.head,
                   "entries are published in order, each once");
@@ -269,7 +273,8 @@ void entry_pipeline::finish_entry(const draft& made,
   const bool had_channel = row.has_channel;
   const auto earlier_removal = row.last_removal;
   auto newcomers = context_.cached->update(written);
-  // Pushes to more people have a pace instead of a price.
+  // The rate-limit cost of push notifications is capped, because pushes to
+  // larger groups are throttled in the background.
   auto reply = frame::with_units(
     reply_of(made, entry), std::min<std::size_t>(units, limits::people_list_max)
                              + fan_out_units(row.member_count));
@@ -292,8 +297,8 @@ void entry_pipeline::finish_entry(const draft& made,
                       context_.ordered(entry.seq), made.arrived_ms);
 }
 
-/// People have come into a large group. Only they hear of it, and their rows
-/// stay on disk until they call.
+/// Completes a join to a large group. Only the new members are notified, and
+/// their rows are not cached until they make a call.
 void entry_pipeline::finish_joins(const draft& made,
                                   const written_rows& changes) {
   context_.cached->update(written_rows{changes.row});
@@ -307,8 +312,8 @@ void entry_pipeline::finish_joins(const draft& made,
   welcome(std::move(newcomers));
 }
 
-/// A caller who joins or leaves gets the answer after the caller's own list has
-/// changed.
+/// If the caller is the user who joined or left, updates the caller's
+/// conversation list before responding.
 void entry_pipeline::answer_change(const draft& made,
                                    const std::vector<user_id>& users,
                                    membership_row membership,
@@ -320,7 +325,8 @@ void entry_pipeline::answer_change(const draft& made,
     context_.finish(made.promise, std::move(reply));
 }
 
-/// Members hear only the new head. Their clients load what they need.
+/// After an import, members receive only the latest seq, not each message.
+/// Clients fetch the history that they need.
 void entry_pipeline::finish_import(const draft& made,
                                    const import_result& imported) {
   context_.services->metrics.frames.messages_stored += imported.added;
@@ -333,7 +339,8 @@ void entry_pipeline::finish_import(const draft& made,
                         context_.ordered(head));
 }
 
-/// Members who cannot read the message get the entry without its content.
+/// Members who cannot read the target message receive the entry without
+/// content.
 void entry_pipeline::send_edit_or_click(conv_entry entry) {
   const auto target = entry.target().value();
   context_.send_frame(context_.cached->readers_of(target),
@@ -349,8 +356,9 @@ void entry_pipeline::send_edit_or_click(conv_entry entry) {
                         context_.ordered(entry.seq));
 }
 
-/// Removed members are told too, and their watches end before the next typing.
-/// A large group sends one frame, so that no relay gets only half of the news.
+/// Publishes a member removal. Removed members receive it too, which cancels
+/// their group watches before the next typing event. A large group uses one
+/// frame for both removed and remaining members, so relays see it atomically.
 void entry_pipeline::send_removal(const entry_result& written,
                                   message_seq earlier_removal) {
   const auto& entry = written.entry;
@@ -375,7 +383,7 @@ void entry_pipeline::send_removal(const entry_result& written,
     context_.send_event(staying, event, context_.ordered(entry.seq));
 }
 
-/// New members hear of the conversation before the entry that has added them.
+/// Sends `conv.added` to new members, ahead of the entry that added them.
 void entry_pipeline::welcome(std::vector<user_id> newcomers) {
   if (!newcomers.empty())
     context_.send_event(

@@ -1,4 +1,4 @@
-// The way of an entry, such as a message, into a conversation's log.
+// The write path for conversation entries, such as messages.
 #pragma once
 
 #include "actors/conversation/id_pool.hpp"
@@ -6,39 +6,44 @@
 
 namespace caucus {
 
-/// Proposes ids in rising order, and answers after the commit. Members get the
-/// entries in seq order, even if the sender no longer waits.
+/// Proposes entries in increasing id order, and responds after the commit.
+/// Members receive entries in seq order, even if the sender has timed out.
 class entry_pipeline {
 public:
   entry_pipeline(conversation_context& context, member_state& members)
     : context_(context), members_(members) {}
 
-  /// errc::rate_limited: readers are too far behind. `draft` explains the rest.
+  /// Queues an entry for commit. Fails with errc::rate_limited if fan-out lags
+  /// too far behind. See `draft` for the parameters.
   void add_entry(caucus::command command, const user_id& caller,
                  const reply_promise& promise, unix_ms arrived_ms,
                  std::optional<std::string> check_reason = {});
-  /// A sender must never hear `forbidden` about a message that others can read.
-  /// Only apply knows the `cid`, so it gets the hash, as after a check.
+  /// Rejects a call for missing permissions, unless it retries a message that
+  /// is already stored: the sender must not get `forbidden` for a message that
+  /// others can read. Only the state machine can look up the idempotency key,
+  /// so a send is proposed with just its `cid` and content hash.
   void refuse_unless_stored(const conv_call& call, right_set missing,
                             const reply_promise& promise);
-  /// Gives out ids and sends proposals in the order of the calls. No call
-  /// overtakes one that waits for a lease.
+  /// Assigns ids to queued entries and proposes them in arrival order, even
+  /// when an entry has to wait for a new id lease.
   void propose_drafts();
   void refuse_drafts(errc why);
-  /// Answers an append or a close with the state of the streamed message.
+  /// Responds to `msg.append` or `msg.close` with the streamed message's state.
   void answer_stream(const stream_outcome& outcome, std::size_t units,
                      const reply_promise& promise);
 
 private:
-  /// An entry on its way to the log. The id and the time come last.
+  /// An uncommitted entry. It gets its id and timestamp when it is proposed.
   struct draft {
     caucus::command command{};
     reply_promise promise{};
     user_id caller{};
     mono_ms since = 0;
-    std::optional<std::string> check_reason{}; // absent: it was not checked
-    right_set missing_rights{}; // if any, only a retry can succeed
-    unix_ms arrived_ms = 0;     // as in `conv_call`
+    // The moderation webhook's reason. Absent if no webhook was called.
+    std::optional<std::string> check_reason{};
+    // If non-empty, only a retry of an already stored message can succeed.
+    right_set missing_rights{};
+    unix_ms arrived_ms = 0; // see `conv_call`
   };
 
   [[nodiscard]] bool admit_entry(const user_id& caller) const;
@@ -67,10 +72,10 @@ private:
   conversation_context& context_;
   member_state& members_;
   id_pool ids_;
-  /// Entries without an id, in the order of the calls.
+  /// Entries that are waiting for an id, in arrival order.
   std::deque<std::shared_ptr<draft>> drafts_;
   bool leasing_ = false;
-  bool is_paused_ = false; // a timer goes on with `drafts_`
+  bool is_paused_ = false; // a pacing timer will resume `drafts_`
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Ids that the sequencer leased to one conversation.
+// Message ids that one conversation has leased from the sequencer.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -9,9 +9,9 @@
 
 namespace caucus {
 
-/// Hands out leased ids in rising order, and drops ids whose time part is out
-/// of date. The next lease doubles when one was used up in time, and falls back
-/// to one id when ids were dropped, so a quiet conversation wastes few.
+/// Hands out leased ids in increasing order, and discards ids whose embedded
+/// timestamp is stale. The lease size doubles when a lease is used up, and
+/// resets to 1 when ids are discarded, so a quiet conversation wastes few ids.
 class id_pool {
 public:
   /// How many ids to lease next, if `waiting` messages need one each.
@@ -27,7 +27,7 @@ public:
     leased_at_ = now;
   }
 
-  /// The next id, above `floor`. Empty: lease more ids first.
+  /// Returns the next id above `floor`, or nothing if a new lease is needed.
   std::optional<message_id> take(mono_ms now, message_id floor) noexcept {
     if (next_ == end_)
       return std::nullopt;

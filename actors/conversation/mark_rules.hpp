@@ -1,4 +1,4 @@
-// Decides how long marks gather, and whom they concern (decision 0098).
+// Decides how long receipts are batched, and who receives them (decision 0098).
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -9,15 +9,16 @@
 
 namespace caucus {
 
-/// The least time between two commands with marks, unless a batch is full. Two
-/// people have nothing to gather: a message has only one reader.
+/// The minimum interval between receipt batches, unless a batch is full. It is
+/// 0 for two members: each message has one reader, so batching gains nothing.
 [[nodiscard]] inline mono_ms mark_pause_ms(std::uint32_t members) {
   return std::clamp<mono_ms>((mono_ms{members} - 2)
                                * in_ms(limits::mark_pause_per_member),
                              0, in_ms(limits::mark_pause_max));
 }
 
-/// Whether a reader's marks may have passed a message of `author`.
+/// Whether moving a read or delivery position from `before` to `after` may
+/// cover a message that `author` sent.
 [[nodiscard]] inline bool concerns_author(const member_row& author,
                                           mark_pair before, mark_pair after) {
   return (after.read > before.read && author.last_sent > before.read)

@@ -1,4 +1,4 @@
-// Commits marks in batches, and tells those whom they concern.
+// Commits receipts in batches, and notifies the affected members.
 #include "actors/conversation/member_marks.hpp"
 
 #include "actors/conversation/mark_rules.hpp"
@@ -22,9 +22,8 @@ void member_marks::on(const conv_call& call, const frame::mark_read& request,
   add_mark(call, {.read = request.seq}, promise);
 }
 
-/// Tries the marks on a copy of the member's row. So a mark that changes
-/// nothing stays out of the log, and none passes a message that the member
-/// cannot have seen yet.
+/// Applies the receipt to a copy of the member's row first. This keeps no-op
+/// receipts out of the Raft log, and clamps positions to the latest seq.
 void member_marks::add_mark(const conv_call& call, mark_pair wanted,
                             const reply_promise& promise) {
   const auto* member = context_.cached->member(call.user);
@@ -50,7 +49,7 @@ void member_marks::add_mark(const conv_call& call, mark_pair wanted,
   propose_when_due();
 }
 
-/// How much longer the waiting marks gather.
+/// Returns the time until the current batch is due.
 mono_ms member_marks::wait_ms() const {
   if (waiting_.size() >= limits::mark_batch_max || !is_upgraded())
     return 0;
@@ -96,7 +95,7 @@ void member_marks::finish_batch(const batch& marks,
     if (context_.is_committed(result, waiting.promise))
       context_.finish(waiting.promise, frame::done{});
   if (const auto* changes = result.as<written_rows>()) {
-    announce_batch(marks, *changes); // compares with the cached rows
+    announce_batch(marks, *changes); // needs the old cached rows
     context_.cached->update(*changes);
   }
 }
@@ -108,7 +107,7 @@ void member_marks::announce_batch(const batch& marks,
   for (const auto& [mark, session, promise] : marks) {
     auto& sender = senders.try_emplace(mark.user, session).first->second;
     if (sender != session)
-      sender = session_id{}; // each device must hear of the other one's mark
+      sender = session_id{}; // several devices sent receipts: notify all
     if (mark.clears_unread)
       cleared.insert(mark.user);
   }
@@ -118,8 +117,9 @@ void member_marks::announce_batch(const batch& marks,
     members_.send_preferences(user);
 }
 
-/// Large groups have no read receipts. Marks of an invisible user stay hidden,
-/// because they would reveal that the user is online.
+/// Publishes a receipt. In large groups, only the reader's own devices get it.
+/// The same holds for invisible users, whose receipts would reveal that they
+/// are online.
 void member_marks::send_mark(const member_row& reader, session_id except) {
   const auto send = [&](std::vector<user_id> users, mark_pair marks,
                         bool is_public) {

@@ -1,4 +1,4 @@
-// How far the members of a conversation have received and read it.
+// Handles the delivery and read receipts of a conversation's members.
 #pragma once
 
 #include "actors/conversation/conversation_context.hpp"
@@ -8,9 +8,9 @@
 
 namespace caucus {
 
-/// Proposes the first mark at once, and those of the following pause together.
-/// Under lasting overload, the first one waits too. Answers each after its
-/// commit.
+/// Proposes the first receipt immediately, and batches the receipts that follow
+/// within `mark_pause_ms`. Under sustained overload, the first receipt is
+/// delayed too. Each caller gets a response after the commit.
 class member_marks {
 public:
   member_marks(conversation_context& context, member_state& members)
@@ -20,7 +20,7 @@ public:
           const reply_promise& promise);
   void on(const conv_call& call, const frame::mark_read& request,
           const reply_promise& promise);
-  /// Proposes the waiting marks now, if there are any.
+  /// Proposes any queued receipts immediately.
   void propose_batch();
 
 private:
@@ -43,7 +43,7 @@ private:
   conversation_context& context_;
   member_state& members_;
   batch waiting_;
-  std::size_t pending_ = 0; // marks that wait here or for their commit
+  std::size_t pending_ = 0; // receipts that are queued or in flight
   mono_ms pause_ends_ = 0;
   bool timer_armed_ = false;
 };

@@ -1,4 +1,4 @@
-// Lists members, and handles their typing and preferences.
+// Handles member lists, typing indicators and per-member preferences.
 #include "actors/conversation/member_state.hpp"
 
 #include "actors/conversation/missing_rights.hpp"
@@ -78,7 +78,7 @@ void member_state::answer_page(const user_id& reader,
     });
 }
 
-/// The unread counts come from the tables, so a reader builds the answer.
+/// A reader actor builds the response, because unread counts need disk reads.
 void member_state::on(const conv_call& call, const frame::conv_info&,
                       const reply_promise& promise) {
   const membership_row membership{.conv = context_.conv,
@@ -91,9 +91,10 @@ void member_state::on(const conv_call& call, const frame::conv_info&,
      rights = usable_rights(call)](std::vector<frame::conv_summary>& rows) {
       if (rows.empty())
         return context_.refuse(promise,
-                               errc::conv_not_found); // the user has left
+                               errc::conv_not_found); // no longer a member
       rows.front().rights = rights;
-      // This answer is no page, so hundreds may be under way.
+      // Keep the response small: unlike paged requests, hundreds of `conv.info`
+      // requests may be in flight at once.
       if (!is_member
           || net::encoded_size(rows.front())
                > limits::short_answer_bytes_max / 2)
@@ -187,7 +188,7 @@ void member_state::send_preferences(const user_id& user) {
           context_.ephemeral("preferences", user));
       },
       [this, user](const caf::error&) {
-        // The node is overloaded. This makes the user's clients sync.
+        // The read failed due to overload. A `heads` event makes clients sync.
         context_.send_event(
           {std::make_shared<const std::vector<user_id>>(1, user)},
           frame::heads_event{{{context_.conv, message_seq{}}}},
@@ -216,7 +217,7 @@ bool member_state::is_hidden(const conv_call& call) const {
   return call.hidden || context_.cached->row().blocked;
 }
 
-/// The rights with which a command of the caller could succeed now.
+/// The caller's effective permissions in this conversation at this moment.
 right_set member_state::usable_rights(const conv_call& call) const {
   const auto& row = context_.cached->row();
   const auto* member = context_.cached->member(call.user);

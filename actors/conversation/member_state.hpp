@@ -1,4 +1,4 @@
-// Commands about a conversation's members that add no entry.
+// Member commands that add no conversation entry, such as typing indicators.
 #pragma once
 
 #include "actors/conversation/conversation_context.hpp"
@@ -6,7 +6,8 @@
 
 namespace caucus {
 
-/// A function `on` here is all that such a command needs to be called.
+/// To handle a new command, add an `on` overload. Dispatch finds it
+/// automatically.
 class member_state {
 public:
   explicit member_state(conversation_context& context) : context_(context) {}
@@ -27,13 +28,15 @@ public:
           const reply_promise& promise);
   void on(const conv_call& call, const frame::conv_draft& request,
           const reply_promise& promise);
-  /// Tells the user's sessions. A reader counts the unread messages.
+  /// Sends the user's current preferences and unread count to all of the user's
+  /// connections. A reader actor computes the count.
   void send_preferences(const user_id& user);
-  /// Whether marks and typing must not reveal that the caller is online.
+  /// Whether receipts and typing indicators must not reveal the caller's
+  /// presence.
   [[nodiscard]] bool is_hidden(const conv_call& call) const;
 
 private:
-  /// `members` has one more than `limit` if there is a next page.
+  /// `members` has `limit + 1` rows if there is a next page.
   void answer_page(const user_id& reader, std::vector<member_row> members,
                    std::size_t limit, const reply_promise& promise);
   void propose_preference(const user_id& user, const command& command,

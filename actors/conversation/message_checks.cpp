@@ -1,4 +1,5 @@
-// Asks the checker about the texts of members, and keeps each sender's order.
+// Sends user-written content to the moderation webhook via the checker actor,
+// preserving each sender's order.
 #include "actors/conversation/message_checks.hpp"
 
 #include "net/protocol/check_codec.hpp"
@@ -49,7 +50,7 @@ void message_checks::advance_checks(const user_id& sender) {
     checks_.erase(sender);
 }
 
-/// The name of a file is text that members see, so the check gets it too.
+/// Looks up attachments first, so that the webhook can moderate file names too.
 void message_checks::start_check(const user_id& sender,
                                  sender_queue::item* item) {
   const auto* message = get_if<append_message>(&item->command);

@@ -1,4 +1,5 @@
-// The back end's check before a message is stored.
+// Runs messages through the backend's moderation webhook before they are
+// stored.
 #pragma once
 
 #include "actors/conversation/check_queue.hpp"
@@ -11,7 +12,7 @@ public:
   message_checks(conversation_context& context, entry_pipeline& entries)
     : context_(context), entries_(entries) {}
 
-  /// Passes the command to the pipeline, at once if it needs no check.
+  /// Passes the command to the entry pipeline, after moderation if required.
   void check_and_add(const conv_call& call, caucus::command&& command,
                      const reply_promise& promise);
 
@@ -28,7 +29,7 @@ private:
 
   conversation_context& context_;
   entry_pipeline& entries_;
-  std::map<user_id, sender_queue> checks_; // by sender; none is empty
+  std::map<user_id, sender_queue> checks_; // by sender; empty queues are erased
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Checks the named rights of a command in its conversation.
+// Checks a command's required permissions within its conversation.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -7,7 +7,7 @@
 
 namespace caucus {
 
-/// Whether a valid JSON object has anything but one string `text`.
+/// Whether `body`, a valid JSON object, contains more than a `text` string.
 [[nodiscard]] inline bool is_custom_body(std::string_view body) {
   std::size_t fields = 0;
   for (json_walk walk{json_root(body)}; walk.next();)
@@ -17,7 +17,8 @@ namespace caucus {
   return false;
 }
 
-/// Empty: the command may run, if the caller's role allows it.
+/// Returns the permissions that the call requires but `held` lacks. The
+/// caller's member role is checked separately.
 [[nodiscard]] inline right_set find_missing_rights(right_set held,
                                                    const conv_call& call) {
   if (held == all_rights)

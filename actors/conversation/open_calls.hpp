@@ -1,4 +1,4 @@
-// Counts the calls that a conversation is working on.
+// Counts a conversation's in-flight calls, in total and per user.
 #pragma once
 
 #include "model/ids.hpp"
@@ -10,11 +10,11 @@
 
 namespace caucus {
 
-/// Includes calls whose caller was told `timeout`. Plain class.
+/// A call that has timed out still counts until its work completes.
 class open_calls {
   struct counts {
     std::size_t all = 0;
-    std::map<user_id, std::size_t> by_user; // none is 0
+    std::map<user_id, std::size_t> by_user; // zero counts are erased
   };
 
 public:
@@ -49,7 +49,7 @@ public:
 
   [[nodiscard]] std::size_t size() const noexcept { return counts_->all; }
 
-  /// Whether one more call of this user leaves enough room for the others.
+  /// Whether one more call from `user` fits within the per-caller quota.
   [[nodiscard]] bool is_within_share(const user_id& user) const {
     if (size() < limits::user_in_flight_max)
       return true;

@@ -1,4 +1,4 @@
-// Slows a conversation down to the speed of its fan-out.
+// Backpressure: throttles a conversation to the rate that fan-out can sustain.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -10,14 +10,13 @@
 
 namespace caucus {
 
-/// Spaces a conversation's entries by the time that the slowest relay needs for
-/// one of its frames. That time is the price of a send: it grows with the
-/// sessions that the frame reaches there. It falls to 0 while no relay reports.
-/// Plain class.
+/// Spaces out a conversation's entries by the time that the slowest relay needs
+/// to deliver one of its frames. This interval grows with the number of
+/// recipient connections, and decays to 0 when relays stop reporting a backlog.
 class pacer {
 public:
   void on_report(const slow_down& report, mono_ms now) {
-    // Another node has measured this, so it is not trusted to be small.
+    // The report may come from another node, so clamp the value.
     const auto interval = static_cast<micros>(
       std::min<std::uint64_t>(report.interval_us, longest));
     interval_ = std::max(interval_at(now), interval);
@@ -26,14 +25,14 @@ public:
     next_ = std::max(next_, now * 1000 + std::min(excess, pause_max));
   }
 
-  /// How long an entry must wait if `ahead` others come first. 0: not at all.
+  /// Returns the delay for an entry that has `ahead` entries queued before it.
   [[nodiscard]] mono_ms wait_ms(mono_ms now, std::size_t ahead = 0) const {
     const auto due = std::max(next_, now * 1000 - saved_max)
                      + interval_at(now) * static_cast<micros>(ahead);
     return std::max<micros>(due - now * 1000 + 999, 0) / 1000;
   }
 
-  /// An entry has been proposed.
+  /// Call this for each proposed entry.
   void count_entry(mono_ms now) {
     next_ = std::max(next_, now * 1000 - saved_max) + interval_at(now);
   }
@@ -44,7 +43,7 @@ private:
   static constexpr micros backlog_target
     = in_ms(limits::fan_out_backlog_target) * 1000;
   static constexpr micros pause_max = in_ms(limits::pacing_pause_max) * 1000;
-  /// Unused time that an entry may catch up, because timers come late.
+  /// The maximum credit for unused time, which compensates for late timers.
   static constexpr micros saved_max = 5 * in_ms(limits::pacing_step) * 1000;
 
   [[nodiscard]] micros interval_at(mono_ms now) const {
@@ -54,7 +53,7 @@ private:
 
   micros interval_ = 0;
   mono_ms reported_at_ = 0;
-  micros next_ = 0; // when the next entry may go
+  micros next_ = 0; // when the next entry may be proposed
 };
 
 } // namespace caucus

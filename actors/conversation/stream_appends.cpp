@@ -1,4 +1,4 @@
-// Commits appends in batches, and tells the readers.
+// Commits appends to streamed messages in batches, and publishes the new text.
 #include "actors/conversation/stream_appends.hpp"
 
 namespace caucus {
@@ -12,7 +12,8 @@ void stream_appends::on(const conv_call& call, const frame::msg_append& request,
   propose_appends();
 }
 
-/// While readers are behind, appends wait, and so become fewer events.
+/// While fan-out lags, appends are delayed, which merges them into fewer
+/// events.
 void stream_appends::propose_appends() {
   if (!appends_.can_start() || is_paused_)
     return;
@@ -23,7 +24,9 @@ void stream_appends::propose_appends() {
   is_paused_ = true;
   context_.self->run_delayed(std::max(wait, limits::pacing_step), [this] {
     is_paused_ = false;
-    entries_.propose_drafts(); // first, or a fast writer would starve "Stop"
+    // Entries go first, or a fast stream could starve the `msg.close` that is
+    // meant to stop it.
+    entries_.propose_drafts();
     commit_appends();
   });
 }
@@ -53,7 +56,8 @@ void stream_appends::finish_appends(const apply_result& result) {
   propose_appends();
 }
 
-/// A reader who cannot take the event gets `heads`, and fetches the text.
+/// A client that is too slow for this event gets `heads` instead, and refetches
+/// the message.
 void stream_appends::send_appended(const frame::appended_event& event) {
   context_.pacer.count_entry(mono_now(context_.self));
   context_.send_event(context_.cached->readers_of(event.seq), event,

@@ -6,7 +6,8 @@
 
 namespace caucus {
 
-/// Appends take no id and no seq. Apply decides about each one.
+/// Appends are not conversation entries, so they get no id or seq. The state
+/// machine accepts or rejects each append in a batch individually.
 class stream_appends {
 public:
   stream_appends(conversation_context& context, entry_pipeline& entries)
@@ -24,7 +25,7 @@ private:
   conversation_context& context_;
   entry_pipeline& entries_;
   append_queue<reply_promise> appends_;
-  bool is_paused_ = false; // a timer goes on with `appends_`
+  bool is_paused_ = false; // a pacing timer will resume `appends_`
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Decides whose typing a large group hears of.
+// Throttles typing indicators in large groups.
 #pragma once
 
 #include "model/ids.hpp"
@@ -9,12 +9,11 @@
 
 namespace caucus {
 
-/// Without it, the events would grow with the square of the group's size.
-/// Plain class.
+/// Without throttling, typing traffic would grow quadratically with group size.
 class typing_throttle {
 public:
-  /// Admits one `on` in limits::large_typing_interval, and the `off` of those
-  /// whom the group sees typing.
+  /// Allows one typing start per limits::large_typing_interval for the whole
+  /// group. Allows a typing stop only if the user is currently shown as typing.
   [[nodiscard]] bool admit(const user_id& user, bool on, mono_ms now) {
     std::erase_if(shown_until_,
                   [now](const auto& shown) { return shown.second <= now; });
