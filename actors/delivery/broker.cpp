@@ -1,5 +1,5 @@
-// Says which channels a frame has, and carries out what cluster/pubsub/
-// decides.
+// The broker actor: maps each frame to its pub/sub channels, and performs the
+// I/O for the protocol logic in cluster/pubsub/.
 #include "actors/delivery/broker.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -50,7 +50,8 @@ public:
       },
       [this](const fan_out& frame) { on_frame(frame); },
       [this](const revoke_sessions& revocation) {
-        // A source of its own, so that it waits for no other lookup.
+        // Use a per-user source id, so that the revocation does not queue
+        // behind the subscriber lookups of unrelated frames.
         frames_.publish(stable_hash(revocation.user.value()),
                         {.others = {revocation.user.value()}},
                         current_message(self_), mono_now(self_));
@@ -78,7 +79,8 @@ private:
     return promise;
   }
 
-  /// A reader of the feed reads stored events from disk, so it needs no frame.
+  /// Publishes a frame. Event feed consumers read stored events from disk, so
+  /// their nodes get only a wake-up message.
   void on_frame(const fan_out& frame) {
     constexpr caf::actor_id no_actor = 0;
     const auto& sender = self_->current_sender();
@@ -126,7 +128,8 @@ private:
       timer_.arm(self_, mono_now(self_) + in_ms(limits::lookup_timeout) / 4);
   }
 
-  /// Lost if the link is down. Then a `link_changed` follows.
+  /// Drops the message if the cluster link is down; a `link_changed` will
+  /// follow.
   void send_to(node_id peer, const caf::message& message) {
     if (const auto link = actors_.links.find(peer))
       post_shared(self_, link, message);

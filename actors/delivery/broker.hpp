@@ -5,7 +5,7 @@
 
 namespace caucus {
 
-/// `boot` must be the one that this node's links tell their peers.
+/// `boot` must match the boot id that this node sends on its cluster links.
 [[nodiscard]] broker_actor spawn_broker(caf::actor_system& system,
                                         const actor_registry& actors,
                                         boot_id boot);

@@ -1,4 +1,4 @@
-// Queues frames, bounds their memory, and measures how fast each queue moves.
+// Queues frames, bounds their memory, and measures each queue's delivery rate.
 #include "actors/delivery/fanout/fan_out_queue.hpp"
 
 #include "actors/services/dropped_frames.hpp"
@@ -22,7 +22,8 @@ bool fan_out_queue::push(fan_out frame, mono_ms now) {
     return true;
   const auto bytes_of = [](const auto& one) { return one.second.bytes; };
   auto& longest = std::ranges::max_element(flows_, {}, bytes_of)->second;
-  // If it frees little, each further frame would search for the longest again.
+  // Collapse the largest queue only if that frees a useful amount of memory.
+  // Otherwise every push would repeat the linear search above.
   if (longest.bytes > bytes_ / 1024 && replace_by_heads(longest))
     return true;
   *this = {};
@@ -52,7 +53,7 @@ bool fan_out_queue::replace_by_heads(flow& longest) {
       return false;
   for (auto& heads : dropped.take_all())
     add(longest, {std::move(heads), since});
-  if (longest.frames.empty()) { // it had only typing
+  if (longest.frames.empty()) { // it held only ephemeral frames
     std::erase_if(turns_,
                   [&](const auto& turn) { return turn.second == &longest; });
     flows_.erase(conv_id{longest.conv});
@@ -64,14 +65,14 @@ std::vector<slow_down> fan_out_queue::take_reports(mono_ms now) {
   std::vector<slow_down> reports;
   for (auto& [conv, own] : flows_) {
     const auto span = now - own.measured_from;
-    // A flood must not go on unchecked until the first interval is over.
+    // Report a flood immediately, without waiting for the report interval.
     const bool is_flooded
       = span > 0
         && own.frames.size() > limits::fan_out_flood_frames + 4 * own.served;
     if ((span < in_ms(limits::fan_out_report_interval) && !is_flooded)
         || own.frames.size() < 2)
       continue;
-    // If it still waits for its turn, it is at best served right now.
+    // If the flow has not been served yet, optimistically assume one quantum.
     const auto served = std::max(own.served, own.next_quantum());
     if (std::exchange(own.served, 0) > 0)
       own.measured_from = now;

@@ -1,4 +1,4 @@
-// The frames that wait for one I/O thread, and whose turn it is.
+// Fair queuing of the frames that wait for delivery on one I/O thread.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -13,13 +13,13 @@
 
 namespace caucus {
 
-/// The bytes that a waiting frame keeps alive.
+/// Returns the memory that a queued frame retains, in bytes.
 [[nodiscard]] std::size_t memory_of(const fan_out& frame);
 
-/// Each conversation has a queue, and all get the same number of deliveries. So
-/// a frame for 3,000 sessions costs as much as 1,500 frames for a pair, and a
-/// conversation that was quiet comes first. This is start-time fair queuing
-/// (Goyal, Vin and Cheng, SIGCOMM 1996). Plain class.
+/// Start-time fair queuing (Goyal, Vin and Cheng, SIGCOMM 1996). Each
+/// conversation is a flow with its own queue, and all flows get an equal share
+/// of deliveries. One frame for 3,000 connections therefore costs as much as
+/// 1,500 frames for two, and a previously idle conversation is served first.
 class fan_out_queue {
 public:
   struct waiting_frame {
@@ -27,19 +27,19 @@ public:
     mono_ms since = 0;
   };
 
-  /// False: the queue was full, and has dropped frames that no `heads` event
-  /// replaces. Then the sessions must sync.
+  /// Returns false if the queue overflowed and dropped frames without replacing
+  /// them with a `heads` event. All clients of this thread must then resync.
   [[nodiscard]] bool push(fan_out frame, mono_ms now);
 
   /// Calls `deliver(waiting_frame)` for up to limits::fan_out_quantum frames of
-  /// the next conversation. It returns the number of the frame's deliveries.
-  /// The queue must not be empty.
+  /// the next conversation. `deliver` must return the number of deliveries
+  /// made. The queue must not be empty.
   template <class F>
   void serve_next(F deliver) {
     auto turn = turns_.extract(turns_.begin());
     auto& own = *turn.mapped();
     virtual_time_ = turn.key().start;
-    // A new flow goes before all others, so it gets only one frame.
+    // A new flow jumps the queue, so its first round is limited to one frame.
     auto left = std::exchange(own.is_new, false) ? 1 : own.next_quantum();
     for (; left > 0; --left) {
       turn.key().start += deliver(own.frames.front());
@@ -52,7 +52,8 @@ public:
       turns_.insert(std::move(turn));
   }
 
-  /// The conversations that make frames faster than they are served.
+  /// Returns a backpressure report for each conversation that produces frames
+  /// faster than they are delivered.
   [[nodiscard]] std::vector<slow_down> take_reports(mono_ms now);
 
   [[nodiscard]] bool empty() const noexcept { return flows_.empty(); }
@@ -62,7 +63,7 @@ private:
   struct flow {
     conv_id conv;
     mono_ms measured_from = 0;
-    std::size_t served = 0; // frames since then
+    std::size_t served = 0; // frames delivered since `measured_from`
     std::size_t bytes = 0;
     std::deque<waiting_frame> frames{}; // never empty
     bool is_new = true;
@@ -73,11 +74,11 @@ private:
   };
 
   struct rank {
-    /// The deliveries that a flow has had, counted from `virtual_time_` at its
-    /// first frame.
+    /// The flow's virtual start time: `virtual_time_` when its first frame was
+    /// queued, plus its deliveries since then.
     std::uint64_t start = 0;
-    /// All new flows have the same `start`. The smallest goes first, so that a
-    /// pair does not wait for thousands of rooms.
+    /// Tie-breaker among new flows, which have equal `start`. Fewer recipients
+    /// go first, so a direct message does not wait behind thousands of groups.
     std::size_t users = 0;
 
     auto operator<=>(const rank&) const = default;
@@ -93,15 +94,15 @@ private:
   std::size_t bytes_ = 0;
 };
 
-/// How many deliveries a relay may still start before the connections and the
-/// sockets have their turn. Follows the speed of the machine. Plain class.
+/// Limits the deliveries that a relay makes in one turn, before it yields the
+/// I/O thread to connections and sockets. Adapts to the machine's speed.
 class turn_budget {
 public:
   [[nodiscard]] bool is_spent() const noexcept { return spent_ >= size_; }
   void spend(std::size_t deliveries) noexcept { spent_ += deliveries; }
 
-  /// Call this when the queue has used the whole turn, so that its time tells
-  /// how fast the thread is.
+  /// Call this when queued frames have used the whole budget. The next
+  /// `begin_turn` then resizes the budget based on how long this turn took.
   void measure() noexcept { is_measured_ = true; }
 
   void begin_turn(mono_ms now) noexcept {

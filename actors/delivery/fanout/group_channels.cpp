@@ -1,4 +1,5 @@
-// Subscribes to large groups, and checks their rosters at their shards.
+// Subscribes to large groups, and verifies local members with the group's
+// shard.
 #include "actors/delivery/fanout/group_channels.hpp"
 
 #include "actors/delivery/fanout/fan_out_queue.hpp"
@@ -13,7 +14,7 @@
 
 namespace caucus {
 
-// -- users who come and go ----------------------------------------------------
+// -- adding and removing users ------------------------------------------------
 
 task<> group_channels::add_users(conv_id conv, std::vector<user_id> users,
                                  std::optional<message_seq> heard) {
@@ -25,7 +26,8 @@ task<> group_channels::add_users(conv_id conv, std::vector<user_id> users,
       newcomers.push_back(user);
     }
   if (actors_.broker) {
-    // Also for a known group, whose subscription may not be confirmed yet.
+    // Subscribe even to a known group: its first subscription may be
+    // unconfirmed.
     const subscribe_channels request{{cluster::members_channel(conv)}};
     AWAIT(ask(self_, actors_.broker, request));
     if (was_known)
@@ -90,7 +92,7 @@ void group_channels::admit(const fan_out& frame) {
   auto& group = i->second;
   if (frame.group)
     group.roster.note_frame(*frame.group, *frame.users);
-  if (frame.leaves) // a deleted group sends nothing else that would end it here
+  if (frame.leaves) // also the only signal that a group was deleted
     group.roster.doubt(*frame.users);
   const bool needs_check
     = (frame.group || frame.leaves) && group.roster.has_doubts();
@@ -107,7 +109,8 @@ void group_channels::admit(const fan_out& frame) {
     release_frames(i->first).detach();
 }
 
-/// A frame waits for at most two checks, however many sessions begin.
+/// Verifies the roster and releases the buffered frames. A frame waits for at
+/// most two checks, however many users connect meanwhile.
 task<> group_channels::release_frames(conv_id conv) {
   auto& group = groups_.at(conv); // `is_checking` keeps it alive
   while (!group.held.empty()) {
@@ -134,7 +137,7 @@ task<> group_channels::check_users(conv_id conv, std::vector<user_id> users) {
     rest = rest.subspan(part.size());
     const std::vector<user_id> asked(part.begin(), part.end());
     const auto found = AWAIT(read_group(conv, asked));
-    if (found.row && found.row->head < last_removal) // from a former leader
+    if (found.row && found.row->head < last_removal) // a deposed leader's row
       AWAIT(failed_task(error_with(errc::unavailable)));
     for (const auto& user :
          groups_.at(conv).roster.finish_check(asked, found.members))

@@ -1,4 +1,4 @@
-// The part of a relay that finds the receivers of a large group's frames
+// The relay component that resolves the recipients of a large group's frames
 // (docs/internals/decisions/0101-large-groups.md).
 #pragma once
 
@@ -16,8 +16,9 @@
 
 namespace caucus {
 
-/// Has a roster and a subscription for each large group of the relay's users.
-/// Holds a group's frames back, in their order, while it checks the roster.
+/// Keeps a pub/sub subscription and a roster of local members for each large
+/// group of the relay's users. Buffers a group's frames, in order, while the
+/// roster is being verified against the group's shard.
 class group_channels : actor_scoped {
 public:
   /// `pass_on` gets each frame that may be delivered. `resync` is called if
@@ -28,25 +29,26 @@ public:
     : self_(self), actors_(actors), pass_on_(std::move(pass_on)),
       resync_(std::move(resync)) {}
 
-  /// Ends when the group's frames reach this node. Users who are new here then
-  /// get `heads` if there are entries after `heard`. Empty: they will sync.
-  /// `users` must not be empty.
+  /// Completes when this node is subscribed to the group. Newly added users
+  /// then get a `heads` event if there are entries after the seq `heard`. Omit
+  /// `heard` if their clients will sync anyway. `users` must not be empty.
   task<> add_users(conv_id conv, std::vector<user_id> users,
                    std::optional<message_seq> heard);
-  /// Call it when the user's last connection has ended.
+  /// Call this when the user's last connection on this thread closes.
   void remove_user(const user_id& user);
 
-  /// Takes any frame. Most go to `pass_on` at once.
+  /// Forwards a frame to `pass_on`: immediately, unless its group's roster
+  /// needs verification.
   void admit(const fan_out& frame);
-  /// Null: no user here is in this group.
+  /// Returns null if no user on this thread is in the group.
   [[nodiscard]] const group_roster* find_roster(const conv_id& conv) const;
 
 private:
   struct local_group {
     group_roster roster;
-    bool is_checking = false; // until then the group stays in `groups_`
+    bool is_checking = false; // while true, the group stays in `groups_`
     std::deque<fan_out> held;
-    std::size_t covered = 0; // how many of them wait only for this check
+    std::size_t covered = 0; // `held` frames that the current check releases
   };
 
   task<conv_snapshot> read_group(conv_id conv, std::vector<user_id> users);

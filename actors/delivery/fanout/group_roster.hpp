@@ -1,4 +1,4 @@
-// Knows which users of one I/O thread are members of a large group.
+// Tracks which users of one I/O thread are members of a large group.
 #pragma once
 
 #include "model/conversations/large_groups.hpp"
@@ -11,12 +11,12 @@
 
 namespace caucus {
 
-/// Anybody may be a candidate. Only a check, which reads the group's rows,
-/// makes a member. A frame must wait for a check of those who are in doubt when
-/// it arrives. Plain class.
+/// Any user can be added as a candidate, but counts as a member only after a
+/// check against the group's stored member rows. A frame must wait until all
+/// users who were unverified (`doubted_`) on its arrival have been checked.
 class group_roster {
 public:
-  /// Returns whether the user is new here.
+  /// Returns true if the user was not in the roster yet.
   bool add_candidate(const user_id& user) {
     doubted_.insert(user);
     return users_.try_emplace(user).second;
@@ -33,7 +33,8 @@ public:
         doubted_.insert(user);
   }
 
-  /// Call it for each frame. After a missed removal, everybody is in doubt.
+  /// Call this for each frame. If the frame reveals a missed member removal,
+  /// all users must be verified again.
   void note_frame(const group_audience& group,
                   const std::vector<user_id>& named) {
     if (group.last_removal <= last_removal_)
@@ -46,16 +47,16 @@ public:
     last_removal_ = group.last_removal;
   }
 
-  /// Returns the users in doubt, sorted. If the check fails, `doubt` them
-  /// again.
+  /// Returns the unverified users, sorted. If the check fails, pass them to
+  /// `doubt`.
   [[nodiscard]] std::vector<user_id> begin_check() {
     std::vector<user_id> users{doubted_.begin(), doubted_.end()};
     doubted_.clear();
     return users;
   }
 
-  /// `members` is sorted. Returns the users whom the caller should remove:
-  /// not those who may have joined since the check began.
+  /// Records the result of a check; `members` must be sorted. Returns the
+  /// non-members to remove, except users who may have joined during the check.
   [[nodiscard]] std::vector<user_id>
   finish_check(const std::vector<user_id>& asked,
                const std::vector<member_row>& members) {
@@ -88,7 +89,7 @@ public:
   }
 
 private:
-  /// Each member's `first_seq`. Empty: only a candidate.
+  /// Maps each user to their `first_seq`, or to nothing for a mere candidate.
   std::unordered_map<user_id, std::optional<message_seq>> users_;
   std::set<user_id> doubted_;
   message_seq last_removal_;

@@ -1,4 +1,4 @@
-// Remembers who has a group open.
+// Tracks which connections watch a group's presence and typing indicators.
 #pragma once
 
 #include "model/frames/frame.hpp"
@@ -16,16 +16,16 @@
 
 namespace caucus {
 
-/// Which sessions of one I/O thread watch which groups, and the changes that
-/// they have not heard of yet: only the newest for each member. A change waits
-/// for limits::presence_batch_time, so that watchers get at most one event per
-/// group in that time. Plain class.
+/// The group watches of one I/O thread, and the presence changes not yet sent
+/// to the watchers (only the latest per member). Changes are batched, so
+/// watchers get at most one event per group per limits::presence_batch_time.
 class group_watches {
 public:
-  /// The caller's number for a session.
+  /// An opaque connection id, chosen by the caller.
   using watcher = std::uint64_t;
 
-  /// The session asks to watch. False: it has limits::group_watches_max.
+  /// Registers a watch, which is inactive until `grant`. Returns false if the
+  /// connection already has limits::group_watches_max watches.
   bool ask(watcher who, const conv_id& conv) {
     auto& convs = of_watcher_[who];
     if (std::ranges::find(convs, conv) != convs.end())
@@ -37,13 +37,13 @@ public:
     return true;
   }
 
-  /// The groups that the session watches, or has asked to.
+  /// Returns the groups that the connection watches, including pending watches.
   [[nodiscard]] std::vector<conv_id> groups_of(watcher who) const {
     const auto i = of_watcher_.find(who);
     return i == of_watcher_.end() ? std::vector<conv_id>{} : i->second;
   }
 
-  /// The sessions whose watch of the group is granted.
+  /// Returns the connections that have a granted watch on the group.
   [[nodiscard]] std::vector<watcher> watchers_of(const conv_id& conv) const {
     std::vector<watcher> found;
     if (const auto i = groups_.find(conv); i != groups_.end())
@@ -53,7 +53,7 @@ public:
     return found;
   }
 
-  /// Allows the watch: it begins now, unless it was dropped since `ask`.
+  /// Activates a watch, unless it has been dropped since `ask`.
   void grant(watcher who, const conv_id& conv) {
     if (const auto i = groups_.find(conv); i != groups_.end())
       if (i->second.watchers.contains(who))
@@ -74,14 +74,14 @@ public:
 
   void drop_all(watcher who) {
     if (const auto convs = of_watcher_.find(who); convs != of_watcher_.end())
-      for (const auto& conv : std::vector{convs->second}) // `drop` edits it
+      for (const auto& conv : std::vector{convs->second}) // copy: `drop` erases
         drop(who, conv);
   }
 
   void clear() { *this = {}; }
 
-  /// The presence of a user in these `groups` has changed. The users in
-  /// `hidden_from`, a sorted list, must not hear of it.
+  /// Queues a user's presence change for the watchers of `groups`, except for
+  /// the users in the sorted list `hidden_from`.
   void changed(const frame::presence_row& row,
                const std::vector<conv_id>& groups, mono_ms now,
                const std::vector<user_id>& hidden_from = {}) {
@@ -101,7 +101,7 @@ public:
     }
   }
 
-  /// Keeps the waiting changes of `user` from `viewer`.
+  /// Hides the queued presence changes of `user` from `viewer`.
   void withdraw(const user_id& user, const user_id& viewer) {
     for (auto& [conv, watched] : groups_) {
       const auto i = watched.changes.find(user);
@@ -116,7 +116,8 @@ public:
 
   struct change {
     frame::presence_row row;
-    /// Sorted. All groups of the user share it. Null: nobody.
+    /// Users who must not see this change: sorted, and null if there are none.
+    /// Shared between all groups in which the change is queued.
     std::shared_ptr<std::vector<user_id>> hidden_from;
 
     [[nodiscard]] bool is_hidden_from(const user_id& viewer) const {
@@ -124,13 +125,14 @@ public:
     }
   };
 
-  /// One event, and the sessions that get it.
+  /// One presence event and the connections that receive it.
   struct batch {
     frame::presence_batch_event event;
     std::vector<watcher> who;
-    std::vector<change> restricted{}; // rows that somebody must not get
+    std::vector<change> restricted{}; // rows hidden from some viewers
 
-    /// The event for a viewer who must not get all rows. Empty for all others.
+    /// Returns a copy of the event without the rows hidden from `viewer`, or
+    /// nothing if `viewer` may see all rows.
     [[nodiscard]] std::optional<frame::presence_batch_event>
     filter_for(const user_id& viewer) const {
       std::optional<frame::presence_batch_event> own;
@@ -164,7 +166,7 @@ public:
     return result;
   }
 
-  /// When to call `due` next. Empty: no change waits.
+  /// Returns when to call `due` next, or nothing if no change is queued.
   [[nodiscard]] std::optional<mono_ms> next() const {
     return waiting_.empty() ? std::nullopt
                             : std::optional{waiting_.begin()->first};
@@ -172,7 +174,7 @@ public:
 
 private:
   struct group {
-    std::map<watcher, bool> watchers; // true: allowed
+    std::map<watcher, bool> watchers; // true: granted
     std::map<user_id, change> changes;
     mono_ms due = 0; // when `changes` is sent
   };
@@ -185,7 +187,8 @@ private:
     waiting_.emplace(watched.due, conv);
   }
 
-  /// Takes the first names, which are on the first page of `conv.members`.
+  /// Builds the next batch. Low user ids go first, because those members are on
+  /// the first page of `conv.members`.
   batch take(const conv_id& conv, group& watched) const {
     const auto events_per_second
       = std::min(watched.watchers.size(), limits::presence_batches_per_second);
@@ -205,7 +208,7 @@ private:
 
   std::unordered_map<conv_id, group> groups_;
   std::unordered_map<watcher, std::vector<conv_id>> of_watcher_;
-  /// Groups with changes, the next one that is due first.
+  /// Groups with queued changes, ordered by due time.
   std::multimap<mono_ms, conv_id> waiting_;
 };
 

@@ -1,4 +1,4 @@
-// Remembers revocations that a session may have missed.
+// Caches recent token revocations that a new connection may have missed.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -9,14 +9,15 @@
 
 namespace caucus {
 
-/// The user's shard checks the token of a `hello`, and the relay learns of the
-/// session a moment later. A revocation in between finds no session. So it is
-/// kept here, for longer than that moment. Not thread safe.
+/// Closes a race: the user's shard validates the token in `hello` shortly
+/// before the relay registers the connection, so a revocation in between would
+/// find no connection to close. The relay therefore checks new connections
+/// against this cache. Not thread safe.
 class recent_revocations {
 public:
   void add(const revoke_sessions& revocation) {
     if (!by_user_.insert_or_assign(revocation.user, revocation.rule).second)
-      std::erase(order_, revocation.user); // it is the newest again
+      std::erase(order_, revocation.user); // move the user to the back
     order_.push_back(revocation.user);
     if (order_.size() > limits::revocations_kept_max) {
       by_user_.erase(order_.front());
@@ -24,7 +25,7 @@ public:
     }
   }
 
-  /// The rule of the user's last revocation. Null if there is none.
+  /// Returns the user's most recent revocation rule, or null.
   [[nodiscard]] const token_rule* find(const user_id& user) const {
     const auto i = by_user_.find(user);
     return i == by_user_.end() ? nullptr : &i->second;

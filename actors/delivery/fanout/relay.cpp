@@ -1,4 +1,4 @@
-// Passes frames to the sessions of one I/O thread.
+// The relay actor, which delivers frames to the connections of one I/O thread.
 #include "actors/delivery/fanout/relay.hpp"
 
 #include "actors/delivery/fanout/fan_out_queue.hpp"
@@ -27,11 +27,11 @@ namespace caucus {
 
 namespace {
 
-/// Knows the sessions of one I/O thread by user. A message to a group arrives
-/// here once per thread, whatever the size of the group.
+/// Indexes one I/O thread's connections by user. A group message arrives once
+/// per thread, regardless of the group's size.
 ///
-/// Lives as long as the node, on the I/O thread. Monitors the connections of
-/// this thread, so that a session always ends with its connection.
+/// The relay runs on its I/O thread for the lifetime of the node. It monitors
+/// the connection actors, so their state is always cleaned up when they stop.
 class relay_state {
 public:
   static inline const char* name = "relay";
@@ -82,8 +82,8 @@ private:
     session_id session;
     bool told_to_go = false;
     bool quiet = false;
-    mono_ms since = 0;                        // when the session began
-    std::vector<cluster::channel> channels{}; // sorted; it subscribes to them
+    mono_ms since = 0; // when the connection authenticated
+    std::vector<cluster::channel> channels{}; // its subscriptions, sorted
     user_id expected{};                       // see `expect_session`
     std::optional<bool> is_active{};
   };
@@ -124,10 +124,10 @@ private:
                              .is_active = own.is_active});
   }
 
-  /// A link keeps the frames of one leader in order, but a frame of the old
-  /// leader may take a slower link and come after those of the new one.
-  /// Dropping it loses nothing: the new leader tells the newest heads again
-  /// (actors/shard/missed_changes.cpp), and clients fetch what they lack.
+  /// Whether the frame comes from a deposed shard leader. Such a frame can
+  /// arrive after the new leader's frames, over a slower cluster link. Dropping
+  /// it is safe: the new leader republishes the latest seqs
+  /// (actors/shard/missed_changes.cpp), and clients fetch what they missed.
   [[nodiscard]] bool is_outdated(const frame_origin& by) {
     if (by.term == log_term{})
       return false; // not from a leader
@@ -139,15 +139,14 @@ private:
   }
 
   // -- frames -----------------------------------------------------------------
-  // While the thread keeps up, a frame is delivered at once.
 
   void on_fan_out(const fan_out& broadcast) {
     if (broadcast.joins)
       add_to_channel(broadcast);
     if (is_outdated(broadcast.by))
       return;
-    // A relaxed load, because it runs for each frame. It is enough: the frame
-    // came after its event, and readers set the flag before they read the feed.
+    // A relaxed load suffices on this hot path: the event was stored before its
+    // frame was sent, and feed consumers set the flag before they read.
     if (const auto awaited
         = services_->status.feed_awaited.load(std::memory_order_relaxed);
         awaited != 0)
@@ -159,8 +158,9 @@ private:
   }
 
   void deliver_or_queue(const fan_out& broadcast) {
-    // Presence never waits: an old status could follow a newer answer, or make
-    // an invisible user's session visible again.
+    // Frames are queued only when the turn's budget is spent. Presence is never
+    // queued: a stale status could arrive after a newer response, or make an
+    // invisible user's connection visible again.
     const bool was_spent = budget_.is_spent();
     if (!was_spent || broadcast.content.outgoing.conv.value().empty())
       deliver(broadcast, 0);
@@ -206,10 +206,11 @@ private:
       });
   }
 
-  /// Returns the frame's cost: the sessions that it has reached, plus one.
+  /// Returns the frame's fair-queuing cost: its recipient connections, plus
+  /// one.
   std::size_t deliver(const fan_out& broadcast, mono_ms waited) {
     services_->metrics.frames.delay_ms.add(static_cast<std::uint64_t>(waited));
-    // All receivers share one message object: nothing is copied for each.
+    // All recipients share one message object, to avoid per-recipient copies.
     const auto msg = caf::make_message(broadcast.content);
     std::size_t cost = 1;
     const auto post_to = [&](const std::vector<connection_actor>& sessions) {
@@ -245,8 +246,9 @@ private:
       static_cast<std::uint64_t>(took_ms), sessions);
   }
 
-  /// Wakes the readers of the event feed once for a stored event. Passes on
-  /// each mark, typing or presence event, unless only its own user may see it.
+  /// Notifies event feed consumers. A stored event triggers a single wake-up.
+  /// Receipt, typing and presence events are forwarded, unless they are private
+  /// to one user.
   void tell_feed(const fan_out& broadcast, unsigned awaited) {
     constexpr auto stored = node_status::stored_event;
     if (broadcast.content.outgoing.kind != net::traffic::ephemeral) {
@@ -270,11 +272,11 @@ private:
     return i == by_user_.end() ? none : i->second;
   }
 
-  // -- a change of leaders ----------------------------------------------------
+  // -- leader changes ---------------------------------------------------------
 
-  /// The new leader of a shard does not know its sessions yet: sends all but
-  /// the quiet ones. Later changes also go through the router, so they arrive
-  /// after these. Every session checks its token again.
+  /// Reports the connections of a shard's users to its new leader, except for
+  /// `quiet` connections. Later updates also go through the router, so they
+  /// cannot overtake these reports. Each connection also revalidates its token.
   void on_announce(const announce_sessions& announcement) {
     const auto long_ago
       = mono_now(self_) - in_ms(limits::presence_repeat_age_max);
@@ -294,10 +296,11 @@ private:
       self_->send(conn, revocation);
   }
 
-  /// Too many clients would send `sync` at once, so they spread it over a time
-  /// that grows with their number. Each session also checks its token again.
+  /// Asks all clients to resync and revalidates their tokens. To avoid a
+  /// thundering herd, clients spread their `sync` requests over a window that
+  /// grows with the number of connections.
   void on_resync() {
-    group_watches_.clear(); // someone may have left a group unnoticed
+    group_watches_.clear(); // a member removal may have been missed
     const auto spread = in_ms(limits::resync_spread)
                         + static_cast<std::int64_t>(clients_.size()) * 1000
                             / limits::resync_per_second;
@@ -317,7 +320,7 @@ private:
     }
   }
 
-  // -- timers of connections --------------------------------------------------
+  // -- connection timers ------------------------------------------------------
 
   void on_wake_me(const wake_me& request, const connection_actor& conn) {
     sleepers_.emplace(mono_now(self_) + request.after_ms, conn.id());
@@ -391,7 +394,7 @@ private:
   }
 
   void on_exit(const caf::exit_msg& message) {
-    // Ends all connections: none may outlive the I/O thread.
+    // Stop all connection actors, because they must not outlive the I/O thread.
     for (const auto& [id, client] : clients_)
       self_->send_exit(client.handle, caf::exit_reason::user_shutdown);
     self_->quit(message.reason);
@@ -411,11 +414,12 @@ private:
         session_down{gone.user, gone.session, services_->actors.node});
   }
 
-  // -- subscriptions ----------------------------------------------------------
-  // Other nodes send only the frames that this node subscribes to.
+  // -- pub/sub subscriptions --------------------------------------------------
 
-  /// Makes the client's subscriptions equal to what it needs now. If the
-  /// current message is a request, it is answered when they have begun.
+  /// Reconciles the client's subscriptions with the channels that it needs;
+  /// other nodes forward frames only for subscribed channels. If the current
+  /// message is a request, the response is sent once the subscriptions are
+  /// active.
   caf::result<void> update_channels(client& own) {
     if (!services_->actors.broker)
       return {};
@@ -454,13 +458,13 @@ private:
       return {}; // the connection has ended
     if (!request.large_groups.empty())
       return add_to_channels(request);
-    end_arrival(i->second); // of a `hello` that has failed
+    end_arrival(i->second); // clean up after a failed `hello`
     i->second.expected = request.user;
     arriving_.emplace(request.user, conn.id());
     return update_channels(i->second);
   }
 
-  // -- the channels of large groups -------------------------------------------
+  // -- large group channels ---------------------------------------------------
 
   [[nodiscard]] bool is_connected(const user_id& user) const {
     const auto i = arriving_.lower_bound({user, 0});
@@ -468,7 +472,7 @@ private:
            || (i != arriving_.end() && i->first == user);
   }
 
-  /// Call it when a session begins, and when a connection ends.
+  /// Call this when a connection has authenticated, and when it closes.
   void end_arrival(const client& own) {
     arriving_.erase({own.expected, own.handle.id()});
     if (!is_connected(own.expected))
@@ -478,7 +482,7 @@ private:
   caf::result<void> add_to_channels(const expect_session& request) {
     std::optional<message_seq> heard;
     if (by_user_.contains(request.user))
-      heard.emplace(); // a running session may have missed any entry
+      heard.emplace(); // an existing connection may have missed any entry
     std::vector<task<>> subscriptions;
     for (const auto& conv : request.large_groups)
       subscriptions.push_back(groups_.add_users(conv, {request.user}, heard));
@@ -489,8 +493,9 @@ private:
     return promise;
   }
 
-  /// Only a frame of the conversation's actor has a term. The outbox may come
-  /// long after the join.
+  /// Subscribes users who have joined a large group. The frame's seq is used
+  /// only if it comes from the conversation actor, whose frames carry a Raft
+  /// term. A frame from the outbox worker may arrive long after the join.
   void add_to_channel(const fan_out& broadcast) {
     std::vector<user_id> users;
     for (const auto& user : *broadcast.users)
@@ -504,9 +509,9 @@ private:
       groups_.add_users(frame.conv, std::move(users), heard).detach();
   }
 
-  // -- watching the presence of others ----------------------------------------
+  // -- presence watches -------------------------------------------------------
 
-  /// Returns how many sessions watch the user.
+  /// Forwards a presence change. Returns how many connections watch the user.
   std::size_t tell_watchers(const fan_out& broadcast, const caf::message& msg) {
     const auto& about = broadcast.about.row.user;
     group_watches_.changed(broadcast.about.row, broadcast.about.groups,
@@ -520,7 +525,7 @@ private:
     return i->second.size();
   }
 
-  /// Profiles seldom change, so the watchers of groups need no batches.
+  /// Forwards a profile change. These are rare, so they are not batched.
   std::size_t tell_profile(const fan_out& broadcast, const caf::message& msg) {
     std::unordered_set<caf::actor_id> sessions;
     for (const auto& group : broadcast.about.groups)
@@ -535,7 +540,8 @@ private:
     return sessions.size();
   }
 
-  /// Users hear of themselves in another frame. Nobody gets a frame twice.
+  /// Skips the user who changed (notified by a separate frame), direct
+  /// recipients of this frame, and users from whom the change is hidden.
   void tell_watcher(const client& watcher, const fan_out& broadcast,
                     const caf::message& msg) {
     const auto& user = watcher.user;
@@ -570,7 +576,7 @@ private:
     }
   }
 
-  // -- groups -----------------------------------------------------------------
+  // -- group watches ----------------------------------------------------------
 
   caf::result<void> on_watch_group(const watch_group& request,
                                    const connection_actor& conn) {
@@ -594,7 +600,7 @@ private:
     return update_channels(clients_.at(id));
   }
 
-  /// Returns how many sessions watch the frame's group.
+  /// Forwards a frame to its group's watchers, and returns their number.
   std::size_t tell_group_watchers(const fan_out& broadcast,
                                   const caf::message& msg) {
     const auto sessions
@@ -614,8 +620,8 @@ private:
       }
   }
 
-  /// Sent like a message that has no seq: if a slow reader misses some, its
-  /// `heads` event tells it so.
+  /// Sends the presence batches that are due. They are sent as ordered frames
+  /// without a seq, so a slow client that misses any gets a `heads` event.
   void tell_batches(mono_ms now) {
     const auto encode = [](const frame::presence_batch_event& event) {
       return caf::make_message(delivery{ordered_frame(event, event.conv, {})});
@@ -645,16 +651,16 @@ private:
     self_, services_->actors,
     [this](const fan_out& frame) { deliver_or_queue(frame); },
     [this] { on_resync(); }};
-  /// Connections with a session, by the shard of their user.
+  /// Authenticated connections, indexed by their user's shard.
   std::array<std::unordered_set<caf::actor_id>, limits::shard_count> by_shard_;
-  /// Whom each connection watches, and by which connections a user is watched.
+  /// Presence watches, indexed by watching connection and by watched user.
   std::unordered_map<caf::actor_id, people> watching_;
   std::unordered_map<user_id, std::vector<connection_actor>> watchers_;
   group_watches group_watches_;
-  /// The newest term of each shard that a frame has named.
+  /// The highest Raft term seen in a frame, per shard.
   std::array<log_term, limits::shard_count> terms_{};
   recent_revocations revoked_;
-  /// Connections that want to be woken, and when.
+  /// Wake-up timers requested by connections, ordered by due time.
   std::multimap<mono_ms, caf::actor_id> sleepers_;
   tick_timer timer_;
   std::optional<go_away> leaving_;

@@ -1,4 +1,4 @@
-// Passes frames to the sessions of one I/O thread.
+// The relay actor, which delivers frames to the connections of one I/O thread.
 #pragma once
 
 #include "actors/runtime/pinned.hpp"

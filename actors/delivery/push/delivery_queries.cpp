@@ -1,4 +1,4 @@
-// Reads what this node's tables know about the delivery of a message.
+// Reads a message's delivery status from the local tables.
 #include "actors/delivery/push/delivery_queries.hpp"
 
 #include "model/limits.hpp"

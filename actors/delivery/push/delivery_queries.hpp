@@ -1,4 +1,4 @@
-// Reads what this node's tables know about the delivery of a message. Blocks.
+// Reads a message's delivery status from the local tables. Blocks on disk I/O.
 #pragma once
 
 #include "actors/messages/delivery_messages.hpp"

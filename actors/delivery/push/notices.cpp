@@ -1,4 +1,4 @@
-// Decides what a push says.
+// Builds the content of a push notification.
 #include "actors/delivery/push/notices.hpp"
 
 #include "model/limits.hpp"

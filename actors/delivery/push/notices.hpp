@@ -1,4 +1,4 @@
-// Decides what a push says.
+// Builds the content of a push notification.
 #pragma once
 
 #include "model/frames/frame.hpp"
@@ -6,8 +6,8 @@
 
 namespace caucus {
 
-/// `row` must have `news`. Only the message of a hook gets its `from_name`
-/// here.
+/// `row.news` must be set. Fills in `from_name` only for messages from incoming
+/// webhooks.
 [[nodiscard]] outbound::notice make_notice(const user_id& user,
                                            const frame::conv_summary& row,
                                            bool shows_text);

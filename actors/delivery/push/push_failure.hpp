@@ -1,5 +1,6 @@
-// Describes a failed push. Users choose their endpoints, so a failure must
-// neither raise a false alarm nor reveal an internal response.
+// Describes a failed push notification. Users control the endpoint URL, so a
+// failure must neither trigger a false operator alert nor leak the response of
+// an internal server.
 #pragma once
 
 #include "actors/services/failure_monitor.hpp"
@@ -7,14 +8,15 @@
 
 namespace caucus {
 
-/// The domain of a browser vendor's push service. Empty for other devices.
+/// Returns the domain of the device's push service if a known browser vendor
+/// runs it, or an empty string.
 [[nodiscard]] inline std::string find_vendor(const push_device& device) {
   return device.kind == push_kind::webpush
            ? outbound::find_push_service(device.target)
            : std::string{};
 }
 
-/// The name under which the device's successes and failures are counted.
+/// The push service name under which successes and failures are counted.
 [[nodiscard]] inline std::string push_service_of(const push_device& device) {
   if (device.kind == push_kind::fcm || device.kind == push_kind::apns)
     return device.kind == push_kind::fcm ? "FCM" : "APNs";
@@ -29,13 +31,14 @@ struct push_failure {
   const outbound::answer& response;
   bool is_admin = false;
 
-  /// For the result of `push.test`.
+  /// The error message for the `push.test` response.
   [[nodiscard]] std::string for_user() const {
     return describe(is_admin || !find_vendor(device).empty());
   }
 
-  /// `trusts_users`: the setting `push-private`, with which any endpoint may be
-  /// the operator's own push service.
+  /// The failure report for health monitoring. `trusts_users` is the
+  /// `push-private` setting, under which any endpoint may be the operator's own
+  /// push service.
   [[nodiscard]] service_failure for_operator(bool trusts_users) const {
     const bool is_known = device.kind == push_kind::fcm
                           || device.kind == push_kind::apns

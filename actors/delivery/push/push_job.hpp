@@ -1,4 +1,4 @@
-// One push, until it is sent or given up.
+// Tracks a push notification's retries until it is delivered or abandoned.
 #pragma once
 
 #include "actors/runtime/backoff.hpp"
@@ -15,9 +15,9 @@ namespace caucus {
 
 enum class push_outcome : std::uint8_t {
   sent,
-  gone,    // the service no longer knows the device
-  later,   // it may work later
-  refused, // it will never work
+  gone,    // the device is no longer registered
+  later,   // transient failure
+  refused, // permanent failure
 };
 
 [[nodiscard]] inline push_outcome
@@ -27,7 +27,7 @@ judge(const outbound::answer& answer) noexcept {
     return push_outcome::refused;
   if (status >= 200 && status < 300)
     return push_outcome::sent;
-  // This is how Apple rejects a device that it does not know.
+  // APNs reports an unknown device as 400 BadDeviceToken.
   if (status == 404 || status == 410
       || (status == 400
           && answer.text.find("BadDeviceToken") != std::string::npos))
@@ -38,25 +38,25 @@ judge(const outbound::answer& answer) noexcept {
   return push_outcome::refused;
 }
 
-/// The push of one conversation's new messages to one user's devices. Each
-/// device is told once and retried on its own, so one that fails delays no
-/// other. A newer message is told to all again. Time and random numbers are
-/// arguments.
+/// Notifies one user's devices of new messages in one conversation. Each device
+/// is notified once and retried independently, so a failing device does not
+/// delay the others. A newer message notifies all devices again.
 class push_job {
 public:
   enum class step : std::uint8_t {
-    wait,   // until requests under way have ended
-    finish, // every device was told or given up
+    wait,   // requests are still in flight
+    finish, // every device was notified or abandoned
     retry,  // try again at `due`
   };
 
-  /// A try begins.
+  /// Starts a delivery attempt.
   void begin(mono_ms now) {
     busy_ = true;
     tried_at_ = now;
   }
 
-  /// From now on devices are told of messages up to `seq`, if that is newer.
+  /// Extends the job to messages up to `seq`. If `seq` is newer than before,
+  /// all devices are notified again.
   void cover(message_seq seq) {
     if (seq <= seq_)
       return;
@@ -73,8 +73,8 @@ public:
   [[nodiscard]] bool busy() const noexcept { return busy_; }
   [[nodiscard]] mono_ms due() const noexcept { return due_; }
 
-  /// Whether the job can wait until `due`: nothing is new, or no device can be
-  /// tried now.
+  /// Whether the job can sleep until `due`, because there is no new message or
+  /// all devices are in backoff.
   [[nodiscard]] bool rests(bool has_news, mono_ms now) const {
     return now < due_
            && (!has_news || std::ranges::none_of(ways_, [now](const auto& x) {
@@ -82,7 +82,7 @@ public:
               }));
   }
 
-  /// This try is over. The next one comes at `until`.
+  /// Ends this attempt and schedules the next for `until`.
   void postpone(mono_ms until) {
     busy_ = false;
     due_ = until;
@@ -95,7 +95,8 @@ public:
 
   void asked() { ++open_; }
 
-  /// A request ended, or could not be made.
+  /// Records the result of a request, including a request that could not be
+  /// sent.
   template <class Rng>
   void answered(const std::string& device, const outbound::answer& answer,
                 std::string why, mono_ms now, Rng& rng) {
@@ -112,12 +113,13 @@ public:
                                   mono_ms{answer.retry_after_s} * 1000);
   }
 
-  /// Call this after each answer. `crowded()`: no room for more waiting jobs.
+  /// Decides the next step; call it after each response. If `crowded()` reports
+  /// that the retry queue is full, failed devices are abandoned.
   template <class F>
   [[nodiscard]] step next(F crowded) {
     if (open_ > 0)
       return step::wait;
-    // A device that was due and was not asked is no longer registered.
+    // A device that was due but got no request has been unregistered.
     std::erase_if(ways_,
                   [this](const auto& one) { return is_due(one.second); });
     std::optional<mono_ms> due;
@@ -137,15 +139,15 @@ public:
     return step::retry;
   }
 
-  /// The devices that were given up, and why.
+  /// Returns and clears the abandoned devices, each with its last error.
   [[nodiscard]] std::map<std::string, std::string> take_given_up() {
     return std::exchange(given_up_, {});
   }
 
 private:
   struct way {
-    bool told = false; // or given up
-    mono_ms due = 0;   // after a failure: the time of the next try
+    bool told = false; // notified or abandoned
+    mono_ms due = 0;   // the next attempt after a failure
     std::uint32_t tries = 0;
     std::string why{};
     backoff delay{limits::push_retry_min, limits::push_retry_max};
@@ -159,7 +161,7 @@ private:
   mono_ms due_ = 0;
   mono_ms tried_at_ = 0;
   bool busy_ = false;
-  std::size_t open_ = 0; // requests under way
+  std::size_t open_ = 0; // requests in flight
   std::map<std::string, way> ways_;
   std::map<std::string, std::string> given_up_;
 };

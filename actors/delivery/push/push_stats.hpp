@@ -1,4 +1,4 @@
-// Counts pushes and lists those that were given up, for operators.
+// Push notification counters and a dead-letter list, for operators.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -11,7 +11,7 @@
 
 namespace caucus {
 
-/// A push that was given up.
+/// A push notification that was abandoned.
 struct dead_push {
   unix_ms at_ms = 0;
   user_id user{};
@@ -20,13 +20,13 @@ struct dead_push {
   std::string why{};
 };
 
-/// The pusher writes, any thread reads.
+/// Written by the pusher actor; readable from any thread.
 class push_stats {
 public:
-  std::atomic<std::uint64_t> sent{0};   // requests that a service accepted
-  std::atomic<std::uint64_t> failed{0}; // tries that failed
+  std::atomic<std::uint64_t> sent{0};   // accepted by a push service
+  std::atomic<std::uint64_t> failed{0}; // failed attempts
   std::atomic<std::uint64_t> gone{0};   // devices that were unregistered
-  std::atomic<std::size_t> waiting{0};  // pushes in work or to be tried again
+  std::atomic<std::size_t> waiting{0};  // in flight or awaiting a retry
 
   void give_up(dead_push push) {
     const std::lock_guard lock{mutex_};
@@ -41,7 +41,7 @@ public:
     return dropped_;
   }
 
-  /// Pushes that were given up, the newest last.
+  /// The most recently abandoned notifications, oldest first.
   [[nodiscard]] std::vector<dead_push> dead() const {
     const std::lock_guard lock{mutex_};
     return {dead_.begin(), dead_.end()};

@@ -1,4 +1,4 @@
-// Notifies the devices of users who are away that there is something new.
+// Sends push notifications to the devices of users who are away.
 #include "actors/delivery/push/pusher.hpp"
 
 #include "actors/delivery/push/delivery_queries.hpp"
@@ -19,12 +19,14 @@ namespace caucus {
 
 namespace {
 
-/// Works on two tables of the shards that are led here (decision 0111).
-/// `unpushed` has conversations with news: the pusher tells the shards of the
-/// members for whom it is meant, unless they are active. `push` has what it
-/// must check for a user: one conversation, or all. A row is deleted after its
-/// work is done, so a crash may repeat a push but loses none. Reads the disk,
-/// so it needs a thread of its own. Sets no timer while there is nothing to do.
+/// Processes two tables in the shards that this node leads (decision 0111):
+/// - `unpushed` lists conversations with new messages. For each, the pusher
+///   queues a `push` row for every inactive member who should be notified.
+/// - `push` lists what to check for a user: one conversation, or all.
+///
+/// A row is deleted only after it has been processed, so a crash may duplicate
+/// a notification but never loses one. The pusher reads from disk, so it runs
+/// on a dedicated thread. It sets no timer while idle.
 class pusher_state : actor_scoped {
 public:
   static inline const char* name = "pusher";
@@ -67,12 +69,12 @@ private:
     auto operator<=>(const job_key&) const = default;
   };
 
-  /// A job, with what `finish` stores about it.
+  /// A push job, plus the state that `finish` persists.
   struct tracked_job : push_job {
-    storage::push_row row{}; // at the last try
+    storage::push_row row{}; // as of the last attempt
     pushed_row pushed{};
     bool is_clearing = false;
-    message_seq read{}; // the user's mark at the last try
+    message_seq read{}; // the user's read position at the last attempt
     std::vector<failed_push> failures{};
   };
 
@@ -80,10 +82,10 @@ private:
 
   struct request_row {
     job_key key;
-    job_ptr job; // null: a test
+    job_ptr job; // null for `push.test`
     push_device device;
     outbound::notice notice;
-    std::optional<task_source<>> test{}; // receives the result of a test
+    std::optional<task_source<>> test{}; // receives the `push.test` result
   };
 
   struct user_requests {
@@ -102,12 +104,12 @@ private:
 
   struct led_shard {
     std::optional<mono_ms> check_at{};
-    /// Where the last check of `unpushed` ended. The next one begins there, so
-    /// that busy conversations do not hide others.
+    /// Where the last scan of `unpushed` stopped. The next scan resumes there,
+    /// so that busy conversations cannot starve the others.
     conv_id unpushed_after{};
   };
 
-  // -- when to check which shard ----------------------------------------------
+  // -- scheduling of shard scans ----------------------------------------------
 
   void follow(const leadership& leadership) {
     if (leadership.shard == control_shard)
@@ -120,7 +122,7 @@ private:
       count_jobs();
     } else if (leadership.applied_all) {
       led_.try_emplace(leadership.shard);
-      // A crash or the last leader may have left work.
+      // Pick up any work left by a crash or by the previous leader.
       schedule_check(leadership.shard, mono_now(self_));
     }
   }
@@ -131,7 +133,7 @@ private:
       return;
     auto& check_at = found->second.check_at;
     check_at = std::min(check_at.value_or(due), due);
-    // Long waits go in steps, because a timer cannot be cancelled.
+    // Cap the delay and re-arm later, because timers cannot be cancelled.
     const auto now = mono_now(self_);
     timer_.arm(self_,
                std::clamp(due, now + 1, now + in_ms(limits::push_recheck)));
@@ -166,12 +168,13 @@ private:
       schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
     after = last ? conv_id{} : found.back().conv;
     for (const auto& item : found)
-      if (unpushed_.insert(item.conv).second) // or checked when its job ends
+      if (unpushed_.insert(item.conv).second) // skip if already in progress
         tell_members(item).detach();
   }
 
-  /// Queues pushes, a page of members at a time. Then it deletes the row,
-  /// unless there is a newer message, and the conversation rests.
+  /// Queues pushes for a conversation, one page of members at a time. Then
+  /// deletes its `unpushed` row, unless a newer message has arrived, and waits
+  /// for a cooldown proportional to the number of pushes.
   task<> tell_members(storage::unpushed_item news) {
     const auto shard = shard_of(news.conv);
     const auto router = deps_.actors.router;
@@ -189,7 +192,7 @@ private:
       const auto queued = AWAIT_RESULT(when_all_ended(std::move(commits)));
       if (!led_.contains(shard) || (!queued && after.value().empty()))
         co_return drop_unpushed(news.conv, limits::push_retry_min);
-      if (!queued) { // a new start would push to the earlier pages again
+      if (!queued) { // retry this page: restarting would duplicate pushes
         AWAIT(delay(self_, limits::push_retry_min));
         continue;
       }
@@ -229,8 +232,9 @@ private:
     return pushes;
   }
 
-  /// Active users need no row, because `check_all` runs when they leave. In
-  /// doubt nobody is active: the user's shard checks again before it pushes.
+  /// Filters out active users; `check_all` covers them when they go away. If
+  /// the presence query fails, all users are kept, which is safe because the
+  /// user's shard checks again before sending.
   task<std::vector<queue_push>> skip_active(std::vector<queue_push> pushes) {
     if (pushes.empty())
       co_return pushes;
@@ -252,7 +256,7 @@ private:
     return deps_.settings.cluster_version() >= version_1_0;
   }
 
-  /// Ends the conversation's job, and checks its shard again after `wait`.
+  /// Stops processing the conversation, and rescans its shard after `wait`.
   void drop_unpushed(const conv_id& conv, std::chrono::milliseconds wait) {
     unpushed_.erase(conv);
     schedule_check(shard_of(conv), mono_now(self_) + wait.count());
@@ -262,7 +266,7 @@ private:
 
   void check_pushes(shard_id shard) {
     storage::push_item after;
-    user_jobs held; // of the user whose rows are being read
+    user_jobs held; // job counts of the current user
     for (;;) {
       const auto found = deps_.state->pushes(shard, after, limits::push_page);
       for (const auto& item : found) {
@@ -279,8 +283,8 @@ private:
     }
   }
 
-  /// Starts a job if one is due. False if there is no room for it now. A user
-  /// has only a share of the jobs, so that dead devices do not block others.
+  /// Starts the row's job if it is due. Returns false if the pusher is at
+  /// capacity. A per-user quota keeps dead devices from blocking other users.
   bool consider(const job_key& key, const storage::push_row& row,
                 user_jobs& held) {
     const auto now = mono_now(self_);
@@ -325,7 +329,7 @@ private:
     job->begin(mono_now(self_));
     (key.conv.value().empty() ? check_all(key, job) : check_one(key, job))
       .then([this, key, job](const caf::expected<void>& result) {
-        if (!result && is_current(key, job)) // a shard has no leader now
+        if (!result && is_current(key, job)) // a shard has no leader
           postpone(key, job, mono_now(self_) + in_ms(limits::push_retry_min));
       });
   }
@@ -341,9 +345,10 @@ private:
                limits::command_timeout);
   }
 
-  /// Queues a push for each of the user's conversations that has untold news.
+  /// Queues a push for each of the user's conversations that has a message the
+  /// user has not been notified of.
   task<> check_all(job_key key, job_ptr job) {
-    if (!is_upgraded()) // the last leader has heard of the upgrade first
+    if (!is_upgraded()) // the previous leader saw the upgrade finish first
       co_return postpone(key, job,
                          mono_now(self_) + in_ms(limits::push_recheck));
     for (std::string after; is_current(key, job) && !hold(key, job);) {
@@ -361,9 +366,9 @@ private:
             self_, deps_.actors.router, key.shard,
             queue_push{key.user, row.conv.conv, row.news->cause, deps_.now()}));
       AWAIT(when_all_ended(std::move(commits)));
-      if (took.count() > 0) // leaving has a flat price, whatever it reads
+      if (took.count() > 0) // throttle: these reads are not charged to the user
         AWAIT(delay(self_, took));
-      // A full answer may have ended before the page did.
+      // The response is size-limited, so it may not cover the whole page.
       after = (rows.empty() ? page.back().conv : rows.back().conv.conv).value();
     }
   }
@@ -376,7 +381,7 @@ private:
       const note_notification command{key.conv, key.user};
       AWAIT(commit_command(self_, deps_.actors.router, shard_of(key.conv),
                            command));
-      rows = AWAIT(read_alerts(key.user, conv)); // it may have been read since
+      rows = AWAIT(read_alerts(key.user, conv)); // may be read by now
     }
     if (!is_current(key, job))
       co_return;
@@ -394,7 +399,8 @@ private:
     send_all(key, job, notice);
   }
 
-  /// Empty if it is the same as the id, or if the user's shard does not answer.
+  /// Returns the user's display name. Empty if the name equals the user id, or
+  /// if the lookup fails.
   task<std::string> read_name(user_id user) {
     const user_call call{user, {}, frame::user_info{user}};
     const auto reply = AWAIT_RESULT(
@@ -415,7 +421,7 @@ private:
                                &push_device::clears);
   }
 
-  /// Whoever cannot open a session must not read along through pushes.
+  /// Users who cannot log in must not see messages through push notifications.
   [[nodiscard]] bool is_locked_out(const user_row& user) const {
     const auto rule = deps_.settings.second_factor();
     if (user.disabled || rule == second_factor_rule::optional)
@@ -425,7 +431,8 @@ private:
            && storage::needs_second_factor(rule, user, *login);
   }
 
-  /// Ends the try, and returns true, if the user must get no push now.
+  /// If the user must not be notified right now, ends the attempt and returns
+  /// true.
   bool hold(const job_key& key, const job_ptr& job) {
     const auto user
       = deps_.state->user(key.user).value_or(user_row{.disabled = true});
@@ -457,7 +464,7 @@ private:
     const bool is_clear = notice.type == outbound::notice_type::clear;
     if (std::exchange(job->is_clearing, is_clear) != is_clear)
       job->tell_again();
-    job->pushed.is_shown = true; // until a clear has ended
+    job->pushed.is_shown = true; // until a `clear` push completes
     for (const auto& device : deps_.state->devices_of(key.user))
       if (job->wants(device.device) && (device.clears || !is_clear)) {
         job->asked();
@@ -467,7 +474,8 @@ private:
     settle(key, job);
   }
 
-  /// A test is tried once, and nothing holds it.
+  /// Handles `push.test`: one attempt, even if the user is active or has paused
+  /// notifications.
   task<frame::reply> send_test(user_id user, frame::push_test request) {
     auto devices = deps_.state->devices_of(user);
     if (!request.device.empty()) {
@@ -494,7 +502,8 @@ private:
                  device,
                  {.user = user, .type = outbound::notice_type::test},
                  result});
-    // If the command timed out instead, clients would repeat the test.
+    // Fail before the command itself times out, which would make clients retry
+    // and send a second test notification.
     delay(self_, limits::push_test_timeout)
       .then([result, id = device.device](const caf::expected<void>&) {
         result.fail(test_error(id, "request timed out"));
@@ -518,9 +527,10 @@ private:
     requests_.emplace(last_request_, std::move(row));
   }
 
-  /// The oldest first, but only within its user's share: a device that never
-  /// answers holds its slot until limits::push_timeout.
-  /// Skips only users who hold a slot, so a long queue costs no more.
+  /// Sends queued requests, oldest first, within a per-user quota: an
+  /// unresponsive endpoint occupies a slot until limits::push_timeout. The loop
+  /// skips only users who occupy a slot, so its cost is independent of the
+  /// queue length.
   void send_waiting() {
     for (auto user = waiting_users_.begin();
          user != waiting_users_.end()
@@ -544,7 +554,7 @@ private:
         ++in_flight_;
         send_one(number, row);
       } else {
-        requests_.erase(number); // the shard's new leader will ask
+        requests_.erase(number); // the shard's new leader will send it
       }
     }
   }
@@ -554,7 +564,8 @@ private:
       by_user_.erase(user);
   }
 
-  /// Empty also if another `token.key` has encrypted the device's secret.
+  /// Returns nothing if the request cannot be built, for example because the
+  /// device's secret was encrypted with a different `token.key`.
   std::optional<outbound::request>
   make_request(push_device device, const outbound::notice& notice) const {
     if (device.is_encrypted) {
@@ -599,11 +610,11 @@ private:
       ++deps_.stats->failed;
     if (outcome == push_outcome::gone) {
       ++deps_.stats->gone;
-      // Removes it only if it was not registered with a new target since.
+      // Unregister the device, unless it has since registered a new target.
       propose_command(self_, deps_.actors, key.shard,
                       unregister_device{key.user, device.device, device.target},
                       [](const apply_result&) {
-                        // If this fails, the next push gets the same answer.
+                        // On failure, the next push to this device retries.
                       });
     } else if (!job && outcome != push_outcome::sent) {
       deps_.stats->give_up({deps_.now(), key.user, {}, device.device, why});
@@ -631,7 +642,7 @@ private:
                                owner && owner->role == user_role::admin};
     if (row.test)
       row.test->fail(test_error(row.device.device, failure.for_user()));
-    if (outcome == push_outcome::gone) // subscriptions end all the time
+    if (outcome == push_outcome::gone) // expired subscriptions are normal
       return;
     failures_.expire(mono_now(self_));
     failures_.record(failure.for_operator(deps_.settings.get().push_private),
@@ -670,7 +681,8 @@ private:
     finish(key, job);
   }
 
-  /// If too many jobs wait, forgets this one. Its row in the table remains.
+  /// Retries the job at `until`. If too many jobs are waiting, drops it from
+  /// memory; its row stays on disk and is picked up again.
   void postpone(const job_key& key, const job_ptr& job, mono_ms until) {
     schedule_check(key.shard, until);
     job->postpone(until);
@@ -680,7 +692,8 @@ private:
     }
   }
 
-  /// Deletes the job's row, unless that has changed: then checks it again.
+  /// Deletes the job's `push` row. If the row has changed meanwhile, it is
+  /// processed again.
   void finish(const job_key& key, const job_ptr& job,
               unix_ms paused_until_ms = 0) {
     finish_push command{key.user,      key.conv,       job->row.seq,
@@ -711,14 +724,14 @@ private:
 
   [[nodiscard]] bool is_crowded() const {
     constexpr auto max = limits::push_waiting_max;
-    if (jobs_.size() <= max) // nearly always
+    if (jobs_.size() <= max) // fast path
       return false;
     const auto waiting = std::ranges::count_if(
       jobs_, [](const auto& entry) { return !entry.second->busy(); });
     return static_cast<std::size_t>(waiting) > max;
   }
 
-  /// Counts requests, not jobs: a job has one for each device.
+  /// Whether the user may queue more HTTP requests. A job makes one per device.
   [[nodiscard]] bool has_room(const user_id& user) const {
     const auto own = by_user_.find(user);
     return requests_.size() < limits::push_jobs_max
@@ -753,11 +766,11 @@ private:
   std::minstd_rand rng_;
   std::map<shard_id, led_shard> led_;
   tick_timer timer_;
-  std::set<conv_id> unpushed_; // whose members are being told, or that rest
+  std::set<conv_id> unpushed_; // conversations in progress or in cooldown
   std::map<job_key, job_ptr> jobs_;
-  std::map<std::uint64_t, request_row> requests_; // by rising number
+  std::map<std::uint64_t, request_row> requests_; // by request number
   std::uint64_t last_request_ = 0;
-  std::map<user_id, user_requests> by_user_; // none is empty
+  std::map<user_id, user_requests> by_user_; // idle users are erased
   std::list<user_id> waiting_users_;         // in the order of arrival
   std::size_t in_flight_ = 0;
 };

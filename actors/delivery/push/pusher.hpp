@@ -1,4 +1,4 @@
-// Notifies the devices of users who are away that there is something new.
+// Sends push notifications to the devices of users who are away.
 #pragma once
 
 #include "actors/delivery/push/push_stats.hpp"
@@ -19,11 +19,11 @@ struct pusher_deps {
   wall_clock now;
   storage::state_store* state = nullptr;
   std::shared_ptr<outbound::sender> sender;
-  /// Returns the maker with the accounts that hold now.
+  /// Returns a request builder with the current push service credentials.
   std::function<std::shared_ptr<const outbound::request_maker>()> maker;
   std::shared_ptr<push_stats> stats;
   std::shared_ptr<const auth::token_authority> tokens;
-  std::uint32_t seed = 0; // for the jitter of retries
+  std::uint32_t seed = 0; // for retry jitter
 };
 
 pusher_actor spawn_pusher(caf::actor_system& system, pusher_deps deps);
