@@ -1,4 +1,4 @@
-// Runs a few jobs at a time, while callers take turns. Plain class.
+// Limits the number of concurrent jobs, and serves callers round-robin.
 #pragma once
 
 #include "actors/runtime/fair_queue.hpp"
@@ -11,8 +11,8 @@ namespace caucus {
 
 class fair_pool {
 public:
-  /// Gets the number of its slot, and must `release` it later. Gets nothing if
-  /// too many jobs wait.
+  /// Called with a slot number, which the job must later `release`, or with
+  /// nullopt if the queue is full.
   using job = std::function<void(std::optional<std::size_t> slot)>;
 
   fair_pool(std::size_t slots, std::size_t waiting_max)

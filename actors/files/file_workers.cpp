@@ -1,4 +1,4 @@
-// Passes blocking work to actors that have a thread each.
+// Runs blocking file I/O on worker actors, each with a dedicated thread.
 #include "actors/files/file_workers.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -60,7 +60,7 @@ void file_workers::run(const std::string& caller,
           turns_.release(*slot);
           done(std::move(*answer));
         },
-        // A worker ends only with the node.
+        // Workers stop only when the node shuts down.
         [done](const caf::error&) { done({errc::shutting_down}); });
   });
 }

@@ -1,4 +1,4 @@
-// Threads for one kind of blocking work on files.
+// A thread pool for blocking file I/O.
 #pragma once
 
 #include "actors/files/fair_pool.hpp"
@@ -6,10 +6,10 @@
 
 namespace caucus {
 
-/// The answer to a job for which a `fair_pool` has no room.
+/// The error for a job that is rejected because the `fair_pool` queue is full.
 [[nodiscard]] net::file_answer too_many_transfers();
 
-/// A part of the actor `self`. A worker starts when it is first needed.
+/// Owned by the actor `self`. Worker threads start on demand.
 class file_workers {
 public:
   file_workers(transfers_actor::pointer self, std::size_t workers_max);
@@ -17,8 +17,9 @@ public:
   file_workers& operator=(const file_workers&) = delete;
   ~file_workers();
 
-  /// Runs `work` on a worker's thread when it is the turn of `caller`, and then
-  /// `done` in the actor. An exception becomes errc::internal with its text.
+  /// Runs `work` on a worker thread, then `done` in the owning actor. Callers
+  /// are served round-robin. An exception becomes errc::internal with its
+  /// message.
   void run(const std::string& caller, std::function<net::file_answer()> work,
            net::file_service::on_answer done);
 

@@ -1,4 +1,5 @@
-// Collects the pieces of an upload, and moves the whole into the file store.
+// Collects an upload's chunks on local disk, then moves the complete file into
+// the file store.
 #include "actors/files/local_parts.hpp"
 
 #include "actors/files/part_file.hpp"
@@ -10,8 +11,9 @@
 namespace caucus {
 
 struct local_parts::part {
-  /// A complete part still asks for its last byte. So no client takes it for
-  /// stored, and a client that comes back causes another `finish`.
+  /// The offset reported to the client. It stays one byte short until the file
+  /// is in the file store, so the client cannot assume success too early, and a
+  /// resumed upload triggers another `finish`.
   [[nodiscard]] std::uint64_t offset() const noexcept {
     return written == size && size > 0 ? size - 1 : written;
   }
@@ -19,15 +21,15 @@ struct local_parts::part {
   file_id id;
   user_id user;
   std::uint64_t size = 0;
-  std::shared_ptr<part_file> file; // all that workers see of the part
+  std::shared_ptr<part_file> file; // the only state shared with workers
   mono_ms used_at = 0;
   std::uint64_t written = 0;
-  bool is_busy = false; // an append or a finish is under way
+  bool is_busy = false; // an append, finish or removal is in flight
   bool is_put = false;
   bool is_removed = false;
-  on_answer waiter{};                  // for the end of `finish`
-  std::optional<std::size_t> turn{};   // in `finish_turns_`
-  std::optional<mono_ms> checked_at{}; // when its upload last existed
+  on_answer waiter{};                  // called when `finish` completes
+  std::optional<std::size_t> turn{};   // its slot in `finish_turns_`
+  std::optional<mono_ms> checked_at{}; // when its file row was last seen
 };
 
 namespace {
@@ -76,7 +78,8 @@ void local_parts::run(const part_call& call, const on_answer& done) {
   append(upload ? upload : create(call), call, done);
 }
 
-/// Abandoned uploads must not lock their user out until they expire.
+/// Checks the user's partial upload quota. Evicts the user's oldest idle upload
+/// if needed, so that abandoned uploads do not block new uploads.
 bool local_parts::make_room(const user_id& user) {
   std::size_t held = 0;
   part_ptr oldest;
@@ -98,7 +101,7 @@ bool local_parts::make_room(const user_id& user) {
 }
 
 local_parts::part_ptr local_parts::create(const part_call& call) {
-  // Never the name of an earlier part, which may be a hard link into the store.
+  // Never reuse a name: an old partial file may be hard-linked into the store.
   const auto name
     = std::to_string(services_->now()) + '-' + std::to_string(++parts_created_);
   arm_check();
@@ -131,11 +134,12 @@ void local_parts::append(const part_ptr& upload, const part_call& call,
     });
 }
 
-// -- into the store -----------------------------------------------------------
+// -- moving an upload into the file store -------------------------------------
 
-/// The row gets the object's name before the put, so that no object is ever
-/// forgotten. That comes after the wait for a turn, because the collector must
-/// know how long a put can last. After a failure, the client tries again.
+/// Records the object name in the file's row before writing the object, so that
+/// a crash cannot orphan the object. The name is recorded only once a slot is
+/// free, because the garbage collector assumes that the write then ends within
+/// a bounded time. After a failure, the client retries.
 void local_parts::finish(const part_ptr& upload, const on_answer& done) {
   if (const auto earlier = std::exchange(upload->waiter, done))
     earlier(wrong_part_offset());
@@ -222,7 +226,8 @@ void local_parts::commit(const part_ptr& upload, const command& step,
       if (result.error != errc::message_not_found
           && result.error != errc::conflict)
         return end_finish(upload, {errc::unavailable, result.reason});
-      // The upload was cancelled, or it had other bytes before a restart.
+      // The upload was cancelled, or its content differs from an attempt made
+      // before a restart.
       remove(upload);
       end_finish(upload, {errc::message_not_found, result.reason});
     });
@@ -235,14 +240,15 @@ void local_parts::end_finish(const part_ptr& upload, net::file_answer answer) {
     finish_turns_.release(*turn);
 }
 
-/// Only the operator learns the cause, which may name paths and hosts.
+/// Logs the cause and returns a generic error: the cause may reveal paths and
+/// hosts.
 net::file_answer local_parts::report(const std::string& problem) {
   ++services_->metrics.transferred.failures;
   services_->events.add(log_level::warning, "upload_failed", {}, problem);
   return {errc::unavailable, "file storage is temporarily unavailable"};
 }
 
-// -- the end of a part --------------------------------------------------------
+// -- cleanup ------------------------------------------------------------------
 
 void local_parts::end_work(const part_ptr& upload) {
   upload->is_busy = false;
@@ -251,8 +257,8 @@ void local_parts::end_work(const part_ptr& upload) {
     remove(upload);
 }
 
-/// The part stays in the table until its file is gone. So `check_parts` tries
-/// again after a failure.
+/// The upload stays in `parts_` until its file is deleted, so that
+/// `check_parts` retries after a failure.
 void local_parts::remove(part_ptr upload) {
   upload->is_removed = true;
   if (std::exchange(upload->is_busy, true))
@@ -275,7 +281,8 @@ void local_parts::remove(part_ptr upload) {
     });
 }
 
-/// A purge waits for the oldest of these times. Empty: the part is gone.
+/// Records when the upload was last confirmed to be in use, or nullopt once it
+/// is deleted. A purge waits until all partial uploads have been rechecked.
 void local_parts::set_checked_at(part& upload, std::optional<mono_ms> time) {
   if (const auto before = std::exchange(upload.checked_at, time))
     checks_.erase(checks_.find(*before));
@@ -306,8 +313,8 @@ void local_parts::check_parts() {
     arm_check();
 }
 
-/// Nobody tells this node when an upload expires, or goes with its conversation
-/// or its user.
+/// Polls the upload's row, because this node is not notified when an upload
+/// expires or is deleted along with its conversation or user.
 void local_parts::remove_if_ended(const part_ptr& upload) {
   self_
     ->request(services_->actors.router, caf::infinite,
@@ -323,7 +330,7 @@ void local_parts::remove_if_ended(const part_ptr& upload) {
         else
           set_checked_at(*upload, asked_at);
       },
-      [](const caf::error&) {}); // the next check asks again
+      [](const caf::error&) {}); // retried at the next check
 }
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// The unfinished uploads whose bytes are on this node.
+// Manages the partial uploads stored on this node.
 #pragma once
 
 #include "actors/files/file_workers.hpp"
@@ -11,8 +11,9 @@
 
 namespace caucus {
 
-/// Belongs to the actor `self`. An upload without a part has the offset 0, so
-/// after a restart its client simply sends the file again.
+/// Owned by the actor `self`. Partial uploads do not survive a restart: an
+/// upload without local data reports offset 0, so its client resends the whole
+/// file.
 class local_parts {
 public:
   using on_answer = net::file_service::on_answer;
@@ -20,12 +21,13 @@ public:
   local_parts(transfers_actor::pointer self, services_ptr services,
               std::filesystem::path folder);
 
-  /// Answers as `net::file_service::call_part` does.
+  /// Implements `net::file_service::call_part` for uploads on this node.
   void run(const part_call& call, const on_answer& done);
 
-  /// Call it at each tick. Deletes the parts of uploads that have ended.
+  /// Deletes the local data of uploads that have ended. Call this on each tick.
   void check_parts();
-  /// The age of the oldest check of a part. 0: there are no parts.
+  /// Returns the longest time since any partial upload was last confirmed to be
+  /// in use, or 0 if there are no partial uploads.
   [[nodiscard]] mono_ms unchecked_ms() const;
 
 private:
@@ -55,7 +57,7 @@ private:
   std::filesystem::path folder_;
   std::map<file_id, part_ptr> parts_;
   std::uint64_t parts_created_ = 0;
-  std::multiset<mono_ms> checks_; // `checked_at` of each part
+  std::multiset<mono_ms> checks_; // `checked_at` of each partial upload
   file_workers writers_;
   file_workers putters_;
   fair_pool finish_turns_;

@@ -1,4 +1,4 @@
-// The bytes of one unfinished upload, on this node's disk.
+// The temporary file of one partial upload.
 #pragma once
 
 #include "storage/files/digest.hpp"
@@ -10,12 +10,12 @@
 
 namespace caucus {
 
-/// The file is never synced, so it means nothing after a restart.
+/// The file is never synced, so it is discarded after a restart.
 ///
-/// Thread: one at a time.
+/// Not thread safe: use from one thread at a time.
 class part_file {
 public:
-  /// `full_size`: the bytes of the complete upload.
+  /// `full_size` is the size of the complete upload, in bytes.
   part_file(std::filesystem::path path, std::uint64_t full_size)
     : path_(std::move(path)), full_size_(full_size) {}
 
@@ -23,14 +23,15 @@ public:
     return path_;
   }
 
-  /// Creates the file if needed. Blocks. Throws std::system_error, and then the
-  /// bytes do not count.
+  /// Appends `bytes`, creating the file if needed. Blocks. On failure, throws
+  /// std::system_error and leaves the write offset and the hash unchanged.
   void append(std::string_view bytes);
 
   /// The hash of all appended bytes, as 64 hex digits.
   [[nodiscard]] std::string sha256() const { return hasher_.hex(); }
 
-  /// 0 unless the file is a complete image that is small enough for an avatar.
+  /// The image's pixel count. 0 unless the file is a complete image of at most
+  /// limits::avatar_bytes_max bytes.
   [[nodiscard]] std::uint64_t pixels() const noexcept { return pixels_; }
 
 private:

@@ -1,4 +1,4 @@
-// Keeps this node's file store in step with the cluster.
+// Keeps this node's file store configuration consistent with the cluster map.
 #include "actors/files/store_monitor.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -45,7 +45,7 @@ private:
         || services_->status.stopping
         || (map->version == map_version_ && mono_now(self_) < check_at_))
       return;
-    if (map_version_ == 0) // downloads need no leader of the control group
+    if (map_version_ == 0) // first step: enable downloads without a controller
       return run_step(nullptr);
     ask_controller({}, [this](const admin_answer* nodes) { run_step(nodes); });
   }
@@ -89,7 +89,7 @@ private:
       check_at_ = begun
                   + (manager_.is_settled() ? in_ms(limits::store_check_interval)
                                            : in_ms(limits::store_check_retry));
-    if (services_->status.stopping) // which made the step fail
+    if (services_->status.stopping) // shutdown interrupted the step
       return;
     log_changes(*before, *store_->view());
     if (wanted != map->files)
@@ -139,7 +139,7 @@ private:
     auto layout = map->files;
     if (auto prepared = manager_.prepare_move(request, layout); !prepared.ok())
       return caf::make_error(errc::conflict, std::move(prepared.problem));
-    check_at_ = 0; // a take-over may leave the layout as it is
+    check_at_ = 0; // recheck even if the layout is unchanged
     return self_->delegate(services_->actors.controller,
                            layout_change(map->files, layout));
   }
@@ -149,7 +149,7 @@ private:
   std::shared_ptr<files::guarded_store> store_;
   std::string option_url_;
   files::store_manager manager_;
-  std::uint64_t map_version_ = 0; // at the last step
+  std::uint64_t map_version_ = 0; // cluster map version at the last step
   mono_ms check_at_ = 0;
   bool is_asking_ = false;
 };

@@ -1,4 +1,4 @@
-// Keeps this node's file store in step with the cluster.
+// Keeps this node's file store configuration consistent with the cluster map.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -6,16 +6,17 @@
 
 namespace caucus {
 
-/// STORE KEEPER: one per node. Tells a files::store_manager what the cluster
-/// knows, and commits the layouts that it asks for.
+/// STORE MONITOR: one per node. Passes the cluster state to a
+/// files::store_manager, and commits the file store layouts that it proposes.
 using store_monitor_actor = caf::typed_actor<
-  // From an operator. Answers when the move has begun. errc::conflict, with a
-  // text for people: the cluster cannot use that store.
+  // An operator's request to migrate to another file store. Responds once the
+  // migration has started. errc::conflict, with a user-facing message: the
+  // cluster cannot use that store.
   caf::result<admin_answer>(move_files),
-  // INTERNAL: the node sends the first one, when `services` is complete.
+  // INTERNAL: timer. The node sends the first tick once `services` is complete.
   caf::result<void>(caf::tick_atom)>;
 
-/// Lives as long as the node, on its own thread, because stores block.
+/// Runs for the node's lifetime on a dedicated thread: file store calls block.
 store_monitor_actor
 spawn_store_monitor(caf::actor_system& system, services_ptr services,
                     files::manager_options options,

@@ -1,5 +1,5 @@
-// Sends each piece of an upload to the node that has its part, and reads the
-// pieces of downloads.
+// Routes upload chunks to the node that holds the partial upload, and reads
+// download chunks from the file store.
 #include "actors/files/transfers.hpp"
 
 #include "actors/files/local_parts.hpp"
@@ -14,7 +14,7 @@ namespace caucus {
 
 namespace {
 
-/// Blocks.
+/// Blocking; runs on a file worker thread.
 net::file_answer read_from_store(node_services& services,
                                  const net::piece_request& request) {
   if (request.from.client.has_left())
@@ -147,7 +147,7 @@ public:
 private:
   services_ptr services_;
   std::shared_ptr<const auth::token_authority> tokens_;
-  transfers_actor transfers_; // a stop clears the handle in `services_`
+  transfers_actor transfers_; // a copy: shutdown clears the original
 };
 
 } // namespace

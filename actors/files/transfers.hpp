@@ -1,4 +1,4 @@
-// Starts the actor that moves the bytes of files.
+// Starts the transfers actor, which handles file uploads and downloads.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -8,7 +8,8 @@
 
 namespace caucus {
 
-/// `parts`: the folder for unfinished uploads. Deletes what it has now.
+/// `parts` is the directory for partial uploads. Its contents are deleted
+/// first.
 transfers_actor spawn_transfers(caf::actor_system& system,
                                 services_ptr services,
                                 std::filesystem::path parts);
