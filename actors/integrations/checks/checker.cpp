@@ -1,4 +1,5 @@
-// Asks webhooks whether messages may be stored.
+// The checker actor, which calls moderation webhooks before messages are
+// stored.
 #include "actors/integrations/checks/checker.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -23,9 +24,10 @@ expected<check_verdict> read_verdict(const outbound::answer& answer) {
   return net::decode_check_answer(answer.text);
 }
 
-/// Each call waits for a list of the checks that was requested after the call
-/// came, so a changed or revoked check holds at once. Calls share such lookups.
-/// While the control group does not answer, the last list counts.
+/// Before each call, the checker refetches the moderation webhook definitions,
+/// so that changes and removals take effect immediately. Concurrent calls share
+/// a lookup. If the control group does not respond, the cached definitions are
+/// used.
 class checker_state {
 public:
   static inline const char* name = "checker";
@@ -77,7 +79,8 @@ private:
     return limits::check_requests.allows(held, used);
   }
 
-  /// A warning must also end if no further message needs its check.
+  /// Polls the definitions while a failure warning is active, so that the
+  /// warning can clear even if no further message uses that webhook.
   void recheck_warnings() {
     const auto now = mono_now(self_);
     failures_.expire(now);
@@ -124,7 +127,7 @@ private:
           replace_checks(answer);
           finish(true);
         },
-        // Silent: a control group without a leader has log lines of its own.
+        // Not logged: a leaderless control group is reported elsewhere.
         [finish](const caf::error&) { finish(false); });
   }
 
@@ -201,7 +204,7 @@ private:
                              "webhook from its conversations"}};
   std::shared_ptr<outbound::sender> sender_;
   std::map<std::string, webhook> checks_; // by name
-  std::optional<mono_ms> lookup_due_;     // empty: no lookup is under way
+  std::optional<mono_ms> lookup_due_;     // deadline of the lookup in flight
   tick_timer timer_;
   std::map<job_number, job> jobs_;
   job_number last_added_ = 0;

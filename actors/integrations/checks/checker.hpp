@@ -1,4 +1,5 @@
-// Asks webhooks whether messages may be stored.
+// The checker actor, which calls moderation webhooks before messages are
+// stored.
 #pragma once
 
 #include "actors/services/services.hpp"

@@ -14,7 +14,7 @@ template <class Item>
 struct shard_feed {
   shard_id shard;
   std::vector<Item> items{};
-  feed_position next = 0; // after all of `items`, and after events left out
+  feed_position next = 0; // the position after `items` and skipped events
   std::size_t taken = 0;
 
   [[nodiscard]] bool is_empty() const noexcept { return taken == items.size(); }
@@ -24,10 +24,10 @@ struct shard_feed {
   }
 };
 
-/// Calls `take(feed, item)` for the events of all feeds. Stops when `take`
-/// returns false: that event was not taken. The oldest event comes first, so
-/// that a busy shard does not delay the others. Within a feed, events keep
-/// their order even if their times disagree. Returns whether all were taken.
+/// Calls `take(feed, item)` for the events of all feeds, oldest first, so that
+/// a busy shard does not starve the others. Events within a feed keep their
+/// order even if their timestamps do not. Stops when `take` returns false,
+/// leaving that event unconsumed. Returns whether all events were consumed.
 template <class Item, class Take>
 bool take_events(std::vector<shard_feed<Item>>& feeds, Take take) {
   for (;;) {

@@ -1,4 +1,4 @@
-// Makes pages of the event feed.
+// Event feed pagination.
 #include "actors/integrations/feed/feed_pager.hpp"
 
 #include "actors/integrations/feed/feed_merge.hpp"
@@ -17,7 +17,8 @@ constexpr std::uint8_t cursor_version = 1;
 constexpr feed_position number_mask
   = (feed_position{1} << feed_number_bits) - 1;
 
-/// Most positions are at the start of a log entry: their number needs no byte.
+/// A position is a Raft log index plus an event number within that entry. The
+/// event number is usually 0, in which case it is omitted.
 void put_position(encoder& to, feed_position position) {
   const auto number = position & number_mask;
   to.put_number(position >> feed_number_bits << 1 | (number != 0 ? 1 : 0));
@@ -93,7 +94,7 @@ feed_pager::feed_pager(std::vector<feed_start> from, cluster_id cluster,
                     limits::feed_page_max)) {}
 
 void feed_pager::add(feed_part part) {
-  // A broken node must not name a shard that does not exist.
+  // Ignore a malformed response that refers to a nonexistent shard.
   const auto known
     = [this](const auto& x) { return x.shard.value() < from_.size(); };
   if (std::ranges::all_of(part.events, known)
@@ -111,7 +112,8 @@ errc feed_pager::check_parts() {
       from_[shard.shard.value()]
         = {.shard = shard.shard, .position = shard.begin};
     }
-  // Nobody would know later where the page began in these shards.
+  // A cursor needs a concrete position for every shard. Fail if a start of
+  // "now" or a timestamp is unresolved because its shard did not respond.
   const auto is_unknown = [](const feed_start& start) {
     return start.since || start.position == feed_end;
   };

@@ -1,6 +1,5 @@
-// Makes pages of the event feed: a cursor has a position in the feed of each
-// shard, and a page merges what the shards' leaders have found there. Pure
-// logic.
+// Event feed pagination, without I/O. A cursor holds one position per shard,
+// and a page merges the events that the shard leaders return.
 #pragma once
 
 #include "actors/messages/disk_messages.hpp"
@@ -11,32 +10,35 @@
 
 namespace caucus {
 
-/// Reads a client's cursor into one start for each shard, by number. Empty:
-/// from now on. `@1790000000000`: from that time on. errc::cursor_expired: it
-/// is from another cluster, such as the one before a backup was restored.
-/// errc::bad_request: it is malformed.
+/// Parses a client's cursor into one start position per shard. An empty cursor
+/// starts now; `@1790000000000` starts at that Unix time in milliseconds.
+/// Errors:
+/// - errc::cursor_expired: the cursor is from another cluster, or predates a
+///   restore from backup.
+/// - errc::bad_request: the cursor is malformed.
 [[nodiscard]] errc read_cursor(std::string_view text, cluster_id cluster,
                                std::vector<feed_start>& into);
 
-/// The cursor with these positions, in base64url. Ignores `since`.
+/// Encodes `positions` as a base64url cursor. Ignores `feed_start::since`.
 [[nodiscard]] std::string write_cursor(const std::vector<feed_start>& positions,
                                        cluster_id cluster);
 
-/// Whether the event has one of these names. Each event begins with its name.
+/// Whether the event's type is in `types`. Relies on `ev` being the first
+/// field.
 [[nodiscard]] bool has_type(std::string_view json,
                             const std::vector<std::string>& types);
 
-/// Merges the answers of several nodes. A shard without an answer keeps its
-/// position, so the next page has its events: none is lost, and the other
-/// shards need not wait. But a page is empty only if all shards have answered,
-/// so that it means "nothing new".
+/// Merges the responses of several nodes into one page. A shard that does not
+/// respond keeps its cursor position, so its events appear on a later page and
+/// other shards are not delayed. An empty page is returned only if all shards
+/// have responded, so it reliably means "no new events".
 class feed_pager {
 public:
-  /// `limit` 0: limits::feed_page_default.
+  /// A `limit` of 0 selects limits::feed_page_default.
   feed_pager(std::vector<feed_start> from, cluster_id cluster,
              std::size_t limit);
 
-  /// Where to read on, one for each shard.
+  /// The next read position in each shard.
   [[nodiscard]] const std::vector<feed_start>& from() const noexcept {
     return from_;
   }
@@ -45,14 +47,14 @@ public:
   void add(feed_part part);
 
   struct result {
-    /// errc::unavailable, errc::cursor_expired, or errc::forbidden: the feed is
-    /// turned off.
+    /// One of errc::none, unavailable, cursor_expired, or forbidden (the event
+    /// feed is disabled).
     errc error = errc::none;
-    bool more = false; // a node stopped at a limit
+    bool more = false; // a node's response was cut short by a limit
     frame::event_page page{};
   };
-  /// Call it when all nodes that can be asked have answered. Then `from` is the
-  /// start of the next page.
+  /// Builds the page. Call this once all reachable nodes have responded.
+  /// Afterwards, `from` is the start of the next page.
   [[nodiscard]] result finish();
 
 private:

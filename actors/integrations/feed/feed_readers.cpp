@@ -1,4 +1,4 @@
-// Reads pages of the event feed, and lets readers wait for the next event.
+// Serves the event feed, with long polling.
 #include "actors/integrations/feed/feed_readers.hpp"
 
 #include "actors/integrations/feed/feed_pager.hpp"
@@ -31,7 +31,7 @@ void stamp_cursors(frame::event_page& page, const stamped_cursor& after,
   if (stamp.empty())
     return;
   if (page.next == after.positions && !after.stamp.empty())
-    stamp = after.stamp; // an idle feed keeps its cursor
+    stamp = after.stamp; // no new events: return the same cursor
   page.next += '.' + stamp;
   for (auto& event : page.events)
     event.cursor += '.' + stamp;
@@ -39,19 +39,19 @@ void stamp_cursors(frame::event_page& page, const stamped_cursor& after,
 
 } // namespace
 
-/// A page of events that is being read, or waits for its first event.
+/// One `event.list` request in progress.
 struct feed_readers::feed_job {
   caf::typed_response_promise<frame::reply> to;
   list_events query;
   feed_pager pager;
   mono_ms until = 0;
-  bool waits = false;            // for events
-  bool is_reading = false;       // some nodes have not answered
-  std::uint64_t events_seen = 0; // `events_` when they were asked
+  bool waits = false;            // whether this is a long poll
+  bool is_reading = false;       // reads from other nodes are in flight
+  std::uint64_t events_seen = 0; // `events_` when the last read began
   feed_pager::result found{};
-  std::vector<std::string> live{}; // events that are not stored
+  std::vector<std::string> live{}; // ephemeral events, which are not stored
 
-  /// Whether the reader asks for events that are not stored.
+  /// Whether the request includes ephemeral event types.
   [[nodiscard]] bool wants_live() const {
     return std::ranges::any_of(query.request.types, [](const auto& type) {
       return type == "mark" || type == "typing" || type == "presence";
@@ -90,10 +90,11 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
   return job->to;
 }
 
-/// Rejects a cursor that is ahead of a single node's log: the data directory
-/// was rolled back, and the cursor would skip new events. A cluster omits this
-/// check, because one shard without a leader would delay all others.
-/// It covers cursors without a stamp, and snapshots that resume the same run.
+/// On a single node, rejects a cursor that is ahead of the Raft log: the data
+/// directory was rolled back, and the cursor would skip new events. This
+/// catches what the disk stamp cannot: unstamped cursors, and VM snapshots that
+/// resume the same process. Clusters omit the check, because one leaderless
+/// shard would delay all others.
 task<> feed_readers::verify_and_read(feed_job_ptr job) {
   job->is_reading = true;
   const auto starts = job->pager.from();
@@ -103,8 +104,8 @@ task<> feed_readers::verify_and_read(feed_job_ptr job) {
     const log_index covered{(start.position - 1) >> feed_number_bits};
     if (covered <= services_.status.reads.known(start.shard))
       continue;
-    // The node may still be replaying its log. The barrier's own entry follows
-    // every entry that a valid cursor covers.
+    // The node may still be replaying its Raft log, so commit a read barrier.
+    // Its log index is higher than that of any valid cursor.
     const read_barrier request{start.shard};
     const auto barrier
       = AWAIT_RESULT(ask(self_, services_.actors.router, request));
@@ -119,7 +120,8 @@ task<> feed_readers::verify_and_read(feed_job_ptr job) {
   read_feeds(job).detach();
 }
 
-/// Webhooks have no user. There are only limits::webhooks_max of them.
+/// Checks the caller's long-poll quota. Webhooks (empty `user`) are exempt,
+/// because limits::webhooks_max already bounds them.
 bool feed_readers::has_room_for(const user_id& user) {
   std::erase_if(waiting_, [](const feed_job_ptr& job) {
     return !job->is_reading && job->query.by.has_left();
@@ -148,7 +150,8 @@ void feed_readers::add_waiting_reader(const feed_job_ptr& job) {
                      });
 }
 
-/// Events until the subscription has begun wake nobody, so readers look again.
+/// Events stored before the subscription becomes active cause no wake-up, so
+/// long polls reread the feed once it is confirmed.
 void feed_readers::subscribe(std::string_view channel) {
   if (!services_.actors.broker
       || !channels_.insert_or_assign(channel, true).second)
@@ -163,7 +166,7 @@ void feed_readers::subscribe(std::string_view channel) {
   unsubscribe_when_unused(channel);
 }
 
-/// Not at once, because a reader comes back for its next page.
+/// Unsubscribes only after a delay, because consumers usually poll again soon.
 void feed_readers::unsubscribe_when_unused(std::string_view channel) {
   const auto needs = [channel](const feed_job_ptr& job) {
     return channel == cluster::stored_events_channel || job->wants_live();
@@ -179,7 +182,7 @@ void feed_readers::unsubscribe_when_unused(std::string_view channel) {
               unsubscribe_channels{{std::string{channel}}});
 }
 
-/// Asks a reader actor on each node that leads shards.
+/// Queries a reader actor on each node that leads shards.
 task<> feed_readers::read_feeds(feed_job_ptr job) {
   std::map<node_id, std::vector<feed_start>> parts;
   for (const auto& start : job->pager.from())
@@ -207,8 +210,9 @@ task<> feed_readers::read_feeds(feed_job_ptr job) {
   finish_feeds(job);
 }
 
-/// Answers when all nodes have answered. If a filter has skipped everything
-/// that was read, reads on. If there is nothing, the reader may wait.
+/// Runs once all nodes have responded. Keeps reading if the type filter removed
+/// every event. A long poll without events waits; otherwise the page is
+/// returned.
 void feed_readers::finish_feeds(const feed_job_ptr& job) {
   job->found = job->pager.finish();
   const auto& page = job->found.page;
@@ -222,7 +226,7 @@ void feed_readers::finish_feeds(const feed_job_ptr& job) {
     answer_reader(job);
   else if (job->events_seen != events_)
     wake_readers();
-  else if (job->found.error != errc::none // a node has not answered
+  else if (job->found.error != errc::none // a node did not respond
            && !std::exchange(retry_planned_, true))
     self_->run_delayed(limits::feed_retry, [this] {
       retry_planned_ = false;
@@ -237,7 +241,8 @@ void feed_readers::answer_reader(feed_job_ptr job) {
     return job->to.deliver(caf::make_error(error));
   for (auto& json : job->live)
     page.events.push_back({std::move(json), page.next});
-  // A webhook needs no stamp: its progress is rolled back with the feed.
+  // Webhook cursors need no disk stamp: they are stored in the cluster, so a
+  // disk rollback rewinds them together with the feed.
   if (!job->query.user.value().empty())
     stamp_cursors(page, stamped_cursor{job->query.request.after},
                   cursor_stamp(services_));
@@ -247,7 +252,7 @@ void feed_readers::answer_reader(feed_job_ptr job) {
 void feed_readers::on_event(const delivery& event) {
   if (event.outgoing.kind != net::traffic::ephemeral)
     return note_event();
-  for (const auto& job : std::vector(waiting_)) { // answers remove some
+  for (const auto& job : std::vector(waiting_)) { // copy: the loop erases
     if (!has_type(*event.outgoing.frame, job->query.request.types))
       continue;
     if (job->live.size() < job->pager.limit())
@@ -266,8 +271,8 @@ void feed_readers::note_event() {
   wake_readers();
 }
 
-/// Many events in a short time wake the readers once, because a filter may
-/// skip all of them.
+/// Wakes long polls at most once per limits::feed_pause. Otherwise a burst of
+/// filtered-out events would cause a useless read for each event.
 void feed_readers::wake_readers() {
   const auto now = mono_now(self_);
   if (now >= next_wake_) {

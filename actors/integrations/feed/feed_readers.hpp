@@ -1,4 +1,4 @@
-// Reads pages of the event feed, and lets readers wait for the next event.
+// Serves the event feed, with long polling.
 #pragma once
 
 #include "actors/runtime/task.hpp"
@@ -10,9 +10,9 @@
 
 namespace caucus {
 
-/// The part of the router that answers `event.list`. A waiting reader costs
-/// nothing until something happens in the cluster. While readers wait, this
-/// node subscribes to the feed's channels, and its relays tell the router.
+/// The router component that handles `event.list`. Long polls do no work while
+/// the cluster is idle: this node subscribes to the feed's pub/sub channels,
+/// and its relays wake the router when an event arrives.
 class feed_readers : actor_scoped {
 public:
   /// The arguments must outlive this object.
@@ -20,12 +20,12 @@ public:
                const leader_table& leaders)
     : self_(self), services_(services), leaders_(leaders) {}
 
-  /// Fails with errc::overloaded beyond the key's share of
-  /// limits::feed_readers.
+  /// A long poll fails with errc::overloaded if the API key has used up its
+  /// quota of limits::feed_readers.
   caf::result<frame::reply> read(const list_events& query);
-  /// A relay has seen this frame.
+  /// Handles a frame forwarded by a relay.
   void on_event(const delivery& event);
-  /// The feed may have an event that the readers have not seen.
+  /// Wakes the long polls, because the feed may have a new event.
   void note_event();
 
 private:
@@ -45,9 +45,9 @@ private:
   router_actor::pointer self_;
   node_services& services_;
   const leader_table& leaders_;
-  std::vector<feed_job_ptr> waiting_; // those that may wait for events
-  std::uint64_t events_ = 0;          // events noted while readers waited
-  /// The channels subscribed to, and whether a reader has come for them lately.
+  std::vector<feed_job_ptr> waiting_; // active long polls
+  std::uint64_t events_ = 0;          // counts wake-ups during long polls
+  /// Maps each subscribed channel to whether a long poll has used it recently.
   std::map<std::string_view, bool> channels_;
   mono_ms next_wake_ = 0;
   bool wake_planned_ = false;

@@ -1,4 +1,4 @@
-// Converts the posts to hooks on a thread of its own.
+// Converts incoming webhook payloads into messages on a dedicated thread.
 #include "actors/integrations/hooks/hook_converter.hpp"
 
 #include "actors/runtime/blocking.hpp"
@@ -6,7 +6,7 @@
 
 namespace caucus {
 
-/// Not the worker's mailbox, which has neither turns nor a bound.
+/// Used instead of the worker's mailbox, which is neither fair nor bounded.
 struct hook_converter::queue {
   struct job {
     std::string body;

@@ -1,5 +1,5 @@
-// Converts the posts to hooks on a thread of its own. A large one would hold up
-// the conversations on the actor pool.
+// Converts incoming webhook payloads into messages on a dedicated thread. On
+// the shared actor pool, a large payload would delay conversations.
 #pragma once
 
 #include "actors/services/node_status.hpp"
@@ -9,11 +9,11 @@
 
 namespace caucus {
 
-/// Thread safe. The creators of hooks take turns.
+/// Serves webhook creators round-robin. Thread safe.
 class hook_converter {
 public:
-  /// Runs on any thread. Gets nothing if too many posts wait, or the node
-  /// stops.
+  /// May be called on any thread. Receives nullopt if the queue is full or the
+  /// node is shutting down.
   using on_payload
     = std::function<void(std::optional<expected<net::hook_payload>>)>;
 

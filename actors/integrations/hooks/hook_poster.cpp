@@ -1,5 +1,5 @@
-// Turns a request to an incoming hook into messages: finds the hook, checks its
-// rate and its creator, converts the text, and sends it.
+// Handles an incoming webhook request: looks up the webhook, checks its rate
+// limit and its creator, converts the payload, and sends the messages.
 #include "actors/integrations/hooks/hook_poster.hpp"
 
 #include "actors/accounts/account_steps.hpp"
@@ -15,13 +15,13 @@ namespace caucus {
 
 namespace {
 
-/// What all posts of a node share.
+/// State shared by all incoming webhook requests on this node.
 struct hook_services {
   explicit hook_services(connection_services shared)
     : clients(std::move(shared)) {}
 
   connection_services clients;
-  /// A copy, because a stop clears the node's handle.
+  /// A copy, because the node's own handle is cleared at shutdown.
   router_actor router = clients.node_services->actors.router;
   hook_converter converter{router->home_system(),
                            clients.node_services->status};
@@ -41,7 +41,7 @@ void count_hook_post(const hook_services& services, errc code) {
     ++counts.refused;
 }
 
-/// The actor of one request.
+/// The actor that handles one incoming webhook request.
 class hook_post_state : actor_scoped {
 public:
   static inline const char* name = "hook_post";
@@ -58,7 +58,8 @@ public:
   }
 
 private:
-  /// Most tools never retry, so this actor waits for a new leader.
+  /// Retries across a leader failover, because most webhook senders never
+  /// retry.
   task<frame::reply> ask_router(auto question) {
     return ask_with_retries(self_, services_->router, std::move(question),
                             retries_,
@@ -74,14 +75,16 @@ private:
     done_(answer);
     if (answer.error == errc::none || hook_.token.empty())
       co_return;
-    // A check's reason may quote the post, and no purge would find it here.
+    // Do not record a moderation webhook's reason: it may quote the message,
+    // and a purge would not remove that copy.
     AWAIT(report_refusal(answer.error == errc::refused
                            ? std::string{describe(answer.error)}
                            : answer.text));
   }
 
   account_task post() {
-    // Anybody can cause this read, so addresses take turns at the reader.
+    // This lookup is unauthenticated, so the reader queues it fairly by IP
+    // prefix.
     const auto reply = AWAIT(ask_router(read_list{
       .query = hooks_query{.token = request_.token},
       .limit = 1,
@@ -164,7 +167,8 @@ private:
     }
   }
 
-  /// Tells the operator and the group's admins, or alerts would stop unnoticed.
+  /// Reports a rejected post to the operator and the group's admins. Otherwise
+  /// an alerting integration could fail unnoticed.
   task<> report_refusal(std::string reason) {
     auto& node = *services_->clients.node_services;
     node.events.add(log_level::warning, "hook_refused", {},
@@ -179,13 +183,14 @@ private:
   }
 
   // -- the creator's quotas ---------------------------------------------------
-  // Anybody can create groups and hooks, so a hook's own rate is not enough.
 
   [[nodiscard]] rate_bucket::time now() const {
     return self_->clock().now().time_since_epoch();
   }
 
-  /// Returns milliseconds. 0: the post may go on.
+  /// Returns how many milliseconds the creator is throttled for, or 0. The
+  /// per-webhook rate limit is not enough, because users can create more
+  /// webhooks.
   std::uint32_t wait_for_quota() {
     if (creator_.role == user_role::service)
       return 0;

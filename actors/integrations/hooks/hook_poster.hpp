@@ -1,17 +1,17 @@
-// Turns a request to an incoming hook into messages.
+// Turns an incoming webhook request into messages.
 #pragma once
 
 #include "actors/connection/connection.hpp"
 
 namespace caucus {
 
-/// The answer has only an error, or none once the message is stored.
+/// Receives the error, or errc::none once the message is stored.
 using on_posted = std::function<void(const net::account_answer&)>;
 
-/// Thread safe. Starts an actor for each request, which ends with the answer.
+/// Spawns a short-lived actor for each request. Thread safe.
 using hook_poster = std::function<void(net::hook_request, on_posted)>;
 
-/// Posts count towards the quotas of a hook's creator, which are in `clients`.
+/// Posts are charged to the webhook creator's quotas, which `clients` holds.
 [[nodiscard]] hook_poster make_hook_poster(connection_services clients);
 
 } // namespace caucus

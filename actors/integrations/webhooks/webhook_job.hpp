@@ -1,4 +1,4 @@
-// Decides what to do next for one webhook. Pure logic.
+// The delivery logic of one outgoing webhook, without I/O.
 #pragma once
 
 #include "actors/runtime/backoff.hpp"
@@ -17,27 +17,28 @@
 
 namespace caucus {
 
-/// Reads events, sends them, and stores the cursor, one after the other. Events
-/// are sent until the receiver accepts them, and the cursor moves only then. So
-/// each event arrives at least once, and in the order of the feed.
+/// Loops over three steps: read events, send them, and save the cursor. The
+/// cursor advances only after the endpoint has accepted the events, so delivery
+/// is at-least-once and in feed order.
 ///
-/// Each attempt reads its events again, because a message may have been edited
-/// or deleted since the last one.
+/// Each retry rereads its events, because a message may have been edited or
+/// deleted since the previous attempt.
 class webhook_job {
 public:
   enum class step {
-    wait, // until `due`, or until the step before has ended
+    wait, // until `due`, or until the current step completes
     read,
     send,
     save,
   };
 
-  /// `stored`: the progress as it is on disk.
+  /// `stored` is the webhook's last saved progress.
   webhook_job(webhook definition, webhook_progress stored)
     : definition_(std::move(definition)), progress_(std::move(stored)),
       after_(progress_.cursor), read_all_ms_(progress_.caught_up_ms) {}
 
-  /// What to do now. Call the function for its outcome when it has ended.
+  /// Returns the next step. Report its result with `found` or `not_found`
+  /// (read), `answered` (send), or `saved` (save).
   [[nodiscard]] step next(mono_ms now) {
     if (busy_ || now < due_)
       return step::wait;
@@ -57,7 +58,8 @@ public:
             .wait_s = limits::webhook_wait.count()};
   }
 
-  /// `id`: for the request with these events, unless it repeats the last one.
+  /// Accepts a page of events. `id` becomes the request's webhook id, unless
+  /// the request body is unchanged from the previous attempt.
   void found(frame::event_page page, std::string id, mono_ms now,
              unix_ms wall) {
     busy_ = false;
@@ -67,8 +69,7 @@ public:
     auto packed = pack(page);
     if (!page.more && packed.seen == page.events.size())
       read_all_ms_ = wall;
-    // A receiver may ignore an id that it knows, so other content needs a new
-    // one.
+    // Endpoints may deduplicate by id, so a changed body needs a new id.
     if (packed.body != batch_.body)
       id_ = std::move(id);
     batch_ = std::move(packed);
@@ -88,7 +89,7 @@ public:
     due_ = now + in_ms(limits::webhook_poll);
     if (why == errc::cursor_expired) {
       has_lost_ = true;
-      after_ = "@0"; // the feed from its oldest event on
+      after_ = "@0"; // restart at the oldest retained event
     } else if (!retryable(why)) {
       read_error_ = describe(why);
     }
@@ -102,11 +103,11 @@ public:
             .body = batch_.body};
   }
 
-  /// What came of a request, for the operator.
+  /// The result of a request, for logs and metrics.
   struct outcome {
-    std::size_t taken = 0;   // events that the receiver took; 0: it failed
-    std::string truncated{}; // names an event that it took without its content
-    std::string error{}; // why the webhook has to wait now; empty: it need not
+    std::size_t taken = 0;   // events accepted; 0 if the request failed
+    std::string truncated{}; // identifies an event delivered truncated
+    std::string error{};     // the reason for backing off, if any
   };
 
   outcome answered(const outbound::answer& answer, mono_ms now,
@@ -122,7 +123,7 @@ public:
     }
     if (answer.status == 413 && shrink(now))
       return {};
-    // Newer events stay out of the retry, so that it can keep its id.
+    // Exclude newer events from the retry, so that it keeps its body and id.
     limit_ = static_cast<std::uint32_t>(batch_.seen);
     send_error_ = (answer.status == 0 ? answer.text
                                       : "HTTP " + std::to_string(answer.status))
@@ -159,18 +160,18 @@ public:
   }
 
 private:
-  /// Shown until the receiver takes the events that are left.
+  /// Shown in the webhook's status until the next successful delivery.
   static constexpr const char* events_lost
     = "events were lost: they were deleted before they could be delivered";
 
   /// The part of a page that goes into one request.
   struct batch {
     std::string body{};
-    std::size_t events = 0;  // in `body`
-    std::size_t seen = 0;    // events of the page, also unwanted ones
-    std::string next{};      // the cursor behind those
+    std::size_t events = 0;  // the number of events in `body`
+    std::size_t seen = 0;    // events consumed, including filtered events
+    std::string next{};      // the cursor after the consumed events
     std::string first{};     // the first event in `body`, truncated
-    std::string truncated{}; // the name of an event that is truncated in `body`
+    std::string truncated{}; // identifies the truncated event, if any
   };
 
   /// Takes as many events as fit into a request, and at least one.
@@ -200,21 +201,21 @@ private:
     return out;
   }
 
-  /// Call this after the answer 413. Makes the next request smaller. Returns
-  /// false if this one was as small as can be.
+  /// Handles HTTP 413 by making the next request smaller. Returns false if the
+  /// request cannot shrink further.
   bool shrink(mono_ms now) {
     if (batch_.events > 1) {
       bytes_max_ = batch_.body.size() / 2;
       shrunk_until_ = now + in_ms(limits::webhook_shrink_time);
       return true;
     }
-    // If the receiver refuses even the truncated event, the size is not the
-    // cause. Then it gets the whole event again later.
+    // If the endpoint rejects even the truncated event, size is not the cause,
+    // so the next retry sends the full event again.
     too_large_ = batch_.truncated.empty() ? batch_.first : std::string{};
     return !too_large_.empty();
   }
 
-  /// Moves behind the batch: the receiver has it, or wants none of it.
+  /// Moves the cursor past a batch that was delivered or entirely filtered out.
   void advance() {
     after_ = std::exchange(batch_, {}).next;
     progress_ = {after_, read_all_ms_};
@@ -224,7 +225,8 @@ private:
     delay_.reset();
   }
 
-  /// The event without its objects and lists, which can be large.
+  /// Returns the event without its nested objects and arrays, which can be
+  /// large.
   [[nodiscard]] static std::string truncate(std::string_view json) {
     std::string out = "{";
     json_fields put{out};
@@ -236,7 +238,8 @@ private:
     return out + '}';
   }
 
-  /// For example `message a:order-1 7`. Has nothing that a user wrote.
+  /// Identifies an event for logs without quoting user content, for example
+  /// `message a:order-1 7`.
   [[nodiscard]] static std::string name_of(std::string_view json) {
     std::string out;
     for (json_walk walk{json_root(json)}; walk.next();)
@@ -247,8 +250,8 @@ private:
     return out;
   }
 
-  /// Whether the event is of one of the webhook's conversations, if it names
-  /// any. `conv` is the second field of all events that have it.
+  /// Applies the webhook's conversation filter, if it has one. Relies on `conv`
+  /// being the second JSON field of every event that has it.
   [[nodiscard]] bool wants(std::string_view json) const {
     if (definition_.conversations.empty())
       return true;
@@ -260,23 +263,23 @@ private:
   }
 
   webhook definition_;
-  webhook_progress progress_; // of what was sent
+  webhook_progress progress_; // covers all delivered events
   std::string after_;         // where the next read begins
-  unix_ms read_all_ms_;       // when nothing was left to read
-  std::uint32_t limit_ = limits::webhook_events_max; // of the next read
-  batch batch_;                                      // of the last read
+  unix_ms read_all_ms_;       // when a read last reached the end of the feed
+  std::uint32_t limit_ = limits::webhook_events_max; // for the next read
+  batch batch_;                                      // from the last read
   bool is_fresh_ = false; // `batch_` has events, and was not sent yet
-  std::string id_;        // of `batch_`
+  std::string id_;        // the webhook id sent with `batch_`
   std::size_t bytes_max_ = limits::webhook_bytes_max;
   mono_ms shrunk_until_ = 0;
-  std::string too_large_; // an event that was refused by itself, truncated
+  std::string too_large_; // truncated form of an event that got HTTP 413
   std::string read_error_;
   std::string send_error_;
   bool has_lost_ = false;
   bool busy_ = false;
   bool unsaved_ = false;
   mono_ms due_ = 0;
-  std::optional<mono_ms> save_at_{}; // when to save although nothing was sent
+  std::optional<mono_ms> save_at_{}; // when to save the cursor while idle
   backoff delay_{limits::webhook_retry_min, limits::webhook_retry_max};
 };
 

@@ -1,4 +1,4 @@
-// Sends the event feed to the webhooks.
+// Delivers the event feed to outgoing webhooks.
 #include "actors/integrations/webhooks/webhooks.hpp"
 
 #include "actors/integrations/webhooks/webhook_job.hpp"
@@ -44,10 +44,10 @@ caf::error refuse(errc code, std::string text) {
   return caf::make_error(code, std::move(text));
 }
 
-/// Works while this node leads the control group, whose settings have the
-/// webhooks and their progress. Each webhook has a job of its own, so a slow
-/// receiver delays no other. After a change of leadership the next leader may
-/// repeat events.
+/// Active only while this node leads the control group, which stores the
+/// webhook definitions and cursors as settings. Each webhook has its own job,
+/// so a slow endpoint does not delay the others. After a failover, the new
+/// leader may redeliver events.
 class webhooks_state {
 public:
   static inline const char* name = "webhooks";
@@ -66,22 +66,22 @@ public:
 
 private:
   struct running_job {
-    std::uint64_t number = 0; // never used again
+    std::uint64_t number = 0; // a unique job id
     webhook_job job;
   };
 
   using job_ptr = std::shared_ptr<running_job>;
   using promise = caf::typed_response_promise<webhook_answer>;
 
-  /// A change that an operator or a back end has asked for.
+  /// A webhook configuration change requested by an operator or a backend.
   struct change_job {
     promise caller;
     std::uint64_t term = 0;
     std::string name{};
-    std::vector<webhook> all{}; // afterwards
+    std::vector<webhook> all{}; // all definitions after the change
     webhook_progress progress{};
     bool has_new_secret = false;
-    job_ptr before{}; // null: none
+    job_ptr before{}; // the webhook's previous job, or null
   };
 
   // -- leadership -------------------------------------------------------------
@@ -154,7 +154,8 @@ private:
     return caller;
   }
 
-  /// Takes one call at a time, because each change begins with what is stored.
+  /// Handles calls one at a time, because each change is a read-modify-write of
+  /// the stored webhook list.
   void answer_next() {
     while (loading_ == 0 && !writes_ && !waiting_.empty()) {
       auto [call, caller] = std::move(waiting_.front());
@@ -168,7 +169,8 @@ private:
     }
   }
 
-  /// Returns why the change is impossible. Otherwise answers `caller` later.
+  /// Returns an error if the change is invalid. Otherwise starts it, and
+  /// responds to `caller` after the commit.
   caf::error change(const webhook_call& call, promise caller) {
     const auto now = deps_.services->now();
     change_job change{.caller = std::move(caller),
@@ -200,7 +202,8 @@ private:
       change.all.push_back(call.definition);
       change.all.back().secret = outbound::new_webhook_secret();
     }
-    // Encrypted secrets are longer, and a removal must always fit.
+    // Encrypt legacy secrets only on `put`. Encryption makes the setting
+    // larger, and a removal must never exceed the size limit.
     if (call.op == webhook_op::put)
       encrypt_secrets(change.all);
     if (change.all.size() > limits::webhooks_max
@@ -221,7 +224,8 @@ private:
       merge_keys(stored.provenance, given.provenance);
   }
 
-  /// Does `rotate` or `retire`. A rotation replaces an unreadable secret.
+  /// Handles `rotate` and `retire`. Rotation also replaces a secret that can no
+  /// longer be decrypted.
   caf::error change_secrets(webhook& stored, const webhook_call& call) const {
     if (deps_.services->settings.cluster_version() < version_1_0)
       return refuse(errc::upgrade_pending, {});
@@ -252,16 +256,17 @@ private:
         definition.secret = deps_.tokens->encrypt(definition.secret);
   }
 
-  /// The secret is empty if another `token.key` has encrypted it.
+  /// The returned secret is empty if it was encrypted with a different
+  /// `token.key`.
   [[nodiscard]] webhook decrypt_secret(webhook definition) const {
     if (std::exchange(definition.is_encrypted, false))
       definition.secret = deps_.tokens->decrypt(definition.secret).value_or("");
     return definition;
   }
 
-  /// Stores the progress first: a webhook without it would begin at the wrong
-  /// position after a crash. A removed webhook's progress is deleted last. The
-  /// old job stops first, so that it cannot store an older progress afterwards.
+  /// Stops the old job first, so that it cannot overwrite the cursor later. The
+  /// cursor is written before the definition and deleted after it, so that a
+  /// crash never leaves a webhook without its cursor.
   void begin(const std::shared_ptr<change_job>& change) {
     writes_ = true;
     failures_.clear(change->name);
@@ -276,7 +281,7 @@ private:
                    });
     store(progress_setting(change->name), to_bytes(change->progress),
           [this, change](errc error) {
-            // The next leader may have newer webhooks than `all`.
+            // After a leader change, `all` may be stale, so do not write it.
             if (error != errc::none || change->term != term_)
               return finish(*change, error);
             store(std::string{setting_webhooks}, to_bytes(change->all),
@@ -285,7 +290,7 @@ private:
   }
 
   void finish(change_job& change, errc error) {
-    if (change.term != term_) // the next leader knows what was stored
+    if (change.term != term_) // leadership lost: the outcome is unknown
       return change.caller.deliver(refuse(errc::timeout, {}));
     writes_ = false;
     const bool done = error == errc::none;
@@ -312,7 +317,7 @@ private:
                     [then](const apply_result& result) { then(result.error); });
   }
 
-  /// Lists the webhooks. Only the one named `fresh` shows its secret.
+  /// Lists the webhooks. Secrets are omitted, except for the webhook `fresh`.
   [[nodiscard]] webhook_answer answer(const std::string& fresh = {}) const {
     auto out = list_checks();
     for (const auto& [name, running] : jobs_)
@@ -358,7 +363,7 @@ private:
       run(job);
   }
 
-  /// For /metrics.
+  /// Updates the webhook lag reported by /metrics.
   void update_lag() {
     unix_ms oldest = 0;
     for (const auto& [name, running] : jobs_) {
@@ -368,7 +373,7 @@ private:
     deps_.services->metrics.webhooks.caught_up_ms = oldest;
   }
 
-  /// Whether the job was not replaced or ended in the meantime.
+  /// Returns false if the job has since been replaced or stopped.
   [[nodiscard]] bool is_current(const job_ptr& job) const {
     const auto found = jobs_.find(job->job.definition().name);
     return found != jobs_.end() && found->second == job;
@@ -379,11 +384,11 @@ private:
       return;
     update_lag();
     if (job->job.definition().secret.empty())
-      return; // the events wait in the feed
+      return; // cannot sign; the events stay in the feed
     const auto now = mono_now(self_);
     switch (job->job.next(now)) {
       case webhook_job::step::wait:
-        // In short steps, because a timer cannot be cancelled.
+        // Cap the delay and re-arm later, because timers cannot be cancelled.
         if (job->job.due() > now)
           timer_.arm(
             self_, std::min(job->job.due(), now + in_ms(limits::webhook_poll)));
@@ -446,7 +451,8 @@ private:
     run(job);
   }
 
-  /// The name is part of the event, so that one webhook cannot hide another.
+  /// The webhook's name is part of the log event key, so that repeat
+  /// suppression does not merge the warnings of different webhooks.
   void warn(const job_ptr& job, const std::string& event,
             std::string_view why) {
     deps_.services->events.add(log_level::warning,
@@ -471,13 +477,13 @@ private:
      "fix the webhook's endpoint, or delete the webhook"}};
   std::minstd_rand rng_;
   tick_timer timer_;
-  /// Numbers this leadership. Late results of earlier ones are ignored.
+  /// Incremented on each leadership change, so that stale results are ignored.
   std::uint64_t term_ = 0;
   bool leads_ = false;
-  std::size_t loading_ = 0; // settings that were not read yet
-  bool writes_ = false;     // a change is under way
+  std::size_t loading_ = 0; // setting reads in flight
+  bool writes_ = false;     // a configuration change is in flight
   std::deque<std::pair<webhook_call, promise>> waiting_;
-  std::vector<webhook> webhooks_;       // as they are stored
+  std::vector<webhook> webhooks_;       // the stored definitions
   std::map<std::string, job_ptr> jobs_; // by name
   std::uint64_t last_number_ = 0;
 };

@@ -1,4 +1,4 @@
-// Sends the event feed to the webhooks.
+// Delivers the event feed to outgoing webhooks.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -10,7 +10,7 @@ struct webhooks_deps {
   services_ptr services;
   std::shared_ptr<outbound::sender> sender;
   std::shared_ptr<const auth::token_authority> tokens;
-  std::uint32_t seed = 0; // for the jitter of retries
+  std::uint32_t seed = 0; // for retry jitter
 };
 
 webhooks_actor spawn_webhooks(caf::actor_system& system, webhooks_deps deps);
