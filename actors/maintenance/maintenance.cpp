@@ -1,4 +1,4 @@
-// Gives the tasks their turns, and reports what is left to do on this node.
+// Schedules the maintenance tasks, and reports this node's outstanding work.
 #include "actors/maintenance/maintenance.hpp"
 
 #include "actors/maintenance/retention/expired_count.hpp"
@@ -12,8 +12,8 @@ namespace {
 
 struct task_kind {
   std::unique_ptr<shard_task> (*make)(task_context&);
-  /// Its `kind` in the list of progress. Null: the work ends within a step, or
-  /// is a long job, whose row has the progress.
+  /// The task's `kind` in progress reports. Null if the task finishes in one
+  /// step, or runs jobs that store their own progress.
   const char* name = nullptr;
 };
 
@@ -62,14 +62,14 @@ private:
     }
     while (const auto turn = schedule_.begin_turn(now))
       take_step(*turn).detach();
-    timer_.ticked(now); // only now, so that the steps above set no timers
+    timer_.ticked(now); // last, so that the steps above arm no timers
     arm_timer();
   }
 
   task<> take_step(maintenance_schedule::turn turn) {
     if (turn.is_first)
       tasks_[turn.task]->restart(turn.shard);
-    // An error mostly means that a leader has changed. Tasks log the others.
+    // Errors are usually leader changes. Tasks log any other errors themselves.
     const auto pause = AWAIT_RESULT(tasks_[turn.task]->step(turn.shard));
     schedule_.finish(turn, pause ? std::optional{*pause} : std::nullopt,
                      mono_now(self_));
@@ -102,8 +102,8 @@ private:
     return found;
   }
 
-  /// Reads the files after the purges, so that they include those of all
-  /// applied entries.
+  /// Reads the released files after the purge states, so that the report
+  /// includes every file released up to the reported applied index.
   task<node_jobs> report_for_purge() {
     auto found = read_progress();
     found.problem = purge_problem_;
@@ -133,7 +133,7 @@ private:
   node_services& services_ = *context_.services;
   storage::state_store& store_ = *context_.state;
   maintenance_schedule& schedule_ = context_.schedule;
-  std::vector<std::unique_ptr<shard_task>> tasks_; // as in `task_kinds`
+  std::vector<std::unique_ptr<shard_task>> tasks_; // parallel to `task_kinds`
   persistent_clock persistent_clock_{context_};
   tick_timer timer_;
   mono_ms publish_at_ = 0;

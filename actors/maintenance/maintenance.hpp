@@ -22,7 +22,8 @@ struct maintenance_deps {
   bool trusts_clock = false; // --trust-clock
 };
 
-/// Reads the disk, so it has a thread of its own. Starts with its first tick.
+/// Runs on a dedicated thread, because it reads from disk. Starts on its first
+/// tick.
 [[nodiscard]] maintenance_actor spawn_maintenance(caf::actor_system& system,
                                                   maintenance_deps deps);
 

@@ -1,4 +1,4 @@
-// Decides which task takes the next step, in which shard, and when.
+// Decides which maintenance task runs next, in which shard, and when.
 #pragma once
 
 #include "model/ids.hpp"
@@ -14,21 +14,21 @@
 
 namespace caucus {
 
-/// What a step takes of the node's budget.
+/// The cost of one step, charged to the node's maintenance budget.
 struct step_cost {
   std::size_t rows = 0; // read or deleted
   std::size_t commands = 0;
 };
 
-/// Each task has at most one step under way in each shard that the node leads.
-/// Busy tasks get equal shares of the budget, however many shards they work in
-/// (start-time fair queueing). Plain class: time is an argument.
+/// Each task has at most one step in flight per shard that this node leads.
+/// Busy tasks get equal shares of the budget, regardless of how many shards
+/// they work on (start-time fair queuing).
 class maintenance_schedule {
 public:
   struct turn {
     std::size_t task = 0;
     shard_id shard{};
-    bool is_first = false; // since the node became the shard's leader
+    bool is_first = false; // the first step since gaining leadership
   };
 
   explicit maintenance_schedule(std::size_t task_count) : tasks_(task_count) {}
@@ -59,7 +59,8 @@ public:
     return current_;
   }
 
-  /// Charges the turn that began last. No other begins until it is paid for.
+  /// Charges `cost` to the most recently started step. No further step starts
+  /// until the budget has refilled by that amount.
   void charge(step_cost cost, mono_ms now) {
     const auto time_us = static_cast<std::int64_t>(
       cost.rows * 1'000'000 / limits::maintenance_rows_per_second
@@ -71,8 +72,9 @@ public:
     slot_of(current_).rows += cost.rows;
   }
 
-  /// A `pause` of limits::job_poll or more means that the work is done. Without
-  /// one the step has failed, and the task tries again after a poll.
+  /// Completes a step and schedules the next after `pause`. A pause of at least
+  /// limits::job_poll means that the task is idle. nullopt means that the step
+  /// failed, and is retried after limits::job_poll.
   void finish(turn step, std::optional<std::chrono::milliseconds> pause,
               mono_ms now) {
     auto& slot = slot_of(step);
@@ -84,7 +86,7 @@ public:
     }
   }
 
-  /// When `begin_turn` has a step again. INT64_MAX: not before another call.
+  /// Returns when the next step is due, or INT64_MAX if none is scheduled.
   [[nodiscard]] mono_ms next_turn_at() const {
     mono_ms due = INT64_MAX;
     for (const auto& task : tasks_)
@@ -92,7 +94,8 @@ public:
     return std::max(due, paid_at_us_ / 1000);
   }
 
-  /// The rows of the task's unfinished work so far. 0: it is idle there.
+  /// Returns the rows that the task has processed in this shard since it was
+  /// last idle.
   [[nodiscard]] std::uint64_t progress(std::size_t task, shard_id shard) const {
     return tasks_[task].slots[shard.value()].rows;
   }
@@ -110,7 +113,7 @@ private:
   };
   struct task_slots {
     std::array<shard_slot, limits::shard_count> slots{};
-    std::int64_t used_us = 0; // of the budget
+    std::int64_t used_us = 0; // budget consumed, as virtual time
   };
 
   shard_slot& slot_of(turn step) {
@@ -129,7 +132,7 @@ private:
   std::array<bool, limits::shard_count> is_leading_{};
   turn current_;
   std::int64_t paid_at_us_ = 0;    // when the budget covers all steps so far
-  std::int64_t used_floor_us_ = 0; // so that an idle task saves nothing up
+  std::int64_t used_floor_us_ = 0; // stops idle tasks from accruing credit
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// One kind of background work that a shard's leader does.
+// The base class for background tasks that run on a shard's leader.
 #pragma once
 
 #include "actors/maintenance/maintenance.hpp"
@@ -14,15 +14,15 @@ struct task_context : maintenance_deps {
   caf::scheduled_actor* self;
   maintenance_schedule schedule;
   retention_clock clock{};
-  /// By shard: why the file store has refused the last step's deletes.
+  /// Per shard, the file store error from the last deletion step, if any.
   std::array<std::string, limits::shard_count> file_problems{};
 
-  /// The time by which things expire.
+  /// The current time for expiry decisions, protected against clock jumps.
   unix_ms trusted_now() { return clock.read(services->now(), mono_now(self)); }
 };
 
-/// A task stores no position of its own. Another node may take over at any
-/// moment, so each command must be safe to repeat.
+/// Tasks do not persist their position. Leadership can change at any moment, so
+/// every command that a task issues must be idempotent.
 class shard_task : public actor_scoped {
 public:
   using pause = std::chrono::milliseconds;
@@ -30,22 +30,24 @@ public:
   explicit shard_task(task_context& context) : context_(context) {}
   virtual ~shard_task() = default;
 
-  /// Does a bounded part of the work, and returns the time until the next step
-  /// (see `maintenance_schedule::finish`). It may block only to read tables.
-  /// Steps in one shard never overlap, so a step owns the task's state for it.
+  /// Does a bounded amount of work, and returns the delay until the next step
+  /// (see `maintenance_schedule::finish`). May block only to read tables. Steps
+  /// for one shard never overlap, so a step has exclusive use of that shard's
+  /// task state.
   virtual task<pause> step(shard_id shard) = 0;
 
-  /// Comes between two steps if another node may have led in the meantime.
+  /// Called before the first step after gaining leadership, to drop stale
+  /// state.
   virtual void restart(shard_id) {}
 
 protected:
-  /// A step calls this before its first wait, unless it has found no work.
+  /// A step that has found work must call this before its first AWAIT.
   void charge(step_cost cost) {
     context_.schedule.charge(cost, mono_now(self_));
   }
 
-  /// These two go to this node only. So the next step sees their results, and
-  /// a former leader gets an error.
+  /// `commit_here` and `call_here` are never forwarded to another node, so the
+  /// next step sees their results, and a former leader gets an error.
   task<apply_result> commit_here(shard_id shard, const command& change) {
     return require_applied(ask(self_,
                                services_.actors.replicas.at(shard.value()),

@@ -1,4 +1,5 @@
-// The tasks that run long jobs, and close messages whose writers are silent.
+// Maintenance tasks that advance long-running jobs and close stalled streamed
+// messages.
 #include "actors/maintenance/jobs/stream_timeouts.hpp"
 #include "actors/maintenance/shard_task.hpp"
 #include "storage/format/directory_terms.hpp"
@@ -7,7 +8,8 @@ namespace caucus {
 
 namespace {
 
-/// Knows no kind of job: apply takes the step, and stores the progress.
+/// Proposes job steps, regardless of the job type. The state machine executes
+/// each step and stores the progress.
 class job_runner : public shard_task {
 public:
   using shard_task::shard_task;
@@ -38,8 +40,9 @@ private:
     return std::nullopt;
   }
 
-  /// Whether the shard has users or groups from before the directory's
-  /// inner terms, and nothing has started to index them.
+  /// Whether the shard's directory index needs a backfill: it has users or
+  /// groups that predate the indexing of inner search terms, and no backfill
+  /// has started.
   bool lacks_directory(shard_id shard) {
     auto& checked = directory_checked_[shard.value()];
     const auto applied = store_.applied(shard);
@@ -60,7 +63,8 @@ private:
     return false;
   }
 
-  /// Up to this entry, a shard needs no `start_directory`.
+  /// Per shard, the Raft log index up to which `start_directory` was not
+  /// needed.
   std::array<log_index, limits::shard_count> directory_checked_{};
   std::array<unix_ms, limits::shard_count> purge_started_ms_{};
 };

@@ -1,4 +1,4 @@
-// Decides when an operator's purge is done.
+// Tracks the progress of an operator-requested purge.
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -12,10 +12,10 @@
 
 namespace caucus {
 
-/// First each shard commits a `start_purge`. A node is done when its replicas
-/// have applied these entries, and none of them has a purge pending or a file
-/// that was released before. It must also have checked its unfinished uploads.
-/// Plain class: time is an argument.
+/// First, each shard commits a `start_purge` command. A node is done when:
+/// - its replicas have applied these commands and have no purge pending,
+/// - all files released before these commands have been deleted, and
+/// - it has rechecked its partial uploads.
 class purge_call {
 public:
   purge_call(const std::vector<node_id>& nodes, mono_ms now)
@@ -24,8 +24,8 @@ public:
       nodes_[node] = {node, purge_outcome::working};
   }
 
-  /// The shards that need a `start_purge` now. Once there are none, ask the
-  /// nodes.
+  /// Returns the shards that still need a `start_purge`. Once the list is
+  /// empty, start polling the nodes.
   [[nodiscard]] std::vector<shard_id> shards_to_start(mono_ms now) const {
     return now - since_ < in_ms(limits::purge_leader_wait)
              ? missing()
@@ -34,7 +34,8 @@ public:
 
   void started(shard_id shard, log_index entry) { entries_[shard] = entry; }
 
-  /// Also those that could not be reached: they may be back.
+  /// Returns all unfinished nodes, including unreachable nodes, which may
+  /// return.
   [[nodiscard]] std::vector<node_id> nodes_to_ask() const {
     std::vector<node_id> found;
     for (const auto& [node, row] : nodes_)
@@ -75,7 +76,7 @@ public:
     nodes_[node] = {node, purge_outcome::away};
   }
 
-  /// Empty while the operator should wait.
+  /// Returns the final report, or nothing while the purge is in progress.
   [[nodiscard]] std::optional<purge_report> report(mono_ms now) const {
     purge_report found{.missing = missing()};
     for (const auto& [node, row] : nodes_) {
@@ -88,8 +89,9 @@ public:
   }
 
 private:
-  /// A part's row may be on any node, and a job may release it late. So only a
-  /// check after the purge of all nodes counts.
+  /// Checks the node's partial uploads. An upload's row may be on any node, and
+  /// a job may release it late, so only a recheck made after all nodes have
+  /// finished purging counts.
   [[nodiscard]] node_purge evaluate_parts(node_id node, mono_ms unchecked_ms,
                                           mono_ms now) const {
     if (unchecked_ms == 0 || (purged_at_ && now - unchecked_ms > *purged_at_))
@@ -110,8 +112,10 @@ private:
 
   mono_ms since_;
   std::set<node_id> purging_;        // nodes that are still purging text
-  std::optional<mono_ms> purged_at_; // when there were none any more
-  std::string file_problem_; // only a leader knows why its followers wait
+  std::optional<mono_ms> purged_at_; // when `purging_` became empty
+  // The last file deletion error. Only shard leaders report it, but it blocks
+  // their followers too.
+  std::string file_problem_;
   std::map<shard_id, log_index> entries_;
   std::map<node_id, node_purge> nodes_;
 };

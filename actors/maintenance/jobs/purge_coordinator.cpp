@@ -1,4 +1,4 @@
-// Purges all shards now, when an operator asks for it.
+// Purges all shards immediately, at an operator's request.
 #include "actors/maintenance/jobs/purge_coordinator.hpp"
 
 #include "actors/maintenance/jobs/purge_call.hpp"
@@ -30,8 +30,9 @@ private:
     std::vector<node_id> nodes;
     removal_wait removals;
     caf::typed_response_promise<purge_report> caller;
-    std::optional<purge_call> progress{}; // empty: it waits for removals
-    /// The call goes on only when there are none, so handlers may refer to it.
+    std::optional<purge_call> progress{}; // empty until account deletions end
+    /// The call is advanced or erased only while this is 0, so response
+    /// handlers can safely hold a reference to it.
     std::size_t open_requests = 0;
   };
 
@@ -39,7 +40,8 @@ private:
     if (calls_.size() >= limits::purge_calls_max)
       return caf::make_error(errc::unavailable,
                              std::string{"too many purges are queued"});
-    // A new cluster of one is not in its map yet.
+    // Always include this node: a new single node is not in the cluster map
+    // yet.
     std::vector nodes{services_->actors.node};
     if (const auto map = services_->settings.map.get())
       for (const auto& row : map->nodes)
@@ -63,7 +65,7 @@ private:
       timer_.arm(self_, now + in_ms(limits::purge_poll));
   }
 
-  /// Returns whether the operator has the answer.
+  /// Returns true once the final report has been sent.
   bool advance(waiting_call& call, mono_ms now) {
     if (call.removals.begin_round(now)) {
       ask_nodes(call.nodes, call);

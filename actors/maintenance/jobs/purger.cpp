@@ -1,4 +1,4 @@
-// Takes removed text out of this node's files.
+// Physically removes deleted text from this node's disk.
 #include "actors/maintenance/jobs/purger.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -31,8 +31,9 @@ private:
   /// The time until the next tick.
   using pause = std::chrono::milliseconds;
 
-  /// Begins when no more shards have become ready since the last tick. Shards
-  /// share files, so one purge for all of them is much cheaper than one each.
+  /// Starts the purge once no further shard has become ready since the last
+  /// tick. Shards share database files, so purging them together is much
+  /// cheaper.
   pause prepare() {
     const auto tasks = store_->tasks();
     const auto before = std::exchange(ready_, {}).size();
@@ -45,7 +46,7 @@ private:
     if (!ready_.empty() && ready_.size() <= before) {
       if (const auto status = store_->begin(ready_); !status.ok())
         return fail(status.error);
-      // Before the store's steps, because the last one records the purge as
+      // Purge the search index first: the store's last step marks the purge as
       // done.
       for (const auto& task : ready_)
         if (index_ != nullptr
@@ -78,7 +79,8 @@ private:
         "deleted text has been purged from this node's disk");
   }
 
-  /// A failed write of the log or the tables ends the node elsewhere.
+  /// Reports the failure and schedules a retry. Fatal write errors in the Raft
+  /// log or the tables are handled elsewhere, by terminating the node.
   pause fail(const std::string& problem) {
     is_running_ = false;
     if (!services_->status.stopping) {

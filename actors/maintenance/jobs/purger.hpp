@@ -1,4 +1,4 @@
-// Takes removed text out of this node's files.
+// Physically removes deleted text from this node's disk.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -10,12 +10,12 @@ class node_index;
 
 namespace caucus {
 
-/// Asks the replicas to cut their logs, and then lets the store rewrite its
-/// files. The tables say which shards need this. So a node that was away, or
-/// that crashed in between, needs nobody to remind it.
+/// The purger has the replicas compact their Raft logs, then rewrites the
+/// affected database files. Pending purges are stored in the tables, so they
+/// resume automatically after downtime or a crash.
 ///
-/// A step blocks for seconds, so it has a thread of its own. Starts with its
-/// first tick. `index` is null if search is off.
+/// Runs on a dedicated thread, because a step can block for seconds. Starts on
+/// its first tick. `index` is null if search is disabled.
 [[nodiscard]] purger_actor spawn_purger(caf::actor_system& system,
                                         services_ptr services,
                                         storage::purge_store* store,

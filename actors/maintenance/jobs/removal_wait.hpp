@@ -1,4 +1,4 @@
-// Decides how long an operator's purge waits for removals that are under way.
+// Delays an operator-requested purge until account deletions have finished.
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -8,14 +8,14 @@
 
 namespace caucus {
 
-/// A sweep deletes text long after the removal was answered, so a purge must
-/// start after it. The caller asks all nodes in rounds.
+/// Account deletion erases messages in the background, long after its response,
+/// and the purge must start afterwards. The caller polls all nodes in rounds.
 class removal_wait {
 public:
   explicit removal_wait(mono_ms now) : since_(now) {}
 
-  /// False: the wait is over. One quiet round is no proof, because a removal
-  /// may pass from a shard that is read late to one that was read early.
+  /// Returns false when the wait is over. Two idle rounds are required, because
+  /// a deletion can move from a shard not yet polled to a shard already polled.
   [[nodiscard]] bool begin_round(mono_ms now) {
     if (quiet_rounds_ == 2 || now - since_ >= in_ms(limits::purge_removal_wait))
       return false;
@@ -31,7 +31,8 @@ public:
     sweeping_.insert(node);
   }
 
-  /// A node is not done if the purge has started before its sweeps ended.
+  /// Marks a node as failed if it was still deleting accounts when the purge
+  /// began.
   void amend(purge_report& report) const {
     for (auto& row : report.nodes)
       if (row.outcome == purge_outcome::done && sweeping_.contains(row.node))
@@ -41,8 +42,8 @@ public:
 
 private:
   mono_ms since_;
-  int quiet_rounds_ = 0;       // in a row, with the current one
-  std::set<node_id> sweeping_; // in the last round
+  int quiet_rounds_ = 0;       // consecutive, including the current round
+  std::set<node_id> sweeping_; // nodes that were busy in the last round
 };
 
 } // namespace caucus

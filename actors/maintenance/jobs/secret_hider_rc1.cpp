@@ -1,5 +1,6 @@
-// The task that hides the secrets of hooks and invite links which 1.0.0-rc.1
-// has stored in the clear. Apply cannot do that alone: it has no `token.key`.
+// A migration task that hashes and encrypts the incoming webhook tokens and
+// invite codes that 1.0.0-rc.1 stored in plaintext. The state machine cannot do
+// this itself, because it has no access to `token.key`.
 #include "actors/maintenance/shard_task.hpp"
 #include "auth/stored_secrets.hpp"
 
@@ -19,7 +20,7 @@ public:
     const auto invites
       = read_ids(shard, storage::data_table::invite, next.invite);
     if (hooks.empty() && invites.empty())
-      co_return std::chrono::days{1}; // no new row needs this task
+      co_return std::chrono::days{1}; // new rows need no migration
     std::vector<task<>> parts;
     for (const auto& id : hooks)
       if (const auto hook = store_.hook(id); hook && !hook->secret)
@@ -40,7 +41,7 @@ private:
     std::string invite;
   };
 
-  /// Moves `after` to the last id that it returns.
+  /// Reads the next batch of ids, and advances `after` past them.
   std::vector<std::string> read_ids(shard_id shard, storage::data_table table,
                                     std::string& after) {
     auto ids

@@ -1,4 +1,4 @@
-// Finds the open messages whose writers have gone silent.
+// Finds streamed messages whose sender has stopped appending.
 #pragma once
 
 #include "storage/rocks/state_store.hpp"
@@ -7,13 +7,13 @@
 
 namespace caucus {
 
-/// Watches whether the counts of appends in one shard move. It compares no
-/// clocks of different nodes, and after a restart each writer gets the whole
-/// time again. Plain class.
+/// Detects stalled streams in one shard by watching their append counters, so
+/// it never compares clocks across nodes. A restart resets every stream's
+/// timeout.
 class stream_timeouts {
 public:
-  /// Returns the messages that have had no append for `silence`. If one stays
-  /// open, it is returned again after the same time.
+  /// Returns the streamed messages that have had no append for `silence` ms. A
+  /// message that stays open is returned again after each further such period.
   [[nodiscard]] std::vector<storage::stream_item>
   find_silent(storage::state_store& store, shard_id shard, mono_ms silence,
               mono_ms now) {

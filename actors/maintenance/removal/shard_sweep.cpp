@@ -1,6 +1,5 @@
-// Finds what removed people have left in a shard. It looks into every
-// conversation, because imports and services write for people who are no
-// members.
+// Finds the data that deleted accounts have left in a shard. Every conversation
+// is scanned, because imports and services can post on behalf of non-members.
 #include "actors/maintenance/removal/shard_sweep.hpp"
 
 #include "model/limits/removals.hpp"
@@ -11,8 +10,8 @@ namespace caucus {
 
 namespace {
 
-/// Whether the entry still has a reaction or a vote. A decision is neither: it
-/// stays, because others have acted on it.
+/// Whether the entry still contains a reaction or a poll vote to erase.
+/// Approval decisions are kept, because other users have acted on them.
 bool has_opinion(const conv_entry& entry) {
   if (const auto* click = entry.as<click_entry>())
     return !click->is_once && !click->action.empty();
@@ -59,7 +58,8 @@ sweep_work shard_sweep::take_step(unix_ms now, bool is_disk_full) {
       case phase::ended: break;
     }
   }
-  // A replica that has moved to another node must not pass for a clean one.
+  // If the replica has moved to another node, the scan saw empty tables. That
+  // must not be mistaken for a completed deletion.
   if (!store_->sweep(shard_, last_person_)) {
     phase_ = phase::ended;
     return {};
@@ -67,7 +67,8 @@ sweep_work shard_sweep::take_step(unix_ms now, bool is_disk_full) {
   return work;
 }
 
-/// The person's own shard deletes the contacts, and tells all other shards.
+/// In the user's own shard, deletes the contacts and then starts a sweep in
+/// every other shard.
 void shard_sweep::sweep_account(sweep_work& work) {
   const auto next = people_.upper_bound(user_id{position_});
   if (next == people_.end())
@@ -100,7 +101,8 @@ void shard_sweep::find_conversation() {
   begin_phase(phase::members);
 }
 
-/// A direct conversation keeps both members, so that the other one can read it.
+/// Removes the users from a group. Direct conversations keep both members, so
+/// that the remaining user can still read them.
 void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
   const auto next = people_.upper_bound(user_id{position_});
   if (next == people_.end() || is_direct(conv_))
@@ -108,7 +110,7 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
   const auto& user = next->first;
   const auto member = store_->member(conv_, user);
   const auto group = member ? store_->conversation(conv_) : std::nullopt;
-  // A back end chooses the owners of its groups itself.
+  // Transfer sole ownership, except in groups that a backend manages.
   if (group && member->role == member_role::owner && group->owner_count == 1
       && !is_named(conv_) && !is_disk_full)
     if (const auto heir = find_heir(*group, work))
@@ -118,7 +120,8 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
                                         .role = member_role::owner});
   if (!work.candidates.empty())
     return;
-  // Leaving once more erases the row of a former member.
+  // For a former member, a repeated `conv.leave` erases the leftover `mute`
+  // row.
   const storage::key_range mutes{storage::data_table::mute,
                                  conv_.value() + '\0', user.value()};
   if (member
@@ -127,9 +130,10 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
   position_ = user.value();
 }
 
-/// Prefers admins, and then whoever has read furthest. Skips disabled accounts.
-/// Muted members come last. Anybody can join an open group, so there only
-/// admins inherit. Returns nobody yet if it has added to `work.candidates`.
+/// Chooses a new group owner. Prefers admins, then the highest read position.
+/// Timed-out members rank last, and disabled accounts are skipped. In a public
+/// group only admins qualify, because anyone can join. Returns nothing while
+/// the accounts added to `work.candidates` still need to be read.
 std::optional<user_id> shard_sweep::find_heir(const conversation_row& group,
                                               sweep_work& work) const {
   auto members = store_->members(conv_, {}, limits::members_max.after);
@@ -143,7 +147,8 @@ std::optional<user_id> shard_sweep::find_heir(const conversation_row& group,
       return std::tuple{member.muted_until_ms <= now_,
                         member.role == member_role::admin, member.read.value()};
     });
-  // Mostly the first one will do, so the steps begin small and double.
+  // The first candidate usually qualifies, so start with one and double the
+  // batch.
   const auto count = std::min<std::size_t>(candidates_.size() + 1,
                                            limits::sweep_step_commands);
   for (const auto& member : members) {
@@ -191,7 +196,7 @@ void shard_sweep::sweep_messages(sweep_work& work) {
   }
 }
 
-/// Takes the votes out of the poll `seq_`.
+/// Retracts the erased users' votes from the poll at `seq_`.
 void shard_sweep::sweep_votes(sweep_work& work) const {
   work.rows += people_.size();
   for (const auto& [user, row] : people_)
@@ -199,8 +204,8 @@ void shard_sweep::sweep_votes(sweep_work& work) const {
       add_call(work, user, frame::msg_act{conv_, seq_});
 }
 
-/// A reaction may be any short text. The entries that added it and took it off
-/// still have that, as those of a vote have its action.
+/// Blanks the erased users' reaction and vote entries. Even after a retraction,
+/// they contain the chosen poll option or the reaction, which can be free text.
 void shard_sweep::sweep_reactions(sweep_work& work) {
   const auto entries
     = store_->changes(conv_, seq_, end_, limits::sweep_step_rows);
@@ -216,7 +221,9 @@ void shard_sweep::sweep_reactions(sweep_work& work) {
   }
 }
 
-/// A report has a copy even of a message that its author deleted earlier.
+/// Closes abuse reports about an erased user's messages, unless the user
+/// deleted their own account. A report keeps a copy of the message, even a
+/// deleted one.
 void shard_sweep::sweep_report(sweep_work& work) {
   const auto found
     = store_->positions(shard_, {storage::data_table::report}, position_, 1);
@@ -232,14 +239,15 @@ void shard_sweep::sweep_report(sweep_work& work) {
                               close_reports{report->conv, report->seq, now_});
 }
 
-/// Hooks go after their posts, because `find_author` reads them.
+/// Revokes the users' incoming webhooks. This runs after the messages phase,
+/// because `find_author` needs the webhook rows.
 void shard_sweep::sweep_hook(sweep_work& work) {
   const auto found
     = store_->positions(shard_, {storage::data_table::hook}, position_, 1);
   if (found.empty())
     return begin_phase(phase::noting);
   position_ = found.front();
-  // If a repair has lost the group, the command would fail for ever.
+  // Skip a group that was lost in a repair: the command would always fail.
   if (const auto hook = store_->hook(position_);
       hook && people_.contains(hook->creator)
       && store_->conversation(hook->conv))
@@ -247,7 +255,8 @@ void shard_sweep::sweep_hook(sweep_work& work) {
       shard_, revoke_hook{hook->conv, position_, hook->creator, true});
 }
 
-/// The rows go last, so that a crash repeats the report and never loses it.
+/// Reports completion to each user's shard, then deletes the sweep rows. In
+/// this order, a crash can repeat the completion report but never lose it.
 void shard_sweep::conclude(sweep_work& work) {
   const bool is_noted = phase_ == phase::finishing;
   for (const auto& [user, row] : people_)
@@ -275,8 +284,8 @@ void shard_sweep::add_call(sweep_work& work, const user_id& user,
   work.calls.back().privileged = true;
 }
 
-/// The post of a hook belongs to the hook's creator. Posts of cluster version 2
-/// name only the hook.
+/// Attributes an incoming webhook's message to the webhook's creator. Messages
+/// from cluster version 2 record only the webhook, so they need a lookup.
 user_id shard_sweep::find_author(const conv_entry& entry,
                                  sweep_work& work) const {
   const auto author = entry.author().from;

@@ -1,4 +1,4 @@
-// Decides which commands take removed people out of one shard.
+// Computes the commands that remove deleted accounts' data from one shard.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -8,33 +8,33 @@
 
 namespace caucus {
 
-/// Commands that may run in any order, and more than once.
+/// Idempotent commands that may run in any order.
 struct sweep_work {
   std::vector<conv_call> calls{}; // for conversations of the swept shard
   std::vector<std::pair<shard_id, command>> commits{};
-  /// Possible heirs of a group. Read their accounts, which may be on other
-  /// nodes, and call `note_candidate` for each.
+  /// Candidates to inherit a group's ownership. The caller must read their
+  /// accounts, which may be on other nodes, and call `note_candidate` for each.
   std::vector<user_id> candidates{};
-  std::size_t rows = 0; // that were read to find them
+  std::size_t rows = 0; // rows read during this step
 
   [[nodiscard]] std::size_t size() const noexcept {
     return calls.size() + commits.size() + candidates.size();
   }
 };
 
-/// One pass over a shard, for all people who wait for it. It only reads, and
-/// blocks while it does. Its position is not stored: a new leader begins again,
-/// and finds less to do.
+/// One pass over a shard for its pending account deletions. Makes blocking
+/// reads and no writes. The position is not persisted: a new leader starts
+/// over, and finds less left to delete.
 class shard_sweep {
 public:
-  /// Takes the waiting people whose ids follow `after`, and then the first
-  /// ones.
+  /// Selects a batch of pending deletions, starting after the user id `after`
+  /// and wrapping around.
   shard_sweep(storage::state_store& store, shard_id shard,
               const user_id& after = {});
 
-  /// Returns the next bounded step. The store must show the result of all its
-  /// commands before the next call. If one fails, go on with an earlier copy of
-  /// this object. With `is_disk_full`, groups get no new owner.
+  /// Returns the next bounded batch of commands. All of them must be applied
+  /// locally before the next call. If any fails, resume from an earlier copy of
+  /// this object. With `is_disk_full`, group ownership is not transferred.
   [[nodiscard]] sweep_work take_step(unix_ms now, bool is_disk_full);
 
   void note_candidate(const user_id& user, bool is_enabled) {
@@ -44,7 +44,7 @@ public:
   [[nodiscard]] bool has_ended() const noexcept {
     return phase_ == phase::ended;
   }
-  /// The `after` of the next sweep, so that nobody waits for ever.
+  /// Pass this as `after` to the next sweep, so that no deletion is starved.
   [[nodiscard]] user_id last_person() const { return last_person_; }
 
 private:
@@ -61,7 +61,8 @@ private:
     ended
   };
 
-  // One function for each phase. Each reads a little, and adds to `work`.
+  // One function per phase. Each does a bounded read and adds commands to
+  // `work`.
   void sweep_account(sweep_work& work);
   void find_conversation();
   void sweep_members(sweep_work& work, bool is_disk_full);
@@ -82,15 +83,15 @@ private:
   storage::state_store* store_;
   shard_id shard_;
   std::map<user_id, storage::sweep_row> people_;
-  std::map<user_id, bool> candidates_; // of `conv_`; true: enabled
+  std::map<user_id, bool> candidates_; // for `conv_`; true if enabled
   user_id last_person_;
   bool erases_any_ = false;
   unix_ms now_ = 0;
   phase phase_ = phase::accounts;
-  std::string position_; // the last person, report or hook that is done
+  std::string position_; // the last user, report or webhook processed
   conv_id conv_;
   message_seq seq_; // the last entry of `conv_` that was read
-  message_seq end_; // entries from here on are newer than the phase
+  message_seq end_; // the first seq written after this phase began
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// The task that takes removed people out of a shard.
+// The maintenance task that removes deleted accounts' data from a shard.
 #include "actors/maintenance/removal/shard_sweep.hpp"
 #include "actors/maintenance/shard_task.hpp"
 #include "model/limits/removals.hpp"
@@ -7,7 +7,7 @@ namespace caucus {
 
 namespace {
 
-/// Sends the commands that `shard_sweep` finds.
+/// Executes the commands that `shard_sweep` computes.
 class sweeper : public shard_task {
 public:
   using shard_task::shard_task;
@@ -43,7 +43,7 @@ public:
 private:
   struct shard_progress {
     std::optional<shard_sweep> sweep{};
-    log_index checked{}; // nobody waited at this entry
+    log_index checked{}; // no deletion was pending at this log index
   };
 
   pause begin_sweep(shard_id shard) {

@@ -1,4 +1,5 @@
-// The task that deletes released files, and the actor that blocks for it.
+// Garbage collection of unreferenced files: the maintenance task, and the actor
+// that performs its blocking deletes.
 #include "actors/maintenance/shard_task.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "model/limits/files.hpp"
@@ -7,7 +8,8 @@ namespace caucus {
 
 namespace {
 
-/// Removes a file's object, refunds its owner, and then forgets its row.
+/// Deletes a file's object, refunds its owner's storage quota, then deletes its
+/// row.
 class collector : public shard_task {
 public:
   using shard_task::shard_task;
@@ -15,7 +17,7 @@ public:
   task<pause> step(shard_id shard) override {
     auto& problem = context_.file_problems[shard.value()];
     const auto files = store_.released_files(shard, limits::file_step_max);
-    if (problem.empty()) // otherwise the failed step has paid for them
+    if (problem.empty()) // a retry is not charged to the budget again
       charge({files.size(), 2 * files.size()});
     problem.clear();
     if (files.empty())

@@ -1,4 +1,4 @@
-// Counts what a shorter retention would remove.
+// Estimates how much data a shorter retention period would delete.
 #include "actors/maintenance/retention/expired_count.hpp"
 
 #include "actors/maintenance/retention/expiry_scan.hpp"
@@ -49,7 +49,7 @@ struct expired_counter {
     }
   }
 
-  /// Each entry that it reads stands for those up to the next one.
+  /// Samples long conversations: each entry read represents `stride` entries.
   void add_conversation(const conversation_row& conv) {
     const auto before = count.items;
     const auto first = conv.first_seq.value();

@@ -1,4 +1,4 @@
-// Counts what a shorter retention would remove.
+// Estimates how much data a shorter retention period would delete.
 #pragma once
 
 #include "actors/messages/retention_messages.hpp"
@@ -8,7 +8,7 @@
 
 namespace caucus {
 
-/// Reads the disk, and ends with a partial count once `is_late()`.
+/// Reads from disk. Returns a partial count as soon as `is_late()` is true.
 [[nodiscard]] expired_count
 load_expired_count(storage::state_store& store, const count_expired& query,
                    unix_ms now, const std::function<bool()>& is_late);

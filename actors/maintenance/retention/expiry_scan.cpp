@@ -1,4 +1,4 @@
-// Finds the entries that are older than their conversation keeps them.
+// Finds the entries that are older than their conversation's retention period.
 #include "actors/maintenance/retention/expiry_scan.hpp"
 
 #include "model/limits.hpp"
@@ -11,12 +11,12 @@ namespace caucus {
 
 unix_ms sent_time_of(const conv_entry& entry, unix_ms now) {
   const auto id_time = snowflake::time_of(entry.id);
-  // A leader whose clock is behind gives old times, but ids never fall. An id
-  // that is ahead of `now` says nothing.
+  // Prefer the time embedded in the id: ids never decrease, even if a leader's
+  // clock is behind. Ignore that time if it is in the future.
   if (const auto* message = entry.as<message_entry>();
       message != nullptr && !message->imported && id_time <= now)
     return id_time;
-  // An imported time in the future must not hold back all later messages.
+  // An imported timestamp in the future must not block later messages' expiry.
   return std::min(snowflake::display_time(entry.id, entry.ts), id_time);
 }
 
@@ -35,7 +35,7 @@ expiry_work expiry_scan::take_step() {
       work.rows += 1 + first_kept.value() - conv->first_seq.value();
     }
     if (work.rows > limits::retention_step_entries)
-      return work; // this conversation may have more
+      return work; // the next step resumes this conversation
     after_ = id;
     ++conversations_;
   }
@@ -49,8 +49,9 @@ expiry_scan::keep_time_of(const conversation_row& conv) const {
   return own.count() == 0 || (keep_.count() > 0 && keep_ < own) ? keep_ : own;
 }
 
-/// Only a young message ends the search. An import puts old messages behind
-/// new notices, and these go with them.
+/// Returns the first seq to retain. Only an unexpired user message stops the
+/// scan, not a system message: imports append old messages after recent system
+/// messages, which then expire along with them.
 message_seq expiry_scan::find_first_kept(const conversation_row& conv) {
   const auto keep = keep_time_of(conv);
   auto first_kept = conv.first_seq;
@@ -60,7 +61,7 @@ message_seq expiry_scan::find_first_kept(const conversation_row& conv) {
   for (auto seq = first_kept; seq <= conv.head && seq < end;
        seq = next_seq(seq)) {
     const auto entry = store_.entry(conv, seq);
-    if (!entry) // the leader has just removed it
+    if (!entry) // deleted concurrently
       break;
     if (sent_time_of(*entry, now_) <= now_ - in_ms(keep))
       first_kept = next_seq(seq);

@@ -1,5 +1,5 @@
-// The task that removes the addresses and programs of expired logins, so that
-// those of a person who never comes back do not stay.
+// The maintenance task that erases the IP address and user agent of expired
+// sessions, even if the user never logs in again.
 #include "actors/maintenance/shard_task.hpp"
 
 #include <algorithm>

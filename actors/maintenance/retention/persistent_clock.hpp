@@ -1,4 +1,4 @@
-// Carries the `retention_clock` across restarts of the node.
+// Persists the `retention_clock` across node restarts.
 #pragma once
 
 #include "actors/maintenance/shard_task.hpp"
@@ -9,7 +9,7 @@
 
 namespace caucus {
 
-/// A part of the maintenance actor.
+/// Owned by the maintenance actor.
 class persistent_clock {
 public:
   explicit persistent_clock(task_context& context)
@@ -24,7 +24,8 @@ public:
     }
   }
 
-  /// A follower needs this too: it must notice a jump before it leads.
+  /// Also runs on followers, which must detect a clock jump before becoming
+  /// leader.
   void tick(mono_ms steady) {
     if (!has_past_)
       follow_shards(steady);
@@ -49,9 +50,10 @@ public:
 private:
   static constexpr std::string_view fact = "retention_clock";
 
-  /// A new member, a restored folder and one of rc.1 have only their entries.
-  /// Shards arrive one by one. Once this node leads one, new entries there have
-  /// its own date, and prove nothing.
+  /// Seeds the clock from the newest entry timestamp when no time is stored: on
+  /// a new node, after a restore, or with rc.1 data. Repeats as replicas
+  /// arrive, until this node leads a shard. From then on, new entries carry
+  /// this node's own time and cannot validate its clock.
   void follow_shards(mono_ms steady) {
     unix_ms newest = 0;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
@@ -67,7 +69,7 @@ private:
       store();
   }
 
-  /// A failure is harmless: an older time only delays retention.
+  /// Write errors are ignored: an older stored time only delays retention.
   void store() {
     const auto& state = context_.clock.current();
     if (context_.services->status.room != disk_room::exhausted)
@@ -77,7 +79,7 @@ private:
   }
 
   task_context& context_;
-  bool has_past_; // the clock needs nothing from the shards
+  bool has_past_; // whether the clock has a reference time
   unix_ms newest_entry_ = 0;
   mono_ms store_at_ = 0;
   mono_ms warn_at_ = 0;

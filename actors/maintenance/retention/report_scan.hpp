@@ -1,4 +1,4 @@
-// Finds reports that no admin has closed in time.
+// Finds abuse reports that are still open after limits::report_lifetime.
 #pragma once
 
 #include "model/limits/reports.hpp"
@@ -8,7 +8,7 @@
 
 namespace caucus {
 
-/// Goes round the reports of one shard, in bounded steps. Reads the disk.
+/// Cycles through one shard's reports in bounded steps. Reads from disk.
 class report_scan {
 public:
   /// Returns the same command until it has been applied.
@@ -23,7 +23,8 @@ public:
         after_.clear();
         break;
       }
-      // A position ends with a zero byte and the reporter.
+      // Strip the reporter id from the key, to find all reports of this
+      // message.
       const auto message = next.front().substr(0, next.front().rfind('\0') + 1);
       const auto of_message
         = store.positions(shard, {storage::data_table::report, {}, message}, {},

@@ -1,4 +1,4 @@
-// The tasks that remove old messages, uploads and reports.
+// The maintenance tasks that expire messages, uploads and abuse reports.
 #include "actors/maintenance/retention/expiry_scan.hpp"
 #include "actors/maintenance/retention/report_scan.hpp"
 #include "actors/maintenance/shard_task.hpp"
@@ -10,7 +10,7 @@ namespace caucus {
 
 namespace {
 
-/// Sends the commands that `expiry_scan` finds, and tells the members.
+/// Commits the commands that `expiry_scan` computes, and notifies the members.
 class message_retention : public shard_task {
 public:
   using shard_task::shard_task;
@@ -65,7 +65,7 @@ private:
   std::array<std::optional<expiry_scan>, limits::shard_count> scans_{};
 };
 
-/// Ends what has a fixed lifetime: unsent uploads, and open reports.
+/// Expires data with a fixed lifetime: unsent uploads and open abuse reports.
 class fixed_retention : public shard_task {
 public:
   using shard_task::shard_task;

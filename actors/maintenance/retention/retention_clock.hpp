@@ -1,4 +1,4 @@
-// The time by which messages, reports, uploads and logins expire.
+// The clock used to expire messages, reports, uploads and sessions.
 #pragma once
 
 #include "model/limits/retention.hpp"
@@ -9,19 +9,19 @@
 
 namespace caucus {
 
-/// Follows the wall clock, but a jump ahead only after the node has run with it
-/// for limits::clock_jump_wait. Otherwise a clock that is wrong for a moment
-/// would remove messages for good. A node cannot tell a long stop from a wrong
-/// date, so that counts as a jump too.
+/// Follows the wall clock, but accepts a forward jump only after it has
+/// persisted for limits::clock_jump_wait of uptime. Otherwise a briefly wrong
+/// clock would delete messages permanently. Long downtime is indistinguishable
+/// from a wrong date, so it also counts as a jump.
 class retention_clock {
 public:
   struct state {
     unix_ms now = 0;
-    unix_ms jump = 0;   // that `now` has not followed yet; 0: none
-    mono_ms waited = 0; // for that jump
+    unix_ms jump = 0;   // a forward jump not yet accepted, or 0
+    mono_ms waited = 0; // uptime since that jump
   };
 
-  /// Goes on from an earlier run, or from the time of stored data.
+  /// Resumes from a saved state, or from the timestamp of stored data.
   void resume(const state& earlier, mono_ms steady) {
     state_ = earlier;
     state_.now += in_ms(limits::clock_stop_max);
@@ -40,7 +40,7 @@ public:
       state_ = {wall};
     else if (jump == 0)
       state_ = {now, wall - now};
-    else // a further jump waits for a day of its own
+    else // an additional jump gets its own waiting period
       jump = std::min(jump, wall - now);
     return now;
   }
