@@ -1,4 +1,4 @@
-// Fetches a link's page and its picture.
+// Fetches the web page and the image for a link preview.
 #include "actors/previews/previewer.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -19,8 +19,8 @@ namespace caucus {
 
 namespace {
 
-/// All failures look alike to the user, who could otherwise find out which
-/// names exist in the private network.
+/// All fetch failures produce the same empty result, so that users cannot probe
+/// which host names exist on the private network.
 class previewer_state : public actor_scoped {
 public:
   static inline const char* name = "previewer";
@@ -41,7 +41,7 @@ public:
   }
 
 private:
-  /// The end of a chain of redirects.
+  /// The final URL and response, after following redirects.
   struct download {
     outbound::web_address address{};
     outbound::answer answer{};
@@ -89,8 +89,8 @@ private:
     co_return result;
   }
 
-  /// Fails unless the chain ends with status 200. The sender checks the address
-  /// of each connection.
+  /// Follows redirects, and fails unless the final status is 200. `sender_`
+  /// validates the IP address of every connection.
   task<download> follow(std::optional<outbound::web_address> address,
                         std::string types, std::size_t bytes_max,
                         mono_ms deadline) {
@@ -109,7 +109,7 @@ private:
     co_return error_with(errc::unavailable);
   }
 
-  /// Asks for no compression, so the bytes on the wire bound the work.
+  /// Requests an uncompressed body, so that `bytes_max` also bounds the work.
   task<outbound::answer> get(const std::string& url, const std::string& types,
                              std::size_t bytes_max, mono_ms timeout_ms) {
     const auto number = ++last_request_;
@@ -130,7 +130,7 @@ private:
   std::shared_ptr<outbound::sender> sender_;
   net::quota_table<user_id> rates_{
     net::quota{.uses = rate::per_minute(limits::link_fetches_per_minute)}};
-  std::multiset<user_id> fetching_; // once for each card under way
+  std::multiset<user_id> fetching_; // one entry per preview in flight
   std::map<std::uint64_t, task_source<outbound::answer>> requests_;
   std::uint64_t last_request_ = 0;
 };

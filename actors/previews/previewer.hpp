@@ -1,11 +1,11 @@
-// Starts the actor that fetches the cards of links.
+// Starts the actor that fetches link previews.
 #pragma once
 
 #include "actors/services/services.hpp"
 
 namespace caucus {
 
-/// Members choose the addresses, so `sender` must reach only public ones.
+/// Users supply the URLs, so `sender` must block private addresses (SSRF).
 previewer_actor spawn_previewer(caf::actor_system& system,
                                 std::shared_ptr<outbound::sender> sender);
 
