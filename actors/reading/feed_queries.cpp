@@ -15,7 +15,7 @@ namespace caucus {
 
 namespace {
 
-/// After everything that is applied.
+/// Returns the feed position just after the last applied Raft log entry.
 feed_position end_of_feed(storage::state_store& store, shard_id shard) {
   return position_of(log_index{store.applied(shard).value() + 1}, 0);
 }
@@ -46,8 +46,8 @@ std::optional<frame::event> load_event(storage::state_store& store,
   return std::nullopt;
 }
 
-/// The position of the first row for which `fits` is true. It must also be true
-/// for all later ones.
+/// Binary search for the first feed row that satisfies `fits`. All later rows
+/// must satisfy it too.
 template <class Fits>
 feed_position find_row(storage::state_store& store, shard_id shard,
                        feed_position high, Fits fits) {
@@ -64,8 +64,8 @@ feed_position find_row(storage::state_store& store, shard_id shard,
   return low;
 }
 
-/// `end`: after all rows. The times of a shard's events rise, apart from the
-/// small differences between clocks.
+/// Resolves `start` to a feed position; `end` is the end of the feed. Searching
+/// by time works because a shard's event times increase, apart from clock skew.
 feed_position find_begin(storage::state_store& store, const feed_start& start,
                          feed_position end) {
   if (start.age_s)
@@ -82,12 +82,12 @@ feed_position find_begin(storage::state_store& store, const feed_start& start,
   return start.position == feed_end ? end : start.position;
 }
 
-/// Finds the rows to begin with.
+/// Reads up to `limit` rows of one shard's feed, beginning at `start`.
 shard_feed<feed_row> open_feed(storage::state_store& store,
                                const feed_start& start, std::size_t limit,
                                feed_progress& progress) {
   const auto shard = start.shard;
-  const auto end = end_of_feed(store, shard); // before reading the rows
+  const auto end = end_of_feed(store, shard); // must precede the read
   shard_feed<feed_row> feed{.shard = shard};
   progress.shard = shard;
   progress.begin = find_begin(store, start, end);
@@ -96,7 +96,7 @@ shard_feed<feed_row> open_feed(storage::state_store& store,
   const auto read
     = feed.items.empty() ? progress.begin : feed.items.back().position + 1;
   feed.next = feed.items.size() == limit ? read : std::max(read, end);
-  // After reading the rows: none of them was deleted before that.
+  // Read the bounds last, so that a concurrent trim of the feed is detected.
   progress.bounds = store.bounds_of_feed(shard);
   return feed;
 }
@@ -106,12 +106,12 @@ shard_feed<feed_row> open_feed(storage::state_store& store,
 feed_part load_feed(storage::state_store& store, const read_feed& query) {
   feed_part out;
   std::vector<shard_feed<feed_row>> feeds;
-  // A filter may skip some rows.
+  // Read extra rows, because the type filter may skip some.
   const auto rows_max
     = query.limit == 0 ? 0 : std::max(query.limit, limits::feed_page_default);
   for (const auto& start : query.from) {
     if (start.shard.value() >= limits::shard_count)
-      continue; // from a broken node
+      continue; // a malformed request from another node
     feeds.push_back(
       open_feed(store, start, rows_max, out.shards.emplace_back()));
     out.more |= feeds.back().items.size() == rows_max;

@@ -1,6 +1,6 @@
-// Reads pages of a conversation. The reads share no snapshot, and need none:
-// the conversation's row is older than all of them, so each entry up to its
-// head exists, and each message has at least the changes up to there.
+// Reads pages of a conversation. No database snapshot is needed: the
+// conversation row is read first, so every entry up to its `head` exists, and
+// every message reflects at least the changes up to that seq.
 #include "actors/reading/history.hpp"
 
 #include "model/limits.hpp"
@@ -13,7 +13,7 @@ namespace caucus {
 
 namespace {
 
-/// Gives an `edit_entry` the current body of the edited message.
+/// If `entry` is an edit, fills in the current body of the edited message.
 void fill_edit_body(storage::state_store& store, const conversation_row& conv,
                     conv_entry& entry) {
   auto* edit = entry.as<edit_entry>();
@@ -22,12 +22,12 @@ void fill_edit_body(storage::state_store& store, const conversation_row& conv,
   auto target = store.message(conv, edit->target);
   if (auto* message = target ? target->as<message_entry>() : nullptr)
     edit->body = std::move(message->body);
-  else // without its mentions
+  else // the message is gone, so drop the edit's mentions too
     *edit = {.target = edit->target, .stream = edit->stream};
 }
 
-/// Gives a change the fields that only its message has on disk. Returns the
-/// number of rows that it has read.
+/// Completes an edit or vote entry with fields that are stored only in its
+/// target message. Returns the number of rows read.
 std::size_t fill_change(storage::state_store& store,
                         const conversation_row& conv, conv_entry& entry) {
   auto* click = entry.as<click_entry>();
@@ -41,8 +41,8 @@ std::size_t fill_change(storage::state_store& store,
   return 1;
 }
 
-/// Narrows the range of a full page to its messages, and puts them in rising
-/// order. `newest`: they were added backwards.
+/// Shrinks a full page's seq range to the messages that it contains, and puts
+/// them in ascending order. `newest` means that they were added newest first.
 void finish_page(frame::history_page& page, bool newest) {
   auto& range = *page.range;
   if (page.more && page.messages.empty())
@@ -73,7 +73,7 @@ frame::history_page history_reader::read(const frame::msg_history& request) {
 frame::history_page history_reader::read(const frame::conv_pins& request) {
   frame::history_page page{.conv = conv_.conv, .messages = {}};
   auto pins = conv_.pins;
-  // In the order of the messages, `before` has a place even without its pin.
+  // Page by message seq, so that `before` stays a valid cursor after an unpin.
   if (request.before)
     std::erase_if(pins, [&](auto seq) { return seq >= *request.before; });
   std::ranges::sort(pins, std::greater{});
@@ -100,7 +100,8 @@ frame::history_page history_reader::read_thread(message_seq root,
   return page;
 }
 
-/// Adds the messages in this order, while they fit. Skips other seqs.
+/// Adds the messages at `seqs`, in order, until the page is full. Skips seqs
+/// that are not messages.
 void history_reader::add_messages(frame::history_page& page,
                                   const std::vector<message_seq>& seqs,
                                   std::size_t limit) {
@@ -127,7 +128,7 @@ frame::history_page history_reader::read_after(message_seq after,
                                                std::size_t limit) {
   auto page = empty_page(range_after(after));
   auto entries = load_messages(*page.range, limit + 1, false);
-  auto reach = *page.range; // the page cannot get beyond it
+  auto reach = *page.range; // the largest range that this page can cover
   if (entries.size() > limit)
     reach.to = entries.back().seq;
   merge_changes(entries, reach, budget_.changes() + 1);
@@ -148,7 +149,8 @@ frame::history_page history_reader::read_after(message_seq after,
   return page;
 }
 
-/// The log has no gaps, so `limit` tells which part of the range to read.
+/// Reads entries of all kinds. Seqs have no gaps, so `limit` determines the
+/// exact range to read.
 frame::history_page history_reader::read_log(frame::seq_range range,
                                              std::size_t limit, bool newest) {
   const bool is_cut = range.size() > limit;
@@ -182,9 +184,9 @@ frame::history_page history_reader::empty_page(frame::seq_range range) const {
           .first_seq = conv_.first_seq};
 }
 
-/// A row has fewer bytes than its JSON. So if the store stops at the bytes, its
-/// last row does not fit into the page, and the page ends before any row that
-/// was not read.
+/// Limiting the read to the byte budget is safe, because a stored row is
+/// smaller than its JSON: if the read stops at that limit, the page fills up
+/// before it reaches a row that was not read.
 std::vector<conv_entry> history_reader::load_messages(frame::seq_range range,
                                                       std::size_t limit,
                                                       bool newest) {
@@ -195,7 +197,8 @@ std::vector<conv_entry> history_reader::load_messages(frame::seq_range range,
   return found;
 }
 
-/// Puts the first `limit` changes of the range between its messages.
+/// Merges the first `limit` change entries in `range` (edits, reactions and so
+/// on) into `messages`, in seq order.
 void history_reader::merge_changes(std::vector<conv_entry>& messages,
                                    frame::seq_range range, std::size_t limit) {
   if (messages.size() == range.size())
@@ -218,7 +221,7 @@ void history_reader::fill(frame::history_page& page,
     if (auto* click = entry.as<click_entry>();
         click != nullptr && click->target < conv_.first_seq)
       if (const auto self = store_.member(conv_.conv, user_);
-          self && click->target < self->first_seq) // hidden, not only expired
+          self && click->target < self->first_seq) // hidden history, not expiry
         *click = {.target = click->target};
     page.more = !complete_and_fit(page, entry, limit);
     if (page.more)
@@ -229,8 +232,8 @@ void history_reader::fill(frame::history_page& page,
   skip_expired(page);
 }
 
-/// Retention may have removed entries since `conv_` was read. They must look
-/// like a beginning, and not like a gap.
+/// Retention may have deleted entries since `conv_` was read. Raises the page's
+/// `first_seq`, so that clients see the start of history rather than a gap.
 void history_reader::skip_expired(frame::history_page& page) {
   auto& range = *page.range;
   if (page.messages.size() == range.size())
@@ -244,8 +247,8 @@ void history_reader::skip_expired(frame::history_page& page) {
                 [&](const auto& one) { return one.seq < range.from; });
 }
 
-/// Adds the message that a change names, unless the page has it. False: it does
-/// not fit.
+/// Adds the changed message `target` to the page, unless it is already
+/// included. Returns false if it does not fit.
 bool history_reader::add_target(frame::history_page& page, message_seq target,
                                 std::size_t limit) {
   auto& changed = *page.changed;
@@ -255,7 +258,7 @@ bool history_reader::add_target(frame::history_page& page, message_seq target,
     return true;
   auto message = store_.message(conv_, target);
   if (!message)
-    return true; // it is before `first_seq`
+    return true; // the message precedes `first_seq`
   ++work_.rows;
   if (!complete_and_fit(page, *message, limit))
     return false;
@@ -263,8 +266,8 @@ bool history_reader::add_target(frame::history_page& page, message_seq target,
   return true;
 }
 
-/// Completes an entry, and takes room for it from the budget. False: it does
-/// not fit.
+/// Adds the user's poll vote to `entry`, and charges its size to the page
+/// budget. Returns false if it does not fit.
 bool history_reader::complete_and_fit(const frame::history_page& page,
                                       conv_entry& entry, std::size_t limit) {
   work_.rows += fill_own_vote(store_, conv_.conv, user_, entry);

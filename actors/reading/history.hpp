@@ -12,11 +12,12 @@
 
 namespace caucus {
 
-/// Reads one conversation. Pages cover only entries from the row's `first_seq`
-/// to its `head`, and end early when the budget is used up.
+/// Reads pages of one conversation. A page covers only entries between the
+/// conversation's `first_seq` and `head`, and ends early if `budget` runs out.
 class history_reader {
 public:
-  /// The first three must outlive the reader. Polls get the vote of `user`.
+  /// `store`, `conv` and `budget` must outlive the reader. Polls in the result
+  /// include the vote of `user`.
   history_reader(storage::state_store& store, const conversation_row& conv,
                  page_budget& budget, user_id user = {})
     : store_(store), conv_(conv), budget_(budget), user_(std::move(user)) {}
@@ -25,16 +26,18 @@ public:
   [[nodiscard]] frame::history_page read(const frame::conv_pins& request);
   [[nodiscard]] frame::history_page read(const frame::msg_get& request);
 
-  /// The newest `limit` messages and notices below `before`.
+  /// Returns the newest `limit` messages below `before`, including system
+  /// messages.
   [[nodiscard]] frame::history_page read_before(message_seq before,
                                                 std::size_t limit);
 
-  /// The oldest messages and notices above `after`, and the older messages that
-  /// changed in the same range: together at most `limit`.
+  /// Returns the oldest messages above `after`, including system messages, plus
+  /// older messages that were changed within that range. At most `limit` in
+  /// total.
   [[nodiscard]] frame::history_page read_after(message_seq after,
                                                std::size_t limit);
 
-  /// What the pages so far have read.
+  /// The reads made so far, for computing the rate-limit cost.
   [[nodiscard]] const reading& work() const noexcept { return work_; }
 
 private:
@@ -67,12 +70,12 @@ private:
   reading work_;
 };
 
-/// Gives a poll the vote of `user`. Returns the number of rows that it has
+/// If `entry` is a poll, adds the vote of `user`. Returns the number of rows
 /// read.
 std::size_t fill_own_vote(storage::state_store& store, const conv_id& conv,
                           const user_id& user, conv_entry& entry);
 
-/// The entry at `seq`, as clients get it. Empty: there is none.
+/// Returns the entry at `seq` in its client-facing form, if it exists.
 [[nodiscard]] std::optional<conv_entry>
 load_entry(storage::state_store& store, const conv_id& conv, message_seq seq);
 

@@ -9,12 +9,12 @@
 
 namespace caucus {
 
-/// The room that is left in a page. Take the size of a row from
-/// `net::encoded_size`. The first part always fits, so that the client makes
-/// progress.
+/// The remaining capacity of a response page. Measure rows with
+/// `net::encoded_size`. The first row always fits, so that pagination always
+/// makes progress.
 class page_budget {
 public:
-  /// For every page but those of `sync`.
+  /// The budget for all pages except `sync` pages.
   page_budget() = default;
 
   [[nodiscard]] static page_budget of_sync() noexcept {
@@ -24,7 +24,7 @@ public:
     return budget;
   }
 
-  /// Takes room for this much. False: it does not fit.
+  /// Reserves capacity. Returns false if the row does not fit.
   bool take(std::size_t bytes, std::size_t messages = 0) noexcept {
     if (!is_empty_ && (messages > messages_ || bytes > bytes_))
       return false;
@@ -34,8 +34,8 @@ public:
     return true;
   }
 
-  /// Counts an edit, a deletion, a reaction, a pin or a click that the page
-  /// catches up over. False: the page must end before it.
+  /// Counts one edit, deletion, reaction, pin or button click in the page's
+  /// range. Returns false if the page must end before that entry.
   bool take_change() noexcept {
     if (changes_ == 0)
       return false;

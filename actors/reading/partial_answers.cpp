@@ -1,4 +1,4 @@
-// Merges the answers of several nodes into one.
+// Merges the responses of several nodes.
 #include "actors/reading/partial_answers.hpp"
 
 #include "actors/reading/page_budget.hpp"
@@ -44,7 +44,7 @@ merge_summaries(const shares<membership_row>& asked,
     auto& part = parts[at];
     if (next[at] == part.size()
         || part[next[at]].conv.conv != memberships[i].conv)
-      continue; // that node has no row for it
+      continue; // the node returned no row for this conversation
     auto& row = part[next[at]++];
     if (!budget.take(net::encoded_size(row)))
       break;

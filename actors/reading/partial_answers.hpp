@@ -1,4 +1,4 @@
-// Splits a question between nodes, and merges their answers. Pure logic.
+// Splits a query across nodes and merges their responses, without I/O.
 #pragma once
 
 #include "actors/messages/disk_messages.hpp"
@@ -7,17 +7,17 @@
 
 namespace caucus {
 
-/// The items of a question, grouped by the node that answers for them.
+/// The items of a query, grouped by the node that serves them.
 template <class Item>
 struct shares {
   std::vector<node_id> nodes;
   std::vector<std::vector<Item>> parts; // each node's items, in order
   std::vector<std::size_t> part_of;     // each item's index in `parts`
-  /// An item has no known node, so the question cannot be answered now.
+  /// True if an item's shard has no known leader, so the query cannot run now.
   bool lacks_node = false;
 };
 
-/// `where(item)` gives the item's node, or nothing.
+/// Groups `items` by node. `where(item)` returns the item's node, if known.
 template <class Item, class Where>
 shares<Item> share_out(const std::vector<Item>& items, Where where) {
   shares<Item> out;
@@ -39,24 +39,25 @@ shares<Item> share_out(const std::vector<Item>& items, Where where) {
   return out;
 }
 
-/// The users that no node knows, in the order of `asked`.
+/// Returns the users in `asked` that no node found, in their original order.
 [[nodiscard]] std::vector<user_id>
 missing_users(std::vector<user_id> asked,
               const std::vector<std::vector<user_row>>& parts);
 
-/// All members, sorted, each once; at most `limit`.
+/// Returns the sorted, deduplicated union of `parts`, truncated to `limit`.
 [[nodiscard]] std::vector<user_id>
 merge_members(std::vector<std::vector<user_id>> parts, std::size_t limit);
 
-/// The rows of all parts, in the order of `memberships`, up to
-/// limits::page_bytes_max. A node that stops early has sent a row beyond that
-/// limit, so no row in between is missing.
+/// Merges the nodes' rows in the order of `memberships`, up to
+/// limits::page_bytes_max. A node truncates its part only after exceeding that
+/// same limit, so the merged page has no gaps.
 [[nodiscard]] std::vector<frame::conv_summary>
 merge_summaries(const shares<membership_row>& asked,
                 const std::vector<membership_row>& memberships,
                 std::vector<std::vector<frame::conv_summary>> parts);
 
-/// The same for `sync`. Ends, with `more`, where a node had no room for a row.
+/// Like `merge_summaries`, for `sync`. Stops and sets `more` at the first point
+/// where a node truncated its part.
 [[nodiscard]] sync_rows
 merge_sync(const shares<membership_row>& asked,
            const std::vector<membership_row>& memberships,

@@ -1,5 +1,4 @@
-// Counts the groups that a user is being added to, but that are not yet in the
-// user's list.
+// Counts group additions that have not yet reached a user's conversation list.
 #pragma once
 
 #include "model/ids.hpp"
@@ -11,14 +10,15 @@
 
 namespace caucus {
 
-/// A user's list follows through the outbox. Without this count, thousands of
-/// commands at once would all see the same empty list, and pass its limit.
-/// Commands that fail never arrive, so everything is forgotten after
-/// limits::pending_adds_time. Plain class.
+/// The outbox updates conversation lists asynchronously. Without this counter,
+/// thousands of concurrent additions would see the same list and all pass its
+/// size limit. Failed additions never reach the list, so all counters are reset
+/// every limits::pending_adds_time.
 class pending_adds {
 public:
-  /// Asks `allows(pending)` whether `adder` may add `user` to one more group,
-  /// and counts it if so. `stored`: the groups of this adder in the list.
+  /// Calls `allows(pending)` to decide whether `adder` may add `user` to
+  /// another group, and counts the addition if so. `stored` is the number of
+  /// groups from this adder that are already in the user's list.
   template <class Allows>
   bool admit(const user_id& user, const user_id& adder, std::size_t stored,
              mono_ms now, Allows allows) {

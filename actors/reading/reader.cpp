@@ -1,4 +1,4 @@
-// Answers reads that may wait for the disk.
+// The reader actor, which performs blocking disk reads.
 #include "actors/reading/reader.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -32,7 +32,7 @@ caf::expected<frame::reply> answer_history(storage::state_store& store,
   const auto row = query.privileged
                      ? store.conversation(conv_of(query))
                      : store.conversation_for(conv_of(query), query.user);
-  // Others must not learn that the conversation exists.
+  // Non-members must not learn that the conversation exists.
   if (!row)
     return caf::make_error(errc::conv_not_found);
   if (std::visit([](const auto& x) { return x.seen; }, query.request)
@@ -77,7 +77,8 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
     if (query.with_second_factor)
       if (const auto credentials = store.credentials(user))
         row->has_second_factor = credentials->second_factor.has_value();
-    // Each person can start only one direct conversation with a user.
+    // The peer of a direct conversation is exempt from the limit, because each
+    // pair of users can have only one.
     const bool is_limited
       = !query.adder.value().empty()
         && (query.kind == conv_kind::group || user == query.adder);
@@ -128,8 +129,9 @@ std::vector<membership_row> load_memberships(storage::state_store& store,
   return out;
 }
 
-/// Tells a person who has been logged out by a reset who did it. If the admin
-/// has used the link, the person cannot log in to learn that.
+/// Builds the error for a revoked token. After a password reset, it names the
+/// link's creator: if an admin used the link, the user cannot log in to find
+/// out.
 caf::error refuse_ended_token(const user_row& user, const token_facts& token) {
   const auto& reset = user.last_reset;
   if (!reset || token.epoch > reset->ended_epoch)
@@ -140,7 +142,8 @@ caf::error refuse_ended_token(const user_row& user, const token_facts& token) {
       + (reset->by.value().empty() ? "an operator" : reset->by.value()) + '.');
 }
 
-/// A removed person has no other way to learn how far the removal is.
+/// Reports account deletion progress in the authentication error, because the
+/// deleted user has no other way to query it.
 caf::error refuse_removed_user(const user_removal& removal) {
   const auto percent = 100 * removal.shards_done() / limits::shard_count;
   if (percent < 100)
@@ -187,7 +190,7 @@ caf::result<frame::reply> validate_token(storage::state_store& store,
       && storage::needs_second_factor(request.second_factor, user, *row))
     return caf::make_error(errc::bad_token,
                            std::string{storage::token_lacks_second_factor});
-  user.data.clear(); // not for the user
+  user.data.clear(); // custom data is not shown to the user
   return make_token_reply(store, request, std::move(user));
 }
 
@@ -277,11 +280,11 @@ public:
   }
 
 private:
-  /// A page that a client waits for.
+  /// A queued page read for a client.
   struct page {
-    std::function<void(errc)> finish; // errc::none: reads and answers
+    std::function<void(errc)> finish; // runs the read if passed errc::none
     cancel_token by;
-    mono_ms until = 0; // after this nobody waits for it
+    mono_ms until = 0; // the read is dropped after this deadline
   };
 
   template <class Query>
@@ -305,7 +308,8 @@ private:
       return floor_->lacks(shard_of(query.user));
   }
 
-  /// Checks afterwards, because a replica that has ended lacks rows.
+  /// Checks for staleness after reading, because the replica and its rows may
+  /// be removed during the read.
   caf::result<conv_snapshot> read_snapshot(const read_conversation& query) {
     auto found = load_conversation(*state_, query);
     if (floor_->lacks(shard_of(query.conv)))
@@ -313,13 +317,13 @@ private:
     return found;
   }
 
-  // -- clients' pages ---------------------------------------------------------
+  // -- client page reads ------------------------------------------------------
 
-  /// Answers with the result of `read`, when it is the user's turn.
+  /// Adds `read` to the per-user fair queue, and responds with its result.
   template <class R, class Query, class Read>
   caf::result<R> in_turn(const Query& query, Read read) {
     auto to = self_->make_response_promise<R>();
-    const auto asked = current_message(self_); // shared
+    const auto asked = current_message(self_); // avoids copying the query
     page job{[this, to, asked, read](errc why) mutable {
                const auto& query = asked.template get_as<Query>(0);
                if (why == errc::none && is_outdated(query))
@@ -327,9 +331,8 @@ private:
                if (why != errc::none)
                  return to.deliver(caf::make_error(why));
                auto found = read(*state_, query);
-               // If the replica has ended in the meantime, rows were missing.
-               // The router checks this for histories, which followers answer
-               // too.
+               // Check again: the replica may have been removed mid-read. For
+               // history, which followers also serve, the router checks this.
                if (!std::is_same_v<Query, read_history> && is_outdated(query))
                  return to.deliver(caf::make_error(errc::unavailable));
                to.deliver(std::move(found));
@@ -349,7 +352,7 @@ private:
       });
   }
 
-  /// Reads one page. Then messages that have arrived meanwhile have their turn.
+  /// Serves one queued page read, then yields to other messages in the mailbox.
   void next_turn() {
     while (const auto job = pages_.pop()) {
       const bool waits = !job->by.has_left() && mono_now(self_) < job->until;
@@ -379,8 +382,8 @@ private:
   storage::log_store* log_;
   fatal_handler fatal_;
   const read_floor* floor_;
-  pending_adds adds_;         // one reader gets all adds: see `reader_for`
-  search::node_index* index_; // null unless this reader is for searches
+  pending_adds adds_;         // `reader_for` sends all additions to one reader
+  search::node_index* index_; // null except in the search reader
 };
 
 } // namespace

@@ -1,4 +1,4 @@
-// Answers reads that may wait for the disk.
+// The reader actor, which performs blocking disk reads.
 #pragma once
 
 #include "actors/messages/interfaces/reader.hpp"
@@ -13,13 +13,13 @@ class node_index;
 
 namespace caucus {
 
-/// The node's own reads are small and done at once. Clients' pages wait for
-/// their turn, and users take turns. Reads block, so each reader has a thread
-/// of its own. If the log cannot be read, the process ends.
+/// Internal reads are small and run immediately. Client page reads are queued
+/// and served round-robin by user. Each reader has a dedicated thread. A failed
+/// Raft log read terminates the process.
 ///
-/// The sender believes that this node leads the shard. If others know of newer
-/// entries, another node leads by now, and a client would miss what happened
-/// since. Then the answer is errc::unavailable, and the sender tries again.
+/// If this node's replica is known to lack committed entries, for example after
+/// losing leadership, a read fails with errc::unavailable instead of returning
+/// stale data. The caller then retries.
 reader_actor spawn_reader(caf::actor_system& system,
                           storage::state_store* state, storage::log_store* log,
                           fatal_handler fatal, const read_floor* floor,

@@ -1,4 +1,4 @@
-// Answers clients' queries from the tables.
+// Executes client queries against the local tables.
 #include "actors/reading/reader_queries.hpp"
 
 #include "actors/reading/history.hpp"
@@ -63,7 +63,7 @@ std::uint64_t passed_ordinal(storage::state_store& store,
   return first ? first->ordinal - (first->is_counted() ? 1 : 0) : conv.ordinal;
 }
 
-/// A row of `conv.list`, without the last message.
+/// Builds a `conv.list` row, without the last message.
 frame::conv_summary summarize(storage::state_store& store,
                               conversation_row conv, const member_row& self,
                               const membership_row& membership) {
@@ -72,7 +72,7 @@ frame::conv_summary summarize(storage::state_store& store,
   out.peer = peer_in(membership.conv, self.user); // empty for a group
   if (out.conv.unannounced) // the other user may have created it earlier
     out.conv.created_ms = membership.since_ms;
-  // The row was read first: the marks may be newer than the head.
+  // The member row was read later, so its read position may exceed `head`.
   out.conv.head = std::max({out.conv.head, self.read, self.delivered});
   out.delivered = self.delivered;
   out.read = self.read;
@@ -99,9 +99,9 @@ frame::conv_summary summarize(storage::state_store& store,
   return out;
 }
 
-/// Reads the rows for `summarize`. Empty if the conversation
-/// does not exist here or the user is not in it. A service or an admin who is
-/// not in it gets the row of a new member, who has nothing unread.
+/// Loads a `conv.list` row. Returns nothing if the conversation does not exist
+/// on this node or the user is not a member. A privileged non-member (a service
+/// or an admin) is treated as a new member with nothing unread.
 std::optional<frame::conv_summary>
 load_summary(storage::state_store& store, const user_id& user,
              const membership_row& membership, bool privileged) {
@@ -197,12 +197,13 @@ std::vector<user_id> load_members(storage::state_store& store,
   return {found.begin(), found.end()};
 }
 
-// -- everything that changed since a client's last visit ----------------------
+// -- sync ---------------------------------------------------------------------
 
 namespace {
 
-/// Appends move no head, so the client may lack text of any open message that
-/// it knows. Those after the row's range come with the next page.
+/// Adds the messages that are still streaming. Appends get no seq, so the
+/// client may have missed text in any of them. Streams after the row's range
+/// are left for the next page.
 void add_unfinished(history_reader& reader, frame::sync_row& row) {
   frame::msg_get wanted{row.summary.conv.conv, row.summary.conv.streams};
   std::erase_if(wanted.seqs, [&row](message_seq seq) {
@@ -216,7 +217,7 @@ void add_unfinished(history_reader& reader, frame::sync_row& row) {
   row.more_unfinished = page.more;
 }
 
-/// Reads one node's rows for a page of `sync`.
+/// Reads this node's rows for a `sync` page.
 class sync_reader {
 public:
   sync_reader(storage::state_store& store, const read_sync& query,
@@ -224,7 +225,7 @@ public:
     : store_(store), query_(query), out_(out),
       since_(query.since.begin(), query.since.end()) {}
 
-  /// Adds the membership's row, if it has changes. Answers whether the page is
+  /// Adds a row if the conversation has changed. Returns true if the page is
   /// full.
   bool add(const membership_row& membership) {
     const auto known = find_known(membership);
@@ -243,10 +244,10 @@ public:
   }
 
 private:
-  /// What the client has of a conversation.
+  /// How far the client has already synced a conversation.
   struct known_state {
     std::optional<message_seq> seq;    // from `since`
-    std::optional<log_index> position; // empty: the cursor does not cover it
+    std::optional<log_index> position; // from the cursor, if covered
   };
 
   [[nodiscard]] bool has_cursor() const {
@@ -266,8 +267,9 @@ private:
     return known;
   }
 
-  /// As with the event `mark`, only authors are told. Others ask when they
-  /// look.
+  /// Whether receipts have changed. As with the `mark` event, only group
+  /// members who have sent a message are notified; other clients fetch receipts
+  /// on demand.
   [[nodiscard]] bool has_new_marks(const conversation_row& conv,
                                    const member_row& self,
                                    const known_state& known) const {
@@ -290,8 +292,9 @@ private:
            || has_new_marks(conv, self, known);
   }
 
-  /// The conversation's head when the log ended at `position`. Stamps rise with
-  /// the seq. The steps back double, because few entries are new as a rule.
+  /// Returns the conversation's latest seq as of Raft log index `position`.
+  /// `added_at` increases with seq, and usually few entries are new, so this
+  /// uses an exponential search backwards from the end.
   message_seq find_head_at(const conversation_row& conv, log_index position) {
     auto low = previous_seq(conv.first_seq).value();
     auto high = conv.head.value();
@@ -309,20 +312,21 @@ private:
 
   bool add_row(frame::conv_summary summary, const member_row& self,
                const known_state& known) {
-    // Without its messages, but with room for all other fields.
+    // Build the row without messages first, to charge its base size to the
+    // budget.
     frame::sync_row row{.summary = std::move(summary),
                         .messages = {},
                         .changed = std::vector<conv_entry>{}};
     const auto& conv = row.summary.conv;
     row.range = {next_seq(conv.head), conv.head};
     row.marks_changed = has_new_marks(conv, self, known);
-    // If the client knows more than the head, an older backup was restored.
+    // A client seq above `head` means that an older backup was restored.
     const bool is_named
       = known.seq && *known.seq <= conv.head && !is_former(conv, *known.seq);
     auto after = is_named ? known.seq : std::nullopt;
     if (!known.seq && known.position) {
       after = find_head_at(conv, *known.position);
-      // The client may not have listed the conversation yet.
+      // The client may not have loaded this conversation yet.
       row.summary.last = load_last(store_, conv, query_.user);
     }
     if (!budget_.take(net::encoded_size(row)))
@@ -331,17 +335,17 @@ private:
          is_named ? limits::sync_messages_max
                   : limits::sync_unknown_messages_max);
     if (row.range.size() == 0 && !row.complete && !out_.rows.empty())
-      return true; // no room for even one
+      return true; // not even one message fits
     if (row.more_unfinished && !out_.rows.empty())
-      return true; // the next page has more room
-    // A named row is cut only where the page is full.
+      return true; // defer the row to the next page
+    // A conversation listed in `since` is incomplete only if the page is full.
     const bool is_cut = is_named && !row.complete;
     out_.rows.push_back(std::move(row));
     return is_cut;
   }
 
-  /// Catches up from `after`, as far as it fits. Without `after` the client
-  /// does not know the conversation: adds the newest messages.
+  /// Adds as many messages after `after` as fit. Without `after`, the
+  /// conversation is new to the client, which gets the newest messages instead.
   void fill(frame::sync_row& row, std::optional<message_seq> after,
             std::size_t messages_max) {
     const auto& conv = row.summary.conv;
@@ -369,7 +373,7 @@ private:
 };
 
 bool is_important(const frame::conv_summary& row) {
-  // A level with an end may be over by now.
+  // A temporary notification level may have expired, so check both cases.
   return row.folder == conv_folder::favourites || !row.draft.empty()
          || row.unread_from != message_seq{} || has_attention(row, 0)
          || has_attention(row, std::numeric_limits<unix_ms>::max());
@@ -402,7 +406,8 @@ void add_conv_time(storage::state_store& store, const read_sync& query,
 sync_rows load_sync(storage::state_store& store, const read_sync& query) {
   sync_rows out;
   std::set<shard_id> shards;
-  // Before the rows. So a change may come twice, but is never skipped.
+  // Record the applied indexes before reading rows. A concurrent change may
+  // then be synced twice, but is never skipped.
   for (const auto& membership : query.memberships)
     if (const auto shard = shard_of(membership.conv);
         shards.insert(shard).second)

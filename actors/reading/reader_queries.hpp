@@ -1,5 +1,5 @@
-// Answers clients' queries from the tables. These functions block, so only
-// readers call them.
+// Executes client queries against the local tables. These functions block, so
+// only reader actors call them.
 #pragma once
 
 #include "actors/messages/disk_messages.hpp"
@@ -8,19 +8,20 @@
 
 namespace caucus {
 
-/// The conversation and its members.
+/// Reads the conversation row and the requested member rows.
 [[nodiscard]] conv_snapshot load_conversation(storage::state_store& store,
                                               const read_conversation& query);
 
-/// Rows that are read for one conversation of `conv.list` or `sync`.
+/// The number of rows read per conversation in `conv.list` or `sync`.
 inline constexpr std::size_t summary_rows = 3;
 
-/// The event for new members, and for back ends. `conv.row` must not be empty.
+/// Builds the `conv.added` event for new members and the event feed. `conv.row`
+/// must be set.
 [[nodiscard]] frame::conv_added_event added_event(const conv_snapshot& conv);
 
-/// A row of `conv.list` for each membership whose conversation exists here and
-/// has the user as a member. Ends with the first row that exceeds
-/// limits::page_bytes_max, so whoever merges the rows ends there too.
+/// Returns a `conv.list` row for each conversation that exists on this node and
+/// has the user as a member. Stops after the first row that exceeds
+/// limits::page_bytes_max, so that `merge_summaries` cannot run past it.
 [[nodiscard]] std::vector<frame::conv_summary>
 load_summaries(storage::state_store& store, const read_summaries& query);
 
@@ -28,18 +29,18 @@ load_summaries(storage::state_store& store, const read_summaries& query);
 [[nodiscard]] std::vector<user_id> load_members(storage::state_store& store,
                                                 const read_members& query);
 
-/// Whether a client that has entries up to `seen` has them from a deleted
+/// Whether the client's last seen seq belongs to an earlier, deleted
 /// conversation with the same id.
 [[nodiscard]] inline bool is_former(const conversation_row& conv,
                                     message_seq seen) noexcept {
   return seen != message_seq{} && seen < conv.start;
 }
 
-/// The rows of a `sync` page; see `read_sync`. A conversation in `since`
-/// catches up from its seq there. Any other gets at most
-/// limits::sync_unknown_messages_max: those after the cursor, or else the
-/// newest. `more`: the `page_budget` is used up, and memberships after the last
-/// row were not read.
+/// Reads the rows of a `sync` page; see `read_sync`. A conversation listed in
+/// `since` catches up from the given seq. Other conversations get at most
+/// limits::sync_unknown_messages_max messages: those after the cursor, or else
+/// the newest. Sets `more` if the page filled up before all memberships were
+/// read.
 [[nodiscard]] sync_rows load_sync(storage::state_store& store,
                                   const read_sync& query);
 

@@ -1,4 +1,4 @@
-// Reads a user's list of conversations, and what is new in them, from disk.
+// Implements `conv.list` and `sync` over a user's conversation list.
 #include "actors/reading/user_lists.hpp"
 
 #include "actors/services/cursor_stamp.hpp"
@@ -28,7 +28,7 @@ caf::error expired_cursor() {
                     "cached state, and sync again without a cursor.");
 }
 
-/// 0: the node has just started.
+/// Returns 0 during startup, before the cluster map is loaded.
 cluster_id cluster_of(const list_owner& owner) {
   const auto map = owner.services->settings.map.get();
   return map ? map->cluster : cluster_id{};
@@ -36,7 +36,7 @@ cluster_id cluster_of(const list_owner& owner) {
 
 auth::cursor_codec cursor_codec_of(const list_owner& owner) {
   const auto& services = *owner.services;
-  // The version comes first, so that the map is at least as new.
+  // Read the cluster version first, so that the map is at least as recent.
   const auto version = services.settings.cluster_version();
   const auto map = services.settings.map.get();
   return {*services.token_keys,
@@ -48,8 +48,9 @@ auth::cursor_codec cursor_codec_of(const list_owner& owner) {
           cursor_stamp(services)};
 }
 
-/// Call it before the list is read. While apply writes no stamps, there is no
-/// round, and so no cursor.
+/// Starts a sync round; call this before reading the conversation list. Below
+/// `version_1_0`, rows do not record their Raft log index, so no cursor is
+/// issued.
 void begin_round(const list_owner& owner, sync_cursor& cursor) {
   if (owner.services->settings.cluster_version() < version_1_0
       || cluster_of(owner) == cluster_id{})
@@ -59,7 +60,8 @@ void begin_round(const list_owner& owner, sync_cursor& cursor) {
                    owner.services->status.reads.readable(shard_of(owner.user)));
 }
 
-/// Tells the cursor how far `rows` cover `asked`. False: a shard is missing.
+/// Advances the cursor for the shards that responded, and holds it back for the
+/// others. Returns false if any shard is missing from `rows`.
 bool note_answer(sync_cursor& cursor, const memberships& asked,
                  const sync_rows& rows) {
   const std::map<shard_id, log_index> applied{rows.applied.begin(),
@@ -74,8 +76,9 @@ bool note_answer(sync_cursor& cursor, const memberships& asked,
     }
     is_whole = false;
     cursor.hold(shard.value());
-    // The list follows through the outbox, so the shard's position may be past
-    // the joining already. Then only the list says that this one is new.
+    // The conversation list is updated asynchronously, so the shard's cursor
+    // position may already be past the join. Hold the list position too, so
+    // that the next sync still treats this conversation as new.
     if (positions[shard.value()] != log_index{}
         && membership.changed_at > positions[sync_cursor::list_slot])
       cursor.hold(sync_cursor::list_slot);
@@ -83,9 +86,10 @@ bool note_answer(sync_cursor& cursor, const memberships& asked,
   return is_whole;
 }
 
-/// A position beyond what this node has heard of is forged, or the log has lost
-/// entries (errc::cursor_expired), or this node is behind. Only a commit can
-/// tell. False: that has failed.
+/// Validates cursor positions beyond the highest Raft log index known here.
+/// Either this node is lagging, which a read barrier resolves, or the cursor is
+/// forged or the log has lost entries (errc::cursor_expired). Returns false if
+/// the barrier fails.
 task<bool> confirm_positions(list_owner owner, sync_cursor cursor) {
   for (std::uint16_t slot = 0; slot < sync_cursor::slot_count; ++slot) {
     const auto shard
@@ -110,12 +114,11 @@ task<memberships> read_own_list(const list_owner& owner,
 }
 
 // -- conv.list ----------------------------------------------------------------
-// Chooses the page's memberships, then reads the summary of each conversation.
 
-/// What a page of `conv.list` will show.
+/// The memberships selected for a `conv.list` page, before summaries are read.
 struct list_choice {
   memberships chosen{};
-  std::map<conv_id, std::string> next{}; // for a page that ends there
+  std::map<conv_id, std::string> next{}; // the cursor after each conversation
   bool has_more = false;
   frame::conv_page page{}; // without rows and `next`
   reading work{};
@@ -132,12 +135,13 @@ task<list_choice> choose_by_id(list_owner owner, frame::conv_list request) {
   co_return choice;
 }
 
-/// Keeps the newest conversations after those of the page before.
+/// Selects the `limit` most recently active conversations after the page
+/// cursor.
 class newest_conversations {
 public:
   explicit newest_conversations(std::size_t limit) : limit_(limit) {}
 
-  /// False: `after` is not the `next` of such a page.
+  /// Returns false if `after` is not a valid page cursor.
   bool begin_after(const std::string& after) {
     const auto colon = after.find(':');
     const auto time = parse_number<unix_ms>(after.substr(0, colon));
@@ -173,8 +177,9 @@ private:
   bool has_more_ = false;
 };
 
-/// No table has this order, because a message writes nothing for each member.
-/// So each page reads the times of all the user's conversations.
+/// There is no index by recent activity, because maintaining it would take one
+/// write per member per message. Each page therefore reads the last message
+/// time of all the user's conversations.
 task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
   newest_conversations newest{page_rows(request.limit)};
   if (!newest.begin_after(request.after))
@@ -222,7 +227,7 @@ task<frame::reply> list_conversations(list_owner owner,
     co_return frame::with_units(std::move(choice.page), choice.work.units());
   const read_summaries query{owner.user, choice.chosen, owner.by};
   auto rows = AWAIT(ask(owner.self, owner.services->actors.router, query));
-  // Some rows did not fit or do not exist: go on after the last one.
+  // If trailing rows did not fit or no longer exist, resume after the last row.
   if (!rows.empty() && rows.back().conv.conv != choice.chosen.back().conv)
     choice.page.next = choice.next[rows.back().conv.conv];
   else if (choice.has_more)
@@ -233,11 +238,11 @@ task<frame::reply> list_conversations(list_owner owner,
 }
 
 // -- sync ---------------------------------------------------------------------
-// Reads page after page of the user's memberships, until the answer is full.
 
 namespace {
 
-/// Decides what one `sync` reads, and makes its answer.
+/// The state of one `sync` request. Scans the user's memberships in batches
+/// until the page is full, then builds the response.
 class sync_progress {
 public:
   sync_progress(const user_id& user, frame::sync request, sync_cursor cursor)
@@ -252,12 +257,12 @@ public:
 
   [[nodiscard]] const read_memberships& next_step() const { return step_; }
 
-  /// Takes a page of memberships. Returns the query for what is new in them.
+  /// Accepts a batch of memberships, and returns the query for their changes.
   read_sync add(memberships found, const cancel_token& by) {
     at_end_ = found.size() < step_.limit;
     if (!found.empty())
       step_.after = found.back().conv.value();
-    work_.messages += found.size(); // they lie side by side, as messages do
+    work_.messages += found.size(); // charged as a sequential scan
     looked_at_ += found.size();
     read_sync query{step_.user, {}, {}, by};
     if (cursor_.has_positions())
@@ -272,13 +277,13 @@ public:
         query.since.emplace_back(membership.conv, *seq);
         listed_.push_back(membership.conv);
       }
-      membership.peer = membership.adder = {}; // they need not cross a link
+      membership.peer = membership.adder = {}; // shrinks the request
       query.memberships.push_back(std::move(membership));
     }
     return query;
   }
 
-  /// Takes the answer to that query. Returns whether to read on.
+  /// Accepts the response to `query`. Returns whether to read another batch.
   bool add(const read_sync& query, sync_rows rows) {
     is_partial_ |= !note_answer(cursor_, query.memberships, rows);
     work_ += rows.work;
@@ -291,7 +296,8 @@ public:
 
   void set_partial() { is_partial_ = true; }
 
-  /// The conversations that the client knows, but the user's list lacks.
+  /// Returns the conversations in the client's `since` that are missing from
+  /// the user's conversation list.
   [[nodiscard]] std::vector<conv_id> find_unlisted() const {
     std::vector<conv_id> unlisted;
     for (const auto& [conv, seq] : since_)
@@ -301,14 +307,15 @@ public:
     return unlisted;
   }
 
-  /// `left`: those of the unlisted conversations that the user has left.
+  /// Records the results of `find_unlisted` that the user has actually left.
   void add_left(const memberships& left) {
     for (const auto& membership : left)
       gone_.insert(membership.conv);
   }
 
-  /// The list follows through the outbox, so the user may be back in these. A
-  /// client with a cursor syncs at any moment, and would drop unsent messages.
+  /// Returns the `gone` conversations to double-check. The conversation list
+  /// lags, so the user may have rejoined. Cursor-based clients sync at any
+  /// time, and a false `gone` would make them discard unsent messages.
   [[nodiscard]] memberships find_doubtful() const {
     memberships doubtful;
     if (cursor_.has_positions())
@@ -317,8 +324,8 @@ public:
     return doubtful;
   }
 
-  /// `current`: those of them that the user is in. Their rows come when the
-  /// list has them again.
+  /// Removes the rejoined conversations, `current`, from `gone`. A later sync
+  /// returns their rows once the conversation list has caught up.
   void keep(const std::vector<frame::conv_summary>& current) {
     work_.rows += gone_.size() * summary_rows;
     for (const auto& row : current)
@@ -344,7 +351,7 @@ public:
   }
 
 private:
-  /// What the client has of a conversation, if it has named it.
+  /// Returns the client's seq for `conv`, if `since` lists it.
   [[nodiscard]] std::optional<message_seq> known(const conv_id& conv) const {
     const auto i = std::lower_bound(
       since_.begin(), since_.end(), conv,
@@ -359,15 +366,15 @@ private:
   read_memberships step_;
   std::set<conv_id> gone_;
   sync_budget budget_;
-  std::vector<conv_id> listed_; // those of `since_` that the user is in; sorted
+  std::vector<conv_id> listed_; // sorted `since_` ids that the user is in
   std::size_t looked_at_ = 0;
-  bool at_end_ = false;      // of the memberships
-  bool stops_early_ = false; // although the page has room for rows
+  bool at_end_ = false;      // all memberships have been read
+  bool stops_early_ = false; // a scan limit ended the page before it was full
   bool is_partial_ = false;
   reading work_;
 };
 
-/// Finds the rest of `gone`, and makes the answer.
+/// Completes the `gone` list and builds the response.
 task<frame::reply> finish_sync(list_owner owner, sync_progress progress) {
   const read_memberships unlisted{owner.user, {}, 0, progress.find_unlisted()};
   if (!unlisted.left_among.empty()) {
@@ -378,7 +385,7 @@ task<frame::reply> finish_sync(list_owner owner, sync_progress progress) {
   if (!doubtful.memberships.empty()) {
     const auto current
       = AWAIT_RESULT(ask(owner.self, owner.services->actors.router, doubtful));
-    if (current) // otherwise the list counts
+    if (current) // on failure, trust the conversation list
       progress.keep(*current);
   }
   co_return progress.finish(cursor_codec_of(owner));
@@ -402,8 +409,9 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
       co_return expired_cursor();
   }
   const bool is_confirmed = AWAIT(confirm_positions(owner, cursor));
-  // A plain cursor may be forged. Encrypting its unverified positions would let
-  // the client probe the log's length even after plain cursors have expired.
+  // An unencrypted cursor may be forged. Encrypting its unverified positions
+  // would let the client probe the Raft log's length even after unencrypted
+  // cursors have expired.
   if (!is_confirmed && !auth::cursor_codec::is_encrypted(request.cursor)
       && owner.services->settings.cluster_version() >= version_1_1)
     co_return error_with(errc::unavailable);

@@ -1,4 +1,4 @@
-// Reads a user's list of conversations, and what is new in them, from disk.
+// Implements `conv.list` and `sync` over a user's conversation list.
 #pragma once
 
 #include "actors/reading/page_budget.hpp"
@@ -12,14 +12,14 @@
 
 namespace caucus {
 
-/// How many rows a page may have if the client wants `limit`. 0: the default.
+/// Returns the page size for a requested `limit`, where 0 selects the default.
 [[nodiscard]] constexpr std::size_t page_rows(std::size_t limit) noexcept {
   return limit == 0 ? limits::list_page_max
                     : std::min(limit, limits::list_page_max);
 }
 
-/// Whose list is read. `self`, the actor of the user's shard, waits for the
-/// readers.
+/// The context of a request: the user whose conversation list is read, and the
+/// shard actor `self` on which the coroutine runs.
 struct list_owner {
   caf::scheduled_actor* self;
   services_ptr services;
@@ -27,19 +27,19 @@ struct list_owner {
   cancel_token by;
 };
 
-/// Answers `conv.list`: a page of the user's conversations.
+/// Handles `conv.list`: returns a page of the user's conversations.
 task<frame::reply> list_conversations(list_owner owner,
                                       frame::conv_list request);
 
-/// Answers `sync`: everything that is new for this client, until the page is
-/// full. Fails as `cursor_codec::parse` does, and with errc::cursor_expired if
-/// the cursor is ahead of a log.
+/// Handles `sync`: returns one page of the changes that the client has missed.
+/// Fails with the errors of `cursor_codec::parse`, or with errc::cursor_expired
+/// if the cursor is ahead of a Raft log.
 task<frame::reply> sync_conversations(list_owner owner, frame::sync request);
 
-/// Collects rows for an answer to `sync` until it is full.
+/// Collects rows for a `sync` response until the page is full.
 class sync_budget {
 public:
-  /// Takes what fits, in order. Answers whether there is room for more.
+  /// Adds as many rows as fit, in order. Returns false if the page is full.
   bool add(sync_rows&& part) {
     for (auto& row : part.rows) {
       const auto messages = row.messages.size() + row.unfinished.size()
@@ -54,9 +54,9 @@ public:
     return !page_.more;
   }
 
-  /// The answer. Call it once, at the end. `next` names the last row of the
-  /// page. Pages follow the order of conversation ids, so a client gets to the
-  /// end even if its `since` names few conversations.
+  /// Returns the finished page; call it once. `next` is the id of its last
+  /// conversation. Pages are ordered by conversation id, so pagination
+  /// terminates even if the client's `since` lists few conversations.
   frame::sync_page take() {
     if (page_.more && !page_.conversations.empty())
       page_.next = page_.conversations.back().summary.conv.conv.value();

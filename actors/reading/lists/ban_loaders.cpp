@@ -1,4 +1,4 @@
-// Reads who is kept out of a group.
+// Reads the list of users who are banned from a group.
 #include "actors/reading/lists/loaders.hpp"
 
 namespace caucus {
@@ -7,7 +7,7 @@ list_ranges ranges_of(const bans_query& query) {
   return {{storage::data_table::mute, query.conv.value() + '\0'}};
 }
 
-/// Everybody who has left has a row, but most of them may come back.
+/// Every former member has a row, so skip those who are free to rejoin.
 std::optional<frame::ban_info> load_row(list_source source,
                                         const bans_query& query,
                                         const std::string& position) {

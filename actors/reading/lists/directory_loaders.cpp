@@ -28,7 +28,9 @@ list_ranges matching_user_terms(std::string_view text) {
     {directory_section::people, directory_section::other_users}, text);
 }
 
-/// False if an earlier term matches too, or if the row was renamed just now.
+/// Whether to list the row at this index position, so that it appears only
+/// once. False if an earlier search term also matches, or after a concurrent
+/// rename.
 bool is_shown_at(const std::string& position,
                  const storage::listing_row& listing, std::string_view text) {
   return position
@@ -36,7 +38,7 @@ bool is_shown_at(const std::string& position,
                                  storage::directory_prefixes(text));
 }
 
-/// Keeps the order of `users`.
+/// Returns the ids of the `users` that belong to `shard`, in the same order.
 std::vector<std::string> ids_in_shard(const std::vector<user_id>& users,
                                       shard_id shard) {
   std::vector<std::string> ids;
@@ -46,7 +48,8 @@ std::vector<std::string> ids_in_shard(const std::vector<user_id>& users,
   return ids;
 }
 
-/// Empty if so many other users match that `match_by_rows` is cheaper.
+/// Finds matches among `ids` through the directory index. Returns nothing if so
+/// many other users match that `match_by_rows` is cheaper.
 std::optional<std::vector<std::string>>
 match_by_index(list_source source, const std::vector<std::string>& ids,
                std::string_view text) {
@@ -126,14 +129,14 @@ list_ranges ranges_of(const people_query& query) {
   return matching_terms({directory_section::people}, query.text);
 }
 
-/// The work depends on the size of `among`, and not on the number of all users.
+/// The cost depends on the size of `among`, not on the total number of users.
 std::vector<std::string> find_positions(list_source source,
                                         const people_query& query) {
   if (!query.among)
     return {};
   const auto ids = ids_in_shard(*query.among, source.shard);
   if (query.text.empty())
-    return ids; // sorting by name would read all of them
+    return ids; // in id order: sorting by name would read every row
   if (ids.size() > keys_per_row)
     if (auto matches = match_by_index(source, ids, query.text))
       return std::move(*matches);

@@ -1,4 +1,4 @@
-// Reads the rows of files, and decides who may download them.
+// Reads file metadata, and determines who may download each file.
 #include "actors/reading/lists/loaders.hpp"
 
 namespace caucus {
@@ -12,7 +12,7 @@ std::optional<user_role> find_role_to_download(list_source source,
     return std::nullopt;
   if (file.state == file_state::stored)
     return file.owner == viewer ? user_role::member : user_role::service;
-  if (file.conv.value().empty()) // everybody may read a profile
+  if (file.conv.value().empty()) // profile images are visible to all users
     return user_role::member;
   source.work.rows += 4;
   // A job may still be releasing the files of a deleted conversation.
@@ -22,7 +22,8 @@ std::optional<user_role> find_role_to_download(list_source source,
   const auto reports = ranges_of(reports_query{file.conv, file.seq}).front();
   const bool is_reported
     = !source.store.positions(source.shard, reports, {}, 1).empty();
-  // A report holds the files of a deleted message, but not for the members.
+  // Files of a deleted message that are kept for an abuse report are
+  // admin-only.
   if (is_reported)
     if (const auto entry = source.store.message(*conv, file.seq);
         !entry || entry->as<message_entry>() == nullptr)

@@ -1,4 +1,4 @@
-// Reads incoming hooks: those of a group, or the one that has a token.
+// Lists a group's incoming webhooks, or looks one up by its token.
 #include "actors/reading/lists/loaders.hpp"
 #include "auth/stored_secrets.hpp"
 
@@ -23,7 +23,8 @@ std::optional<frame::hook_info> load_row(list_source source,
   const bool is_active
     = hook->is_backed_by(creator ? &*creator : nullptr)
       && !source.store.is_fenced(source.shard, hook->provenance);
-  // Another admin who has seen the token could use it after losing all rights.
+  // Only the creator sees the token. Another admin could otherwise keep using
+  // it after losing their permissions.
   if (hook->creator != query.viewer) {
     hook->token = hook->id();
     hook->secret.reset();

@@ -1,4 +1,4 @@
-// Reads invite links for the list across shards.
+// Reads the cross-shard list of invite links.
 #include "actors/reading/lists/loaders.hpp"
 #include "auth/stored_secrets.hpp"
 
@@ -42,11 +42,12 @@ std::optional<frame::invite_info> load_row(list_source source,
     info.title = group->title;
     info.members = group->member_count;
   }
-  // The other reservations would only make the page large.
+  // Omit other users' reservations, to keep the page small.
   std::erase_if(invite->reservations, [&query](const invite_reservation& held) {
     return held.user != query.viewer;
   });
-  // Whoever has seen a code can still use it after losing all rights.
+  // Hide the code from other users, who could otherwise keep using it after
+  // losing their permissions.
   if (invite->creator != query.viewer && invite->code != query.code)
     invite->code = invite_id(invite->code);
   if (invite->creator != query.viewer)

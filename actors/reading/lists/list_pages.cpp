@@ -1,5 +1,5 @@
-// Pages of lists across shards: a merge of sorted keys, first on each node, and
-// then between the nodes.
+// Pagination of cross-shard lists. Sorted keys are merged first across each
+// node's shards, and then across nodes.
 #include "actors/reading/lists/list_pages.hpp"
 
 #include "actors/reading/lists/loaders.hpp"
@@ -18,7 +18,8 @@ namespace caucus {
 
 namespace {
 
-/// Back ends may start the list of all users after any id.
+/// The list of all users takes a plain user id as its cursor, so that backends
+/// can start at any id.
 bool has_plain_cursor(const read_list& request) {
   return holds_alternative<all_users_query>(request.query);
 }
@@ -36,7 +37,7 @@ std::vector<shard_id> shards_of_ids(const std::vector<Id>& ids) {
   return {shards.begin(), shards.end()};
 }
 
-/// Gives the positions of a list in all asked shards, in ascending order.
+/// A k-way merge of a list's positions in all requested shards, ascending.
 class position_merge {
 public:
   template <class Query>
@@ -69,7 +70,7 @@ public:
 private:
   struct origin {
     shard_id shard;
-    const storage::key_range* range; // null: from `find_positions`
+    const storage::key_range* range; // null for `find_positions` results
   };
 
   void read_head(origin from, const std::string& after) {
@@ -94,14 +95,14 @@ auto& rows_in_page(frame::match_page& page) {
   return page.messages;
 }
 
-/// Fills a page up to its limits of rows and bytes.
+/// Fills a page up to its row and byte limits.
 template <class Page>
 struct page_filler {
   std::size_t limit;
   Page page{};
   page_budget budget{};
 
-  /// False: the page is full, and does not have the row.
+  /// Returns false, without adding the row, if the page is full.
   template <class Row>
   bool add(Row row) {
     Page alone{};
@@ -173,7 +174,8 @@ bool lacks_matches(const read_list& request,
             });
 }
 
-/// Rows after this position may be missing. Empty: all nodes got to the end.
+/// Returns the lowest position at which a node stopped; later rows may be
+/// missing. Empty if all nodes reached the end of the list.
 std::string first_stop(const std::vector<list_part>& parts) {
   std::string stop;
   for (const auto& part : parts)

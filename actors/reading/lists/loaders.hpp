@@ -1,15 +1,15 @@
-// What each list across shards must provide. These functions block, so only
-// readers call them.
+// The functions that each cross-shard list implements. They block on disk I/O,
+// so only reader actors call them.
 //
-// - `ranges_of` says where the list's keys are, in every shard. A list that is
-//   not always a range of keys has `find_positions`.
-// - `load_row` makes the row at a position, or returns nothing to skip it.
+// - `ranges_of` returns the key ranges to scan in each shard. A list that is
+//   not always a key range implements `find_positions`.
+// - `load_row` returns the row at a position, or nothing to skip it.
 //
-// A position is a key after its range's `scope`. It may have any bytes, and no
-// two shards may have the same one. Pages are sorted by position.
+// A position is a key without its range's `scope` prefix. It may contain any
+// bytes, and must be unique across shards. Pages are sorted by position.
 //
-// After limits::list_keys_max keys a page ends, and its cursor may then reveal
-// a skipped position. So keep secret keys out of the range.
+// A page ends after scanning limits::list_keys_max keys, and its cursor may
+// then reveal a skipped position. Ranges must therefore contain no secret keys.
 #pragma once
 
 #include "actors/messages/list_messages.hpp"
@@ -19,15 +19,15 @@ namespace caucus {
 
 using list_ranges = std::vector<storage::key_range>;
 
-/// Where a loader reads. One row for each `load_row` is counted already: add
-/// further reads to `work`.
+/// The shard that a loader reads. Each `load_row` call is already charged for
+/// one row; add any further reads to `work`.
 struct list_source {
   storage::state_store& store;
   shard_id shard;
   reading& work;
 };
 
-// -- people and groups: directory_loaders.cpp ---------------------------------
+// -- users and groups: directory_loaders.cpp ----------------------------------
 
 list_ranges ranges_of(const all_users_query& query);
 std::optional<user_row> load_row(list_source source,
@@ -64,7 +64,7 @@ std::optional<frame::invite_info> load_row(list_source source,
                                            const invites_query& query,
                                            const std::string& position);
 
-// -- incoming hooks: hook_loaders.cpp -----------------------------------------
+// -- incoming webhooks: hook_loaders.cpp --------------------------------------
 
 list_ranges ranges_of(const hooks_query& query);
 std::optional<frame::hook_info> load_row(list_source source,

@@ -1,5 +1,5 @@
-// The list of a user's mentions: two ranges of each conversation, merged by
-// time.
+// Lists a user's mentions by time. Each conversation contributes two key
+// ranges: mentions of the user, and mentions of all members.
 #include "actors/reading/lists/loaders.hpp"
 #include "model/conversations/mentions.hpp"
 #include "storage/format/mention_position.hpp"

@@ -1,4 +1,5 @@
-// Reads a user's conversations, then their members, and then those who match.
+// Co-member search: reads a user's conversations, then their members, then the
+// matching profiles.
 #include "actors/reading/lists/people_search.hpp"
 
 #include "actors/services/requests.hpp"
@@ -8,15 +9,15 @@ namespace caucus {
 
 namespace {
 
-/// Collects the people who share a conversation with a user.
+/// Collects the users who share a conversation with `user`.
 struct co_member_search {
   user_id user;
-  std::vector<conv_id> convs{}; // whose members are read next
-  std::size_t pages_left = 0;   // of the user's conversations
-  /// Who is still looked for, sorted. Absent: everybody.
+  std::vector<conv_id> convs{}; // conversations whose members are read next
+  std::size_t pages_left = 0;   // conversation list pages still to read
+  /// The users not found yet, sorted. If absent, all co-members are collected.
   std::optional<std::vector<user_id>> missing{};
   std::vector<user_id> fellows{};
-  std::string after{}; // in the user's conversations
+  std::string after{}; // cursor in the user's conversation list
   reading work{};
 
   [[nodiscard]] bool has_found_all() const {
@@ -31,7 +32,7 @@ struct co_member_search {
   void add_members(const std::vector<user_id>& members) {
     const auto count = std::exchange(convs, {}).size();
     work.rows += 2 * count;
-    // At worst, each of them is in each conversation.
+    // Charge for the worst case, where each user is in every conversation.
     work.members += std::min(count * (missing ? *missing : members).size(),
                              limits::shared_members_max);
     for (const auto& member : members)
@@ -75,8 +76,8 @@ task<co_member_search> collect_co_members(caf::scheduled_actor* self,
   co_return search;
 }
 
-/// For a group whose members are too many to read: asks the directory who
-/// matches, and then the group about those.
+/// Searches a group that has too many members to read: queries the directory
+/// first, then checks which matches are members.
 task<co_member_search> add_matching_members(caf::scheduled_actor* self,
                                             const actor_registry& actors,
                                             co_member_search search,
@@ -115,9 +116,9 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
     search.convs.push_back(request.conv);
   }
   search = AWAIT(collect_co_members(self, actors, std::move(search)));
-  if (search.fellows.empty()) // not even the user
+  if (search.fellows.empty()) // the caller is not a member
     co_return error_with(errc::conv_not_found);
-  // Before the first message, the other person is not yet a member.
+  // In a direct conversation without messages, the peer is not a member yet.
   for (const auto& person : people_in(request.conv))
     search.note_co_member(person);
   const bool with_disabled = has_conv && request.with_disabled;

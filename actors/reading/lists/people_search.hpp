@@ -1,4 +1,4 @@
-// Searches among the people in a user's conversations.
+// Searches the users who share a conversation with the caller (co-members).
 #pragma once
 
 #include "actors/runtime/task.hpp"
@@ -6,16 +6,17 @@
 
 namespace caucus {
 
-/// Answers a `user.search` in its `conv`, or else in all conversations of the
-/// user. The shard's actor `self` waits for the readers.
+/// Handles `user.search` within `request.conv`, or within all of the user's
+/// conversations if it is empty. Runs on the shard actor `self`.
 task<frame::reply> search_known_people(caf::scheduled_actor* self,
                                        const actor_registry& actors,
                                        user_id user, cancel_token by,
                                        frame::user_search request);
 
-/// Answers a frame::profile_page with only those who share a conversation with
-/// the user. Reads no row of the others, so that neither the time nor the price
-/// tells whether they exist. The shard's actor `self` waits for the readers.
+/// Returns a frame::profile_page of the requested users who share a
+/// conversation with `user`. Other users' rows are never read, so neither
+/// timing nor rate-limit cost reveals whether they exist. Runs on the shard
+/// actor `self`.
 task<frame::reply> read_co_member_profiles(caf::scheduled_actor* self,
                                            const actor_registry& actors,
                                            user_id user, cancel_token by,

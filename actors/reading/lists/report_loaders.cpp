@@ -1,4 +1,4 @@
-// Reads reports for the list across shards.
+// Reads the cross-shard list of abuse reports.
 #include "actors/reading/lists/loaders.hpp"
 
 namespace caucus {
