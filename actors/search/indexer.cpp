@@ -1,4 +1,4 @@
-// Adds new messages to the search index, off the path of a send.
+// Adds new messages to the search index in the background.
 #include "actors/search/indexer.hpp"
 
 #include "actors/runtime/actor_clock.hpp"

@@ -1,4 +1,4 @@
-// Adds new messages to the search index, off the path of a send.
+// Adds new messages to the search index in the background.
 #pragma once
 
 #include "storage/search/node_index.hpp"
@@ -7,9 +7,9 @@
 
 namespace caucus {
 
-/// INDEXER: one per node, with a thread of its own.
+/// INDEXER: one per node, on a dedicated thread.
 using indexer_actor = caf::typed_actor<
-  // INTERNAL: when the next step or round is due.
+  // INTERNAL: timer for the next indexing step.
   caf::result<void>(caf::tick_atom)>;
 
 /// `index` must outlive the actor.

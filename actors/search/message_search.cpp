@@ -1,4 +1,4 @@
-// Reads a user's conversations, and then asks the leaders of their shards.
+// Reads the user's conversation list, then queries the leaders of those shards.
 #include "actors/search/message_search.hpp"
 
 #include "actors/services/requests.hpp"

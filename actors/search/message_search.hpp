@@ -1,4 +1,4 @@
-// Starts a search, or the list of mentions, in the conversations of a user.
+// Searches messages and lists mentions across all of a user's conversations.
 #pragma once
 
 #include "actors/runtime/task.hpp"
@@ -6,8 +6,7 @@
 
 namespace caucus {
 
-/// Answers a `msg.search` that has no `conv`. The actor `self` of the user's
-/// shard waits for the readers.
+/// Handles `msg.search` without `conv`. Runs on the user's shard actor, `self`.
 task<frame::reply> search_own_messages(caf::scheduled_actor* self,
                                        const actor_registry& actors,
                                        user_id user, cancel_token by,
