@@ -1,5 +1,4 @@
-// Remembers the actors that a shard has started, how many calls each one got,
-// and which ones have been idle for long.
+// Tracks a shard's child actors, with their call counts and idle times.
 #pragma once
 
 #include "model/time.hpp"
@@ -11,15 +10,16 @@
 
 namespace caucus {
 
-/// Children by key, in the order of their last use, so that a search for idle
-/// ones skips the busy ones. Plain class: `Handle` is any value. No two
-/// children ever have the same `id`.
+/// Child actors by key, kept in LRU order so that idle children are found
+/// without a full scan. `Handle` can be any type. Child ids must never be
+/// reused.
 template <class Key, class Handle>
 class child_table {
 public:
   using child_id = std::uint64_t;
 
-  /// Finds the key's child and counts one call to it. Null: `add` one first.
+  /// Returns the child for `key` and counts one call to it. Null if there is
+  /// none.
   const Handle* use(const Key& key, mono_ms now) {
     const auto i = by_key_.find(key);
     if (i == by_key_.end())
@@ -31,13 +31,13 @@ public:
     return &child.handle;
   }
 
-  /// Finds the key's child, and counts no call. Null: there is none.
+  /// Like `use`, but does not count a call.
   [[nodiscard]] const Handle* find(const Key& key) const {
     const auto i = by_key_.find(key);
     return i == by_key_.end() ? nullptr : &i->second->handle;
   }
 
-  /// Adds a child for a key that has none. Its count of calls starts at 0.
+  /// Adds a child for a new key, with a call count of 0.
   void add(const Key& key, Handle handle, child_id id, mono_ms now) {
     children_.push_back({key, std::move(handle), id, 0, now});
     const auto i = std::prev(children_.end());
@@ -45,18 +45,19 @@ public:
     by_id_.emplace(id, i);
   }
 
-  /// Whether the child, which has handled `handled` calls, may end. False while
-  /// another call is on its way to it. If true, the child is forgotten, and the
-  /// next call for its key starts a new one.
+  /// Handles a child's request to stop after `handled` calls. Returns false if
+  /// another call is still in flight to it. Otherwise removes the child, so
+  /// that the next call for its key spawns a new actor.
   bool release(child_id id, std::uint64_t handled) {
     const auto i = by_id_.find(id);
     if (i != by_id_.end() && i->second->forwarded != handled)
       return false;
-    forget(id); // if it was forgotten before, no call goes to it any more
+    forget(id); // an already removed child receives no calls either
     return true;
   }
 
-  /// Forgets a child that crashed. False: it was forgotten before.
+  /// Removes a child, for example after a crash. Returns false if it is
+  /// unknown.
   bool forget(child_id id) {
     const auto i = by_id_.find(id);
     if (i == by_id_.end())
@@ -67,8 +68,8 @@ public:
     return true;
   }
 
-  /// Calls `f(handle)` for every child that was last used `span` ago or
-  /// earlier, the longest idle first. `f` must not change the table.
+  /// Calls `f(handle)` for every child that has been idle for at least `span`,
+  /// least recently used first. `f` must not modify the table.
   template <class F>
   void each_idle(mono_ms now, mono_ms span, F f) const {
     for (const auto& child : children_) {
@@ -102,7 +103,7 @@ private:
   };
   using position = typename std::list<child>::iterator;
 
-  std::list<child> children_; // the longest idle first
+  std::list<child> children_; // least recently used first
   std::unordered_map<Key, position> by_key_;
   std::unordered_map<child_id, position> by_id_;
 };

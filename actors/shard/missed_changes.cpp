@@ -1,5 +1,5 @@
-// Reads the end of the log after a change of leaders, to find the heads and the
-// presence that clients may have missed.
+// Scans the tail of the Raft log after a failover, for conversation and
+// presence changes that clients may have missed.
 #include "actors/shard/missed_changes.hpp"
 
 #include "actors/services/event_frames.hpp"
@@ -23,7 +23,8 @@ struct takeover {
   }
 };
 
-/// One conversation after the other, because clients' calls are more urgent.
+/// Sends `heads` events one conversation at a time, to avoid delaying client
+/// calls.
 task<> tell_heads(takeover job, std::vector<conv_id> convs) {
   for (; !convs.empty() && job.serves(); convs.pop_back()) {
     const auto found = AWAIT(job.read(read_conversation{convs.back()}));
@@ -38,7 +39,8 @@ task<> tell_heads(takeover job, std::vector<conv_id> convs) {
   }
 }
 
-/// Any `heads` makes a client sync, which finds marks and preferences too.
+/// Any `heads` event triggers a `sync`, which also fetches receipts and
+/// preferences.
 void tell_changes(const takeover& job, recent_changes& changed) {
   for (const auto& [conv, user] : changed.take_private()) {
     const frame::heads_event event{{{conv, message_seq{}}}};
@@ -51,8 +53,9 @@ void tell_changes(const takeover& job, recent_changes& changed) {
   tell_heads(job, changed.take_conversations()).detach();
 }
 
-/// Reads the beginning of the limits::takeover_entries that end at `last`. If
-/// the oldest are gone, tries again with half as many. Empty: there are none.
+/// Reads the first batch of the limits::takeover_entries Raft log entries that
+/// end at `last`. Halves the range while its start has been compacted away.
+/// Returns an empty list if no entries remain.
 task<std::vector<log_entry>> read_log_tail(takeover job, log_index last) {
   std::vector<log_entry> entries;
   for (std::uint64_t count = limits::takeover_entries;
@@ -72,14 +75,15 @@ task<> find_missed_changes(takeover job,
   const auto status = AWAIT(
     ask(job.self, actors.replicas.at(shard.value()), read_status{shard}));
   bool has_told_heads = false;
-  // Reads further for presence, whose events may have waited for other shards.
+  // Scan further back for presence than for messages, because presence events
+  // may have been delayed by waiting for other shards.
   for (auto last = status.applied;
        status.applied.value() - last.value() < limits::takeover_entries_max;) {
     auto entries = AWAIT(read_log_tail(job, last));
     if (entries.empty())
       break;
     const log_index before{entries.front().index.value() - 1};
-    while (!entries.empty()) { // one read ends at limits::log_read_bytes_max
+    while (!entries.empty()) { // each read is capped at log_read_bytes_max
       changed.add(entries);
       if (!has_told_heads && changed.too_many())
         co_return resync_all_clients(job.self, actors);
@@ -108,11 +112,11 @@ void tell_missed_changes(shard_actor::pointer self,
                          const frame_origin& leadership,
                          std::function<bool()> serves,
                          std::function<void(std::set<user_id>)> on_users) {
-  // Without a link, no other node led before us, and no client missed anything.
+  // With no peers there was no other leader, so clients have missed nothing.
   bool alone = true;
   actors.links.each([&](node_id, const link_actor&) { alone = false; });
   if (!alone)
-    // Readers and replicas fail only when the node goes down.
+    // Errors are ignored: readers and replicas fail only at shutdown.
     find_missed_changes(
       {self, actors, std::move(now), leadership, std::move(serves)},
       std::move(on_users))

@@ -1,6 +1,7 @@
-// Tells members the heads of the newest conversations after a change of
-// leaders: the last one may have died after a commit, before it told them. Also
-// finds the users whose presence it may not have announced.
+// After a failover, republishes the latest seq of recently changed
+// conversations, because the old leader may have crashed between committing and
+// notifying members. Also finds presence changes that may not have been
+// published.
 #pragma once
 
 #include "actors/services/actor_registry.hpp"
@@ -18,17 +19,17 @@
 
 namespace caucus {
 
-/// Works in the background of the shard's actor `self`, until it is done or
-/// `serves` returns false: this node no longer leads in this term. Calls
-/// `on_users` at most once, with those whose presence has just changed.
+/// Runs in the background on the shard actor `self`, and stops early if
+/// `serves` reports that leadership was lost. Calls `on_users` at most once,
+/// with the users whose presence changed recently.
 void tell_missed_changes(shard_actor::pointer self,
                          const actor_registry& actors, wall_clock now,
                          const frame_origin& leadership,
                          std::function<bool()> serves,
                          std::function<void(std::set<user_id>)> on_users);
 
-/// Conversations that got an entry, an append or a mark, or were created, and
-/// users whose presence has changed. Each is listed once. Plain class.
+/// Extracts from Raft log entries the distinct conversations that changed
+/// (creation, entry, append or receipt), and the users whose presence changed.
 class recent_changes {
 public:
   explicit recent_changes(unix_ms now = 0) : now_(now) {}
@@ -37,19 +38,21 @@ public:
     for (const auto& entry : entries) {
       if (entry.kind != entry_kind::command || !entry.payload)
         continue;
-      // Decoding cannot fail: apply has read the same bytes before.
+      // Decoding cannot fail: the state machine has already applied these
+      // bytes.
       const auto commands = decode_batch(*entry.payload);
       for (const auto& one : commands.value_or(std::vector<command>{}))
         visit([this](const auto& known) { add_command(known); }, one);
     }
   }
 
-  /// True beyond limits::takeover_heads_max. Further ones are not collected.
+  /// Whether collection stopped because limits::takeover_heads_max was
+  /// exceeded.
   [[nodiscard]] bool too_many() const noexcept {
     return found_.size() + private_.size() > limits::takeover_heads_max;
   }
 
-  /// The time from the oldest to the newest of their entries.
+  /// The time between the oldest and the newest conversation entry seen so far.
   [[nodiscard]] unix_ms span_ms() const noexcept {
     return newest_ - oldest_.value_or(newest_);
   }
@@ -57,7 +60,7 @@ public:
   [[nodiscard]] std::vector<conv_id> take_conversations() {
     return std::exchange(found_, {});
   }
-  /// Preferences and hidden marks, of which only their user may learn.
+  /// Returns changes visible only to one user: preferences and hidden receipts.
   [[nodiscard]] std::set<std::pair<conv_id, user_id>> take_private() {
     return std::exchange(private_, {});
   }
@@ -103,7 +106,7 @@ private:
     add(choice.user, choice.now_ms);
   }
 
-  /// The time of an invisible user does not move, so its visits do not count.
+  /// An invisible user's `last_seen_ms` does not advance, so `add` ignores it.
   void add_command(const set_last_seen& visit) {
     add(visit.user, visit.last_seen_ms);
   }

@@ -1,5 +1,5 @@
-// Passes calls to the conversations and users of one shard. Starts, ends and
-// replaces their actors.
+// The shard actor: dispatches calls to one shard's conversations and users, and
+// supervises their actors.
 #include "actors/shard/shard.hpp"
 
 #include "actors/conversation/call_deadlines.hpp"
@@ -63,7 +63,6 @@ private:
   using answer = caf::typed_response_promise<frame::reply>;
 
   // -- conversations ----------------------------------------------------------
-  // The first call to a conversation starts its actor.
 
   caf::result<frame::reply> on_conv_call(const conv_call& call) {
     if (!serving_)
@@ -82,7 +81,8 @@ private:
       return caf::make_error(errc::unavailable);
     if (const auto* handle = conversations_.use(change.conv, mono_now(self_)))
       return forward(self_, *handle, change);
-    return frame::reply{frame::done{}}; // a new actor reads the disk anyway
+    // No running actor, so no cache to update.
+    return frame::reply{frame::done{}};
   }
 
   void make_conversation(const conv_id& conv) {
@@ -93,10 +93,10 @@ private:
     conversations_.add(conv, std::move(handle), id, mono_now(self_));
   }
 
-  // -- life -------------------------------------------------------------------
+  // -- child actor lifecycle --------------------------------------------------
 
-  /// A child actor died: it failed, or this shard had let it end. The next call
-  /// starts a new one. CAF answers the calls in its mailbox with an error.
+  /// Handles a child actor's crash or normal exit. CAF fails the calls left in
+  /// its mailbox, and the next call spawns a replacement.
   void on_down(const caf::down_msg& down) {
     if (down.reason && down.reason != caf::exit_reason::user_shutdown)
       services_->events.add(log_level::warning, "actor_failed",
@@ -111,8 +111,8 @@ private:
   void arm_tick() {
     if (std::exchange(ticking_, true))
       return;
-    // All shards of the node tick at the same moment, because waking the
-    // threads costs more than the ticks do.
+    // Align the ticks of all shards, because waking a thread costs more than
+    // handling a tick.
     using std::chrono::milliseconds;
     constexpr auto step = in_ms(limits::shard_tick);
     const auto wait = step - mono_now(self_) % step;
@@ -133,7 +133,8 @@ private:
     for (auto& to : deadlines_.expired(now))
       to.deliver(caf::make_error(errc::timeout));
     users_.each_due(now, in_ms(limits::presence_linger), tick);
-    // Failed actors restart only here, so a crash loop cannot use up a CPU.
+    // Failed presence actors are restarted on ticks, which throttles crash
+    // loops.
     users_.each_orphan([this, now](const user_id& user) {
       make_presence(user);
       users_.settle(user, now);
@@ -155,14 +156,14 @@ private:
     return sender ? sender->id() : 0;
   }
 
-  // -- this node starts or stops leading the shard ----------------------------
+  // -- leadership changes -----------------------------------------------------
 
   void on_leadership(const leadership& leadership) {
     if (!leadership.leading || !leadership.applied_all)
       return stop_serving();
     if (leads_ && term_ == leadership.term)
       return;
-    stop_serving(); // it may have been led elsewhere in between
+    stop_serving(); // another node may have led in between
     leads_ = true;
     term_ = leadership.term;
     if (shard_ == control_shard)
@@ -190,10 +191,10 @@ private:
                 leadership{shard_, false, false, term_});
   }
 
-  // -- who was connected ------------------------------------------------------
+  // -- takeover from the previous leader --------------------------------------
 
-  /// Reads who was online under the last leader, page by page. The shard does
-  /// not serve before, because it would report these users as offline.
+  /// Loads the users who were online under the previous leader. The shard
+  /// serves calls only afterwards, or it would report these users as offline.
   task<> take_over(std::uint64_t era) {
     const auto reader = services_->actors.background_reader;
     for (std::string after;;) {
@@ -217,8 +218,8 @@ private:
     }
   }
 
-  /// Readers fail only when the node stops. If one fails at another time,
-  /// nobody serves the shard until its leader changes.
+  /// Readers should fail only at shutdown. After any other failure, the shard
+  /// stays unavailable until its leader changes.
   void take_over_failed(const caf::error& why) {
     if (!services_->status.stopping)
       services_->events.add(
@@ -228,9 +229,9 @@ private:
           + ". Restart this node if the problem persists");
   }
 
-  /// Starts to take calls. The router now announces the new leader, and the
-  /// nodes answer with their sessions. Until then, the users of the last leader
-  /// keep their status.
+  /// Starts accepting calls. The router announces the new leader, and every
+  /// node responds with its connections. Until then, users keep their previous
+  /// status.
   void serve() {
     serving_ = true;
     untold_ = {services_->actors.node};
@@ -251,7 +252,7 @@ private:
     arm_tick();
   }
 
-  // -- who is connected -------------------------------------------------------
+  // -- connections reported by nodes ------------------------------------------
 
   void on_told(const sessions_told& told) {
     if (!serving_ || told.term != term_)
@@ -262,8 +263,8 @@ private:
       end_recovery();
   }
 
-  /// A node that is back within limits::presence_linger tells its sessions
-  /// again, and nobody sees its users go offline.
+  /// If a node reconnects within limits::presence_linger, it reports its
+  /// connections again, and its users never appear offline.
   void on_link(const link_changed& change) {
     if (!serving_)
       return;
@@ -281,7 +282,7 @@ private:
 
   void end_recovery() {
     untold_.clear();
-    clearing_ = true; // a part at each tick: all at once would flood the log
+    clearing_ = true; // mark users offline in batches, to spare the Raft log
   }
 
   void drop_doubted(node_id node) {
@@ -306,8 +307,9 @@ private:
                                    });
   }
 
-  /// Waits for the sessions of all nodes, because a presence actor without any
-  /// takes its user offline.
+  /// Republishes presence that clients may have missed. Waits until all nodes
+  /// have reported, because a presence actor with no connections marks its user
+  /// offline.
   void repeat_presence(mono_ms now) {
     if (!untold_.empty()
         || (services_->status.overload.is_active(now)
@@ -322,11 +324,10 @@ private:
     }
   }
 
-  // -- sessions and presence --------------------------------------------------
-  // Which users of the shard are connected, and what others see of them.
+  // -- connections and presence -----------------------------------------------
 
-  /// Starts the user's presence actor with all known sessions, and with the
-  /// status that its predecessor reported.
+  /// Spawns the user's presence actor, with the last known status and
+  /// connections.
   void make_presence(const user_id& user) {
     auto& entry = users_.of(user);
     const frame::presence_row before{user, entry.stored,
@@ -344,8 +345,8 @@ private:
     }
   }
 
-  /// Returns the user's actor for exactly one message. Call `settle`
-  /// afterwards.
+  /// Returns the user's presence actor. Send it exactly one message, then call
+  /// `settle`.
   presence_actor use_presence(const user_id& user) {
     auto& entry = users_.of(user);
     if (!entry.alive())
@@ -354,7 +355,7 @@ private:
     return entry.handle;
   }
 
-  /// Ignored while this node does not serve: the next leader gets all sessions.
+  /// Ignored unless serving: the next leader collects all connections anew.
   caf::result<void> on_session_up(const session_up& message) {
     if (!serving_)
       return {};
@@ -372,7 +373,7 @@ private:
     auto* entry = users_.down(session.user, session.session);
     if (entry == nullptr)
       return;
-    const auto handle = entry->handle; // `settle` may forget the entry
+    const auto handle = entry->handle; // a copy: `settle` may erase the entry
     if (entry->alive()) {
       ++entry->forwarded;
       self_->send(handle, session);
@@ -380,7 +381,7 @@ private:
     users_.settle(session.user, mono_now(self_));
   }
 
-  /// Answers when the status is on disk and others see it.
+  /// Responds once the status is committed and visible to other users.
   caf::result<frame::reply> set_presence(const user_call& call) {
     auto to = self_->make_response_promise<frame::reply>();
     deadlines_.add(to, mono_now(self_));
@@ -391,8 +392,8 @@ private:
     return to;
   }
 
-  /// The presence actor knows who must hear of the user, even if the user is
-  /// offline.
+  /// Publishes a profile change through the presence actor, which determines
+  /// the recipients even if the user is offline.
   caf::result<frame::reply> on_profile(const profile_changed& change) {
     if (!serving_)
       return caf::make_error(errc::unavailable);
@@ -456,25 +457,28 @@ private:
   shard_actor::pointer self_;
   services_ptr services_;
   shard_id shard_;
-  bool leads_ = false;   // also while it gets ready to serve
+  bool leads_ = false;   // already true during takeover
   bool serving_ = false; // accepts calls
   bool ticking_ = false;
-  log_term term_; // of this leadership
-  /// Counts leaderships, so that answers for an earlier one are ignored.
+  log_term term_; // the Raft term in which this node leads
+  /// Incremented on each leadership change, so that stale responses are
+  /// ignored.
   std::uint64_t era_ = 0;
-  /// Nodes that have not told their sessions yet. Once there are none, users of
-  /// the last leader without a session go offline.
+  /// Nodes that have not reported their connections yet. Once the set is empty,
+  /// previously online users without a connection are marked offline.
   std::set<node_id> untold_;
   mono_ms told_by_ = 0; // deadline for `untold_`
-  /// Nodes that cannot be reached, and when their sessions are dropped.
+  /// Unreachable nodes, and the deadline at which their connections are
+  /// dropped.
   std::map<node_id, mono_ms> doubted_;
-  bool clearing_ = false; // remembered users are going offline
-  /// Users whose presence the last leader may not have announced.
+  bool clearing_ = false; // still marking users offline after a takeover
+  /// Users whose presence must be republished, because clients may have missed
+  /// it.
   std::set<user_id> to_repeat_;
   mono_ms repeated_at_ = 0;
   child_table<conv_id, conversation_actor> conversations_;
   presence_table<presence_actor> users_;
-  call_deadlines<answer> deadlines_; // of calls that wait for a commit
+  call_deadlines<answer> deadlines_; // for calls that await a commit
   user_commands commands_{self_, services_, deadlines_};
 };
 

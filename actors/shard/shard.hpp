@@ -1,18 +1,22 @@
-// Passes calls to the conversations and users of one shard.
+// The shard actor, which dispatches calls to one shard's conversations and
+// users.
 #pragma once
 
 #include "actors/services/services.hpp"
 
 namespace caucus {
 
-/// Starts the conversation and presence actors of one shard when they are
-/// needed, counts their calls, ends idle ones and replaces failed ones.
+/// Spawns a shard's conversation and presence actors on demand, stops them when
+/// idle, and replaces them after a failure.
 ///
-/// Life: as long as the node. It serves while this node leads the shard, has
-/// applied its log and knows who was online. At other times calls fail with
-/// errc::unavailable, and sessions are not kept: the next leader is told all of
-/// them. The shard of the control group only reports who leads. Spawned before
-/// its replica, so proposals go through the router. Thread: CAF's pool.
+/// Serves calls only while this node leads the shard, has applied the Raft log,
+/// and has loaded the online users. Otherwise calls fail with
+/// errc::unavailable, and connection updates are ignored, because the next
+/// leader collects them anew. For the control group, this actor only reports
+/// leadership.
+///
+/// Runs on CAF's thread pool for the node's lifetime. It is spawned before its
+/// replica, so it sends proposals through the router.
 [[nodiscard]] shard_actor spawn_shard(caf::actor_system& system,
                                       services_ptr services, shard_id shard);
 

@@ -1,4 +1,4 @@
-// Answers the commands about one user, in the user's shard.
+// Handles user-scoped commands in the user's shard.
 #include "actors/shard/user_commands.hpp"
 
 #include "actors/reading/lists/people_search.hpp"
@@ -39,8 +39,8 @@ caf::result<frame::reply> user_commands::handle(const user_call& call) {
   return from.to;
 }
 
-/// From now on the caller waits for a limited time. The task goes on after
-/// that.
+/// Commits `change` and starts the caller's timeout. A timeout fails the call
+/// but does not cancel the task.
 task<apply_result> user_commands::commit(const caller& call,
                                          const command& change) {
   deadlines_.add(call.to, mono_now(self_));
@@ -64,11 +64,10 @@ task<frame::reply> user_commands::on(caller call, frame::sync request) {
                             std::move(request));
 }
 
-// -- contacts and push devices ----------------------------------------------
-// They are in the user's shard. Presence comes from the shard of each
-// contact. The outbox tells that shard who watches the contact.
+// -- contacts and push devices ------------------------------------------------
 
-/// In name order. Across a block, a user is offline and was never seen.
+/// Reads presence from each user's shard, sorted by user id. If either side has
+/// blocked the other, the user appears offline, with no last-seen time.
 task<user_commands::seen_presence>
 user_commands::read_presence(user_id viewer, std::vector<user_id> users) {
   auto rows
@@ -83,12 +82,12 @@ user_commands::read_presence(user_id viewer, std::vector<user_id> users) {
   co_return seen_presence{std::move(rows), work.units()};
 }
 
-/// Fails unless `contact` is another user.
+/// Fails unless `contact` exists and is not the caller.
 task<> user_commands::check_contact(caller call, user_id contact) {
   if (contact == call.user)
     AWAIT(failed_task(
       error_with(errc::bad_request, "you cannot add yourself as a contact")));
-  if (call.hides_strangers) // only removals, which then change nothing
+  if (call.hides_strangers) // only removals get here; unknown ids are no-ops
     co_return;
   const auto missing
     = AWAIT(ask(self_, services_->actors.router,
@@ -114,7 +113,8 @@ task<frame::reply> user_commands::on(caller call,
     commit_and_confirm(call, remove_contact{call.user, request.user}));
 }
 
-/// The user's conversations learn of the first device through the outbox.
+/// When the first device is registered, the outbox worker marks the user as
+/// reachable by push in all of their conversations.
 task<frame::reply> user_commands::on(caller call,
                                      frame::push_register request) {
   const auto kind = request.device.kind;
@@ -175,8 +175,8 @@ task<frame::reply> user_commands::on(caller call, frame::presence_get request) {
                               units + seen.units);
 }
 
-/// The relay already knows that this client watches them, so it tells the
-/// client of later changes.
+/// Returns the initial presence. The watch is already registered with the
+/// relay, which delivers later changes.
 task<frame::reply> user_commands::on(caller call,
                                      frame::presence_watch request) {
   auto seen = AWAIT(read_presence(call.user, std::move(request.users)));
@@ -213,8 +213,8 @@ task<frame::reply> user_commands::on(caller call, frame::block_remove request) {
   return change_block(call, request.user, false);
 }
 
-/// Answers when all shards enforce the change. If that fails, the outbox
-/// finishes the work.
+/// Responds once all affected shards enforce the change. If propagation fails,
+/// the outbox worker completes it later.
 task<frame::reply> user_commands::change_block(caller call, user_id blocked,
                                                bool is_on) {
   if (blocked == call.user)
@@ -228,7 +228,7 @@ task<frame::reply> user_commands::change_block(caller call, user_id blocked,
                         get<block_result>(result.content).version};
   const auto copied
     = AWAIT_RESULT(copy_block(self_, services_->actors.router, note));
-  if (!copied) // any other code would say that nothing was done
+  if (!copied) // only `timeout` signals that the change may have happened
     co_return error_with(errc::timeout);
   co_return frame::with_units(frame::done{}, result.units);
 }
@@ -248,13 +248,13 @@ task<frame::reply> user_commands::on(caller call, frame::block_list request) {
 
 // -- profiles ---------------------------------------------------------------
 
-/// Returns the profile, with the units of its event.
+/// Publishes the profile, and returns it with the event's rate-limit cost.
 task<frame::reply> user_commands::announce_profile(const user_id& user) {
   return ask(self_, shard_actor{self_}, profile_changed{user});
 }
 
-/// Also announces a profile that has not changed: an earlier try may have ended
-/// between the commit and the event.
+/// Publishes the profile even if it is unchanged, because an earlier attempt
+/// may have failed between the commit and the event.
 task<frame::reply> user_commands::on(caller call, frame::profile_set request) {
   AWAIT(commit(call, set_profile{call.user, request.name, request.about,
                                  services_->now(), request.avatar}));
@@ -284,7 +284,7 @@ task<frame::reply> user_commands::on(caller call, frame::mention_list request) {
                            std::move(request));
 }
 
-// -- removing a person ------------------------------------------------------
+// -- account deletion -------------------------------------------------------
 
 task<frame::reply> user_commands::on(caller call, frame::user_remove request) {
   return remove_person(call, {call.user, request.mode});
@@ -296,8 +296,9 @@ task<frame::reply> user_commands::on(caller call,
     call, {.user = call.user, .mode = request.mode, .by_self = true});
 }
 
-/// Ends the user's sessions. If this node dies before that, they
-/// check their tokens with the next leader. The sweeper does the rest.
+/// Deletes the account and closes its connections; the sweeper task removes its
+/// data later. If this node crashes after the commit, the connections close
+/// when they revalidate their tokens with the next leader.
 task<frame::reply> user_commands::remove_person(caller call,
                                                 remove_user removal) {
   removal.now_ms = services_->now();
@@ -316,15 +317,15 @@ task<frame::reply> user_commands::remove_person(caller call,
     read_row(call.user, result.units + (profile ? profile->units : 0)));
 }
 
-// -- users, for back ends ---------------------------------------------------
-// The connection has checked that the caller may do this.
+// -- user management (already authorised by the connection actor)
+// ----------------------------------------------------------------------
 
 task<frame::reply> user_commands::on(caller call, frame::user_info) {
   return read_row(call.user);
 }
 
-/// Answers after the commit. If the command disables the user, ends the
-/// user's sessions on all nodes.
+/// Responds after the commit. Disabling a user closes their connections on all
+/// nodes.
 task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   const auto& user = call.user;
   put_user command{.user = user,
@@ -342,7 +343,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   command.rights = request.rights;
   command.by_service = request.by_service;
   if (command.name && command.name->empty())
-    command.name = user.value(); // as for those who register themselves
+    command.name = user.value(); // the same default as in self-registration
   const auto result = AWAIT_RESULT(commit(call, command));
   const bool is_new = result && result->as<new_user_result>() != nullptr;
   std::size_t units = result ? result->units : 0;
@@ -351,13 +352,13 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
     const auto profile = AWAIT_RESULT(announce_profile(user));
     units += profile ? profile->units : 0;
   }
-  // Relays keep the last rule for sessions that begin later, so they must
-  // also hear that a user may log in again. Sessions ask for the user's role.
+  // Any access change is broadcast, even re-enabling a user: relays cache the
+  // last revocation rule, and connections must reload the user's role.
   const bool rights = request.disabled || request.role || request.password_hash
                       || request.is_operator || request.restricted
                       || request.rights;
-  // A command without an answer may still have been committed. A retry that
-  // changes nothing ends the sessions too. New users have none.
+  // Broadcast after a timeout or a no-op retry too, because the command may
+  // have been committed. New users have no connections.
   if (rights && !is_new && (result || code_of(result) == errc::timeout))
     AWAIT(tell_sessions(user));
   if (!result)
@@ -375,7 +376,8 @@ task<frame::reply> user_commands::on(caller call, frame::user_reset request) {
   co_return frame::reset_made{link};
 }
 
-/// After an unknown outcome the connection retries, which ends the sessions.
+/// If the commit's outcome is unknown, the connection actor retries, and the
+/// retry closes the user's connections.
 task<frame::reply> user_commands::on(caller call, frame::user_logout request) {
   const auto result = AWAIT(commit(
     call, log_out_user{call.user, request.by_operator, services_->now()}));
@@ -383,15 +385,17 @@ task<frame::reply> user_commands::on(caller call, frame::user_logout request) {
   co_return frame::with_units(frame::done{}, result.units);
 }
 
-/// Answers the epoch for a new token. Reads the epoch before the grants: a new
-/// epoch erases the grant, so a token can never outlive its record.
+/// Returns the revocation epoch for a new token. A grant records which API key
+/// issued the token, and a new epoch erases it. Reading the epoch before the
+/// grants therefore ensures that a token never outlives its grant.
 task<frame::reply> user_commands::on(caller call, frame::user_token) {
   const grant_tokens grant{call.user, call.provenance, services_->now()};
   const auto login = AWAIT(
     ask(self_, services_->actors.reader(), read_credentials{call.user}));
   const auto found
     = AWAIT(ask(self_, services_->actors.reader(), read_users{{call.user}}));
-  // Most tokens need no log entry. Whatever forbids them also erases the grant.
+  // Skip the Raft write if an existing grant covers this token. That is safe,
+  // because any change that forbids new tokens also erases the grant.
   if (!found.empty()
       && covers_token(found.front().grants, grant.provenance, grant.now_ms))
     co_return frame::token_made{call.user, {}, 0, login.tokens.epoch};

@@ -1,4 +1,4 @@
-// Answers the commands about one user, in the user's shard.
+// Handles user-scoped commands in the user's shard.
 #pragma once
 
 #include "actors/conversation/call_deadlines.hpp"
@@ -7,8 +7,9 @@
 
 namespace caucus {
 
-/// Handles every user_call except presence_set, which needs the user's presence
-/// actor. The shard's actor `self` owns this object and gets all answers.
+/// Handles every user_call except presence_set, which goes to the user's
+/// presence actor. Owned by the shard actor `self`, on which all its coroutines
+/// run.
 class user_commands : actor_scoped {
 public:
   using answer = caf::typed_response_promise<frame::reply>;
@@ -78,7 +79,7 @@ private:
 
   shard_actor::pointer self_;
   services_ptr services_;
-  call_deadlines<answer>& deadlines_; // the shard's
+  call_deadlines<answer>& deadlines_; // owned by the shard actor
 };
 
 } // namespace caucus

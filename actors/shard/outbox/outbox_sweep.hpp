@@ -1,4 +1,4 @@
-// Decides the order of work on one outbox.
+// Sequences the processing of one shard's outbox, without I/O.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -11,14 +11,14 @@
 
 namespace caucus {
 
-/// What the outbox worker must do next for a shard. It reports back to the
-/// sweep.
+/// The outbox worker's next action for a shard. The worker reports the result
+/// back to `outbox_sweep`.
 struct sweep_step {
   enum class kind : std::uint8_t {
-    wait,   // until the work under way is done
+    wait,   // work is still in flight
     rest,   // nothing to do until `wake`
     read,   // read rows after `after`, then call `found` or `read_failed`
-    work,   // work on `rows`, then call `row_done` for each of them
+    work,   // process `rows`, calling `row_done` for each
     finish, // delete `done` from the outbox, then call `finished`
     retry,  // some rows have failed: call `retry_due` later
   };
@@ -28,12 +28,12 @@ struct sweep_step {
   std::vector<std::uint64_t> done{};
 };
 
-/// Works through the outbox one page of rows at a time. Rows that fail stay in
-/// the outbox and do not block later ones. The next sweep from the start tries
-/// them again. Has no clock and no actor.
+/// Processes the outbox one page at a time. Failed rows stay in the outbox
+/// without blocking later rows, and are retried by the next pass from the
+/// start.
 class outbox_sweep {
 public:
-  /// The outbox has new rows.
+  /// Call this when the outbox has new rows.
   [[nodiscard]] sweep_step wake() {
     if (state_ == state::busy) {
       again_ = true;
@@ -42,7 +42,7 @@ public:
     return read();
   }
 
-  /// The rows that a read has found. `limit`: how many the read asked for.
+  /// Accepts the result of a read that requested `limit` rows.
   [[nodiscard]] sweep_step found(std::vector<outbox_row> rows,
                                  std::size_t limit
                                  = limits::outbox_worker_window) {
@@ -59,7 +59,7 @@ public:
     return finished(false);
   }
 
-  /// The work on a row has ended. If not `ok`, it must be tried again.
+  /// Records the result for one row. A failed row is retried later.
   [[nodiscard]] sweep_step row_done(std::uint64_t row, bool ok) {
     if (ok)
       done_.push_back(row);
@@ -73,13 +73,13 @@ public:
             .done = std::exchange(done_, {})};
   }
 
-  /// The rows in `done` were deleted from the outbox. Not `ok`: this failed.
+  /// Records whether the `finish` step deleted the completed rows.
   [[nodiscard]] sweep_step finished(bool ok) {
     failed_ = failed_ || !ok;
     return end_of_window();
   }
 
-  /// Time to try the failed rows again.
+  /// Call this when the retry timer fires.
   [[nodiscard]] sweep_step retry_due() {
     if (state_ != state::waiting)
       return {}; // busy with newer rows; the retry follows them
@@ -88,7 +88,7 @@ public:
     return read();
   }
 
-  /// A page of rows is being read or worked on.
+  /// Whether a page of rows is being read or processed.
   [[nodiscard]] bool is_busy() const noexcept { return state_ == state::busy; }
 
 private:
@@ -108,13 +108,13 @@ private:
   }
 
   state state_ = state::resting;
-  /// Rows up to this one were read in the current sweep.
+  /// The id of the last row read in the current pass.
   std::uint64_t cursor_ = 0;
-  bool again_ = false; // rows may have come since the last read began
+  bool again_ = false; // rows may have been added since the last read
   /// Some rows up to the cursor have failed, and are still in the outbox.
   bool failed_ = false;
   bool window_full_ = false;
-  std::size_t open_ = 0; // rows of the page that are still in work
+  std::size_t open_ = 0; // rows of this page that are still in flight
   std::vector<std::uint64_t> done_;
 };
 

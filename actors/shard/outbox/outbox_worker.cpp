@@ -1,4 +1,4 @@
-// Does the work in the outboxes on disk: tells other shards what has changed.
+// Delivers cross-shard updates from each shard's transactional outbox.
 #include "actors/shard/outbox/outbox_worker.hpp"
 
 #include "actors/reading/reader_queries.hpp"
@@ -43,9 +43,9 @@ public:
   }
 
 private:
-  /// A shard that is led here.
+  /// The state of a shard that this node leads.
   struct led_shard {
-    /// Numbers this leadership. Late results of earlier ones are ignored.
+    /// Identifies this period of leadership, so that stale results are ignored.
     std::uint64_t epoch = 0;
     outbox_sweep sweep{};
     backoff delay{limits::outbox_worker_retry_min,
@@ -55,7 +55,7 @@ private:
     std::map<conv_id, std::vector<user_id>> fresh{};
     mono_ms trim_at = 0; // when to look for old events in the feed
   };
-  /// Identifies a led shard in a callback.
+  /// Identifies a shard and its leadership period in callbacks.
   struct shard_epoch {
     shard_id shard;
     std::uint64_t epoch = 0;
@@ -73,7 +73,7 @@ private:
     return commit_command(self_, services_->actors.router, shard, change);
   }
 
-  // -- shards that are led here -----------------------------------------------
+  // -- shards that this node leads --------------------------------------------
 
   void on_leadership(const leadership& leadership) {
     if (leadership.shard == control_shard)
@@ -127,11 +127,11 @@ private:
     self_->delayed_send(self_, limits::feed_trim_interval, caf::tick_atom_v);
   }
 
-  /// Deletes old events from the shard's feed, or turns the feed on or off as
-  /// the operator wants.
+  /// Trims old events from the shard's feed, or enables or disables the feed
+  /// according to the `keep_events` setting.
   ///
-  /// The log's time decides how old an event is. So a node whose clock is days
-  /// ahead does not delete events that back ends have not read.
+  /// Event age is measured by the Raft log's clock, so a node whose wall clock
+  /// is days ahead does not delete events that backends have not read.
   task<> trim_one_feed(shard_epoch at) {
     const bool off = keep_events_.count() == 0;
     const feed_start oldest{.shard = at.shard,
@@ -141,7 +141,8 @@ private:
       ask_reader(read_feed{.user = {}, .from = {oldest}, .limit = 0}));
     if (!found)
       co_return retry_trim(at);
-    if (find(at) == nullptr || found->shards.empty()) // the control group
+    // The result is empty for the control group, which has no event feed.
+    if (find(at) == nullptr || found->shards.empty())
       co_return;
     const auto& feed = found->shards.front();
     if (feed.bounds.off == off && (off || feed.begin <= feed.bounds.begin))
@@ -152,7 +153,8 @@ private:
       retry_trim(at);
   }
 
-  /// A new leader's first try may come before the router knows of it.
+  /// A new leader's first attempt can fail because the router is not yet
+  /// updated.
   void retry_trim(shard_epoch at) {
     auto* work = find(at);
     if (work == nullptr)
@@ -161,7 +163,8 @@ private:
     self_->delayed_send(self_, limits::feed_trim_retry, caf::tick_atom_v);
   }
 
-  /// Readers of the event feed wake up on frames. Some events have none.
+  /// Feed long polls normally wake on client frames. Events that produce no
+  /// frame need this explicit wake-up.
   void wake_feed_readers() {
     send_to_users(self_, services_->actors, feed_wake_up());
   }
@@ -172,7 +175,7 @@ private:
                                                             : nullptr;
   }
 
-  // -- one step after the other -----------------------------------------------
+  // -- processing the outbox --------------------------------------------------
 
   void take_step(shard_epoch at, sweep_step step) {
     auto* shard = find(at);
@@ -188,7 +191,7 @@ private:
     }
   }
 
-  /// How many rows a busy shard may have in work at a time.
+  /// Returns how many rows each busy shard may have in flight.
   [[nodiscard]] std::size_t window() const {
     const auto busy = std::ranges::count_if(
       led_, [](const auto& one) { return one.second.sweep.is_busy(); });
@@ -207,9 +210,9 @@ private:
       });
   }
 
-  /// A user who registers and removes a device in turns leaves many rows, each
-  /// of which concerns all the user's conversations. Only the newest one
-  /// counts.
+  /// Repeatedly adding and removing a push device leaves many rows that each
+  /// update all of the user's conversations. Only the newest such row is
+  /// processed.
   void work_on_all(shard_epoch at, const std::vector<outbox_row>& rows) {
     const auto concerns_all = [](const outbox_row& row) {
       const auto* reach = row.as<push_reach>();
@@ -234,7 +237,8 @@ private:
       });
   }
 
-  /// A refusal by apply is final: another try would be refused as well.
+  /// Updates a user's conversation list. A rejection by the state machine is
+  /// final, so it is not retried.
   task<> put(shard_epoch at, outbox_row row, membership_row membership) {
     const auto result = AWAIT(ask_router(
       make_proposal(shard_of(row.user), put_membership{row.user, membership})));
@@ -245,12 +249,12 @@ private:
     if (is_stored && membership.gone) {
       if (const auto i = shard->fresh.find(membership.conv);
           i != shard->fresh.end())
-        std::erase(i->second, row.user); // added and removed at once
+        std::erase(i->second, row.user); // added and removed in one window
       AWAIT(tell_gone(at, row));
       co_return;
     }
-    // An earlier try may have updated the list, and told nobody. Then a session
-    // whose `sync` came before that does not know the conversation.
+    // Notify even if the list already has this version. An earlier attempt may
+    // have updated it without notifying, so a client may lack the conversation.
     const auto* kept = result.as<kept_result>();
     if (result.fresh
         || (kept != nullptr && kept->version == membership.version))
@@ -265,7 +269,8 @@ private:
       AWAIT(show_presence(watcher.watcher, row.user, false));
   }
 
-  /// A group that is full or gone must not hold up the outbox.
+  /// Adds a new user to the default groups. Skips full or deleted groups, so
+  /// that they cannot block the outbox.
   task<> put(shard_epoch, outbox_row row, newcomer) {
     const auto welcome = services_->settings.welcome.get();
     for (const auto& conv : welcome.default_groups) {
@@ -286,7 +291,8 @@ private:
     }
   }
 
-  /// Afterwards, both people see each other go offline, or come back.
+  /// Propagates a block or unblock. Both users then see each other as offline,
+  /// or with their real presence again.
   task<> put(shard_epoch, outbox_row row, block_change change) {
     AWAIT(copy_block(self_, services_->actors.router,
                      {row.user, change.blocked, change.on, row.row}));
@@ -294,7 +300,8 @@ private:
     AWAIT(show_unless_stranger(row.user, change.blocked, change.on));
   }
 
-  /// A viewer without the right `find` must not learn that a stranger exists.
+  /// A viewer without the `find` permission gets presence only for co-members,
+  /// because the event would reveal that the other user exists.
   task<> show_unless_stranger(user_id viewer, user_id user, bool is_blocked) {
     const auto account = AWAIT_RESULT(
       ask_router(user_call{viewer, {}, frame::user_info{viewer}}));
@@ -313,7 +320,7 @@ private:
     AWAIT(show_presence(viewer, user, is_blocked));
   }
 
-  /// Tells `viewer` the presence of `user` now. Later changes follow.
+  /// Sends the current presence of `user` to `viewer`.
   task<> show_presence(user_id viewer, user_id user, bool is_blocked) {
     const auto reply = AWAIT(ask_router(presence_seen_by(viewer, {user})));
     fan_out broadcast{std::make_shared<const std::vector<user_id>>(1, viewer),
@@ -354,14 +361,15 @@ private:
     timer_.arm(self_, *shard.retry_at);
   }
 
-  // -- telling users ----------------------------------------------------------
+  // -- notifying users --------------------------------------------------------
 
   void tell_fresh(led_shard& shard) {
     for (auto& [conv, users] : std::exchange(shard.fresh, {}))
       tell_newcomers(conv, std::move(users)).detach();
   }
 
-  /// Sessions need this frame, or a `resync`, to subscribe to a large group.
+  /// Sends `conv.added`, or forces a resync if that fails. Connections need one
+  /// or the other to subscribe to a large group.
   task<> tell_newcomers(conv_id conv, std::vector<user_id> users) {
     const read_conversation query{conv, true};
     auto found = AWAIT_RESULT(ask_reader(query));
@@ -377,14 +385,13 @@ private:
       resync_all_clients(self_, services_->actors);
   }
 
-  /// Tells the user even if the list was up to date: the node that updated it
-  /// may have crashed before it told the user. Skips a user who has joined
-  /// again.
+  /// Sends `conv.removed`, even if the list was already updated: the previous
+  /// leader may have crashed before notifying. Skips a user who has rejoined.
   task<> tell_gone(shard_epoch at, outbox_row row) {
     const auto& membership = std::get<membership_row>(row.work);
     const auto found
       = AWAIT(ask_reader(read_summaries{row.user, {membership}}));
-    if (!found.empty() || find(at) == nullptr) // or the next leader does it
+    if (!found.empty() || find(at) == nullptr) // rejoined, or leadership lost
       co_return;
     const frame::conv_removed_event event{membership.conv};
     auto frame = ordered_frame(event, membership.conv, membership.version);
@@ -397,8 +404,8 @@ private:
 
   void tell_added(const conv_snapshot& conv,
                   std::shared_ptr<const std::vector<user_id>> users) {
-    // Not for a direct conversation before its first message: its creator was
-    // told already, and `row` names whoever created it first.
+    // Skip direct conversations without messages: the creator was already
+    // notified, and `row` could reveal that the peer created it first.
     if (!conv.row || conv.row->unannounced)
       return;
     const auto frame
@@ -414,11 +421,11 @@ private:
     AWAIT(commit(shard_of(row.user), command));
   }
 
-  // -- who can be reached by push ---------------------------------------------
-  // Tells a user's conversations whether the user has a device for pushes.
-  // Conversations without such members do no work for pushes.
+  // -- push reachability ------------------------------------------------------
 
-  /// Tells one conversation of the user, or all, in pages.
+  /// Records whether the user has a push device, in one or all of the user's
+  /// conversations. Conversations without such members skip all push
+  /// processing.
   task<> put(shard_epoch, outbox_row row, push_reach reach) {
     const auto tell = [&](const conv_id& conv) {
       return commit(shard_of(conv),
@@ -447,8 +454,8 @@ private:
   std::uint64_t last_epoch_ = 0;
   std::unordered_map<shard_id, led_shard> led_;
   tick_timer timer_;
-  std::chrono::seconds keep_events_{}; // the setting, at the last tick
-  mono_ms next_trim_ = 0; // has a timer of its own: one for each interval
+  std::chrono::seconds keep_events_{}; // the setting as of the last tick
+  mono_ms next_trim_ = 0; // when the separate feed trim timer fires
 };
 
 } // namespace

@@ -1,20 +1,23 @@
-// Carries work from shard to shard.
+// Delivers cross-shard updates from each shard's transactional outbox.
 #pragma once
 
 #include "actors/services/services.hpp"
 
 namespace caucus {
 
-/// Adds conversations to their members' lists, which live in the members'
-/// shards, and tells new and removed members. Registers watchers with the users
-/// they watch, and tells them these users' presence. Tells conversations which
-/// members have a device. Deletes old events from the feed. Works at least
-/// once: after a crash the next leader repeats the rows that are left, and
-/// every step is idempotent. Each led shard has one window of rows in work.
-/// Windows shrink when many shards are busy, so that the rows of a few large
-/// groups do not delay clients' commands.
+/// The outbox worker:
+/// - updates members' conversation lists, which live in the members' shards,
+///   and notifies added and removed members;
+/// - registers presence watchers, and sends them the current presence;
+/// - records in each conversation which members have a push device;
+/// - trims the event feed.
 ///
-/// `seed`: for the jitter of retries.
+/// Delivery is at-least-once: after a crash, the next leader repeats the
+/// remaining rows, so every step is idempotent. Each shard has one window of
+/// rows in flight. Windows shrink when many shards are busy, so that a few
+/// large groups cannot delay client commands.
+///
+/// `seed` seeds the retry jitter.
 [[nodiscard]] outbox_worker_actor spawn_outbox_worker(caf::actor_system& system,
                                                       services_ptr services,
                                                       std::uint32_t seed);

@@ -1,5 +1,4 @@
-// Sends each command to the node and the actor that own its conversation or
-// user.
+// Routes each command to the node and actor that own its conversation or user.
 #include "actors/shard/routing/router.hpp"
 
 #include "actors/integrations/feed/feed_readers.hpp"
@@ -21,8 +20,8 @@ namespace {
 class router_state {
   using promise = caf::typed_response_promise<frame::reply>;
 
-  // Receivers on this node are functions that are called only if the message
-  // stays here. `reader()` is round robin: an unused call would skip a reader.
+  // Local receivers are resolved lazily, only if the message stays on this
+  // node. `reader()` is round-robin, so an unused call would skip a reader.
   [[nodiscard]] auto shard_here(shard_id shard) const {
     return [this, shard]() -> const shard_actor& {
       return services_->actors.shards.at(shard.value());
@@ -117,10 +116,10 @@ public:
   }
 
 private:
-  // -- requests to one owner --------------------------------------------------
+  // -- single-shard requests --------------------------------------------------
 
-  /// Forwards the message to the node that leads the shard. If that is this
-  /// one, to `local()`.
+  /// Forwards the message to the shard's leader, or to `local()` if this node
+  /// leads.
   template <class R, class Message, class Local>
   caf::result<R> forward_to_leader(const Message& message, shard_id shard,
                                    Local local) {
@@ -131,9 +130,10 @@ private:
     return forward(self_, target, message);
   }
 
-  /// The settings may have changed while this node was down, so logins wait for
-  /// the map. After limits::map_lease, the node goes on like one that is cut
-  /// off.
+  /// At startup, authentication is unavailable until the cluster map arrives,
+  /// because settings may have changed during the downtime. After
+  /// limits::map_lease, the node proceeds without it, as a partitioned node
+  /// would.
   template <class R, class Message>
   caf::result<R> ask_about_login(const Message& message) {
     if (services_->settings.map_lease_end == 0
@@ -147,8 +147,9 @@ private:
     return forward_to_leader<frame::reply>(message, shard, shard_here(shard));
   }
 
-  /// Dropped if the shard has no leader: the next one is told of all sessions,
-  /// and relays repeat their reports.
+  /// Drops the message if the shard has no leader. That is safe: a new leader
+  /// collects all connections anew, and relays repeat their backpressure
+  /// reports.
   template <class Message>
   void post_to_shard(shard_id shard, const Message& message) {
     if (const auto target = find_receiver<void, Message>(
@@ -156,7 +157,8 @@ private:
       forward(self_, target, message);
   }
 
-  /// Empty: the call does not read messages.
+  /// Returns nothing unless the call is `msg.history`, `msg.get` or
+  /// `conv.pins`.
   static std::optional<read_history> history_query(const conv_call& call) {
     const auto query = [&](const auto& request) {
       return read_history{call.user, request, call.by, call.privileged};
@@ -170,8 +172,8 @@ private:
     return std::nullopt;
   }
 
-  /// A history is read on this node if its tables have all that its clients may
-  /// know of. Otherwise the leader answers, as for all other calls.
+  /// Serves history from the local replica if it has every entry that this
+  /// node's clients may have seen. All other calls go to the shard's leader.
   caf::result<frame::reply> on_conversation(const conv_call& call) {
     const auto shard = shard_of(call.conv);
     auto query = history_query(call);
@@ -196,9 +198,9 @@ private:
         },
         [this, to, call](const caf::error& why) mutable {
           if (to_errc(why) == errc::overloaded)
-            to.deliver(why); // do not load the leader as well
+            to.deliver(why); // do not spread the overload to the leader
           else
-            forward_history(to, call); // the leader may know of newer changes
+            forward_history(to, call); // the leader may have newer data
         });
     return to;
   }
@@ -213,12 +215,12 @@ private:
       to.deliver(caf::make_error(errc::unavailable));
   }
 
-  // -- who leads --------------------------------------------------------------
+  // -- leader tracking --------------------------------------------------------
 
   void on_leadership(const leadership& leadership) {
     self_->send(services_->actors.maintenance, leadership);
     const bool serving = leadership.leading && leadership.applied_all;
-    // The term in which this node led: a later one may belong to another node.
+    // When stepping down, report the term that this node led, not a later term.
     const auto term
       = serving ? leadership.term : leaders_.term(leadership.shard);
     const leader_change change{leadership.shard, term, services_->actors.node,
@@ -241,7 +243,8 @@ private:
   void on_report(const leader_report& report) {
     if (report.node == services_->actors.node)
       return;
-    if (missed_.contains(report.node)) { // clients resync below, once is enough
+    // Avoid a duplicate of the resync below.
+    if (missed_.contains(report.node)) {
       unserved_.clear();
       cut_off_ = false;
     }
@@ -254,20 +257,21 @@ private:
     for (const auto& change : report.led)
       on_leader_change(change);
     count_served();
-    // We did not know this peer, but it led shards before. Clients may have
-    // come to us before its link was up, and have missed its frames.
+    // Resync after a lost cluster link, and on first contact with a peer that
+    // already leads shards: clients that connected earlier may have missed its
+    // frames.
     const bool first = known_.insert(report.node).second;
     if (missed_.erase(report.node) > 0 || (first && !report.led.empty()))
       resync();
   }
 
-  /// Tells all clients of this node to sync.
+  /// Asks all clients of this node to resync.
   void resync() {
     for (const auto& relay : services_->actors.relays)
       self_->send(relay, resync_clients{});
   }
 
-  /// Stores who leads a shard.
+  /// Records a shard's leader, and reacts if it has changed.
   void learn(const leader_change& change) {
     const auto before = leaders_.server(change.shard);
     const bool changed = leaders_.learn(change);
@@ -284,9 +288,10 @@ private:
                     shard_moved{change.shard});
   }
 
-  /// Counts the served shards. After a crash, a new leader comes soon and sends
-  /// the newest heads again. After a longer gap our clients resync: the old
-  /// leader may have gone on working while we could not reach it.
+  /// Updates the count of available shards, and resyncs clients after a long
+  /// gap. After a quick failover, the new leader republishes the latest seqs
+  /// instead. A long gap may be a partition, during which the old leader kept
+  /// committing.
   void count_served() {
     services_->status.shards_ready.store(leaders_.served(),
                                          std::memory_order_relaxed);
@@ -300,10 +305,10 @@ private:
       resync();
   }
 
-  // -- who can be reached -----------------------------------------------------
+  // -- cluster links ----------------------------------------------------------
 
-  /// The peer may have died with marks or changes of presence that it had not
-  /// sent yet. So clients resync when it is back, and also if it stays away.
+  /// The peer may have crashed with unsent receipts or presence changes.
+  /// Clients therefore resync when it returns, or after limits::resync_absence.
   void note_missing(node_id peer) {
     if (missed_.insert(peer).second)
       self_->run_delayed(limits::resync_absence, [this, peer] {
@@ -313,7 +318,7 @@ private:
   }
 
   void on_link(const link_changed& change) {
-    leaders_.forget(change.peer); // until it reports them again
+    leaders_.forget(change.peer); // until its next `leader_report`
     count_served();
     if (!change.up && known_.contains(change.peer))
       note_missing(change.peer);
@@ -325,21 +330,23 @@ private:
     self_->send(services_->actors.rebalancer, change);
     if (!change.up)
       return;
-    // Send this after the shards have heard of the link: the peer answers with
-    // its sessions, and by then the shards must know that the link is up.
+    // Send this after notifying the shard actors. The peer responds with its
+    // client connections, which must not arrive before the link-up
+    // notification.
     if (const auto link = services_->actors.links.find(change.peer))
       self_->send(link, leader_report{services_->actors.node,
                                       leaders_.led_by(services_->actors.node)});
   }
 
-  // -- who has told its sessions ----------------------------------------------
+  // -- reporting connections to a new leader ----------------------------------
 
-  /// Asks the relays to tell a new leader their sessions.
+  /// Asks the relays to report their connections to the shard's new leader.
   void request_sessions(shard_id shard, log_term term) {
     if (shard == control_shard)
-      return; // has no users
-    // After a broken link, the same leader gets a second round in one term.
-    // The answers to both rounds look alike, so wait for all of them.
+      return; // the control group has no users
+    // After a cluster link reconnects, a second round can start in the same
+    // term. Responses to the two rounds are indistinguishable, so wait for all
+    // of them.
     auto& round = session_rounds_[shard];
     if (round.term != term)
       round = {term};
@@ -358,7 +365,7 @@ private:
       confirm_sessions(told.shard, told.term);
   }
 
-  /// Tells the leader that all relays have reported their sessions.
+  /// Notifies the leader that all relays have reported their connections.
   void confirm_sessions(shard_id shard, log_term term) {
     session_rounds_.erase(shard);
     if (const auto leader = find_receiver<void, sessions_told>(
@@ -372,7 +379,8 @@ private:
   scatter_gather scatter_gather_{self_, services_->actors, leaders_};
   feed_readers feed_{self_, *services_, leaders_};
   const mono_ms started_at_ = mono_now(self_);
-  /// How many relays have not told a new leader their sessions yet.
+  /// Counts the relays that have yet to report their connections to a new
+  /// leader.
   struct session_round {
     log_term term;
     std::size_t missing = 0;
@@ -381,9 +389,10 @@ private:
   std::set<node_id> known_; // peers that have reported which shards they lead
   /// Peers whose frames for our clients may have been lost.
   std::set<node_id> missed_;
-  /// Shards that nobody is known to serve, and since when.
+  /// Shards without a known leader, and the time at which each lost its leader.
   std::map<shard_id, mono_ms> unserved_;
-  /// One of them had no server for so long that clients may have missed events.
+  /// Set if a shard or peer was unreachable long enough to require a client
+  /// resync.
   bool cut_off_ = false;
 };
 

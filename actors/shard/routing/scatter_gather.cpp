@@ -1,4 +1,4 @@
-// Asks several nodes for their parts of an answer.
+// Scatter-gather for queries that span several nodes.
 #include "actors/shard/routing/scatter_gather.hpp"
 
 #include "actors/reading/lists/list_pages.hpp"
@@ -14,8 +14,8 @@ namespace caucus {
 
 namespace {
 
-/// If one part fails, all fail: a partial answer would show users as offline or
-/// missing.
+/// Fails if any request fails: a partial result would wrongly show users as
+/// offline or nonexistent.
 template <class Whole, class Part>
 task<Whole> gather(std::vector<task<Part>> requests,
                    std::function<Whole(std::vector<Part>)> merge) {
@@ -23,7 +23,7 @@ task<Whole> gather(std::vector<task<Part>> requests,
   co_return merge(std::move(parts));
 }
 
-/// A node that is out of reach, or leads no longer, has read no shard.
+/// Treats an unreachable node or a former leader as an empty partial result.
 task<sync_rows> skip_if_unavailable(task<sync_rows> request) {
   auto part = AWAIT_RESULT(std::move(request));
   if (part)

@@ -1,4 +1,4 @@
-// Asks several nodes for their parts of an answer.
+// Scatter-gather for queries that span several nodes.
 #pragma once
 
 #include "actors/services/actor_registry.hpp"
@@ -6,8 +6,8 @@
 
 namespace caucus {
 
-/// The part of the router that answers questions about many shards. Each fails
-/// with errc::unavailable if one of its shards has no known leader.
+/// The router component for multi-shard queries. A query fails with
+/// errc::unavailable if any of its shards has no known leader.
 class scatter_gather {
 public:
   using presence_rows = std::vector<frame::presence_row>;
@@ -22,14 +22,17 @@ public:
   caf::result<std::vector<user_id>> ask(const read_members& query);
   caf::result<std::vector<frame::conv_summary>>
   ask(const read_summaries& query);
-  /// With `positions`, leaves out such shards instead.
+  /// If the query has cursor `positions`, skips unavailable shards instead of
+  /// failing.
   caf::result<sync_rows> ask(const read_sync& query);
-  /// Asks the shards, not the readers: only a shard knows who is connected.
+  /// Queries the shard actors rather than the readers, because live presence is
+  /// held in their memory.
   caf::result<presence_rows> ask(const presence_query& query);
 
 private:
-  /// Splits `items` between the nodes that lead their shards, and asks a reader
-  /// on each. `make` makes the query for some items, `merge` the whole answer.
+  /// Splits `items` by shard leader, and queries a reader on each of those
+  /// nodes. `make` builds the query for one node's items; `merge` combines the
+  /// responses.
   template <class Whole, class Part, class Item, class Make, class Merge>
   caf::result<Whole> scatter(const std::vector<Item>& items, Make make,
                              Merge merge);
