@@ -1,4 +1,4 @@
-// The codes and texts of errors.
+// The wire codes and default messages of errors.
 #include "model/error.hpp"
 
 #include <array>
@@ -13,10 +13,10 @@ struct entry {
   std::string_view text;
 };
 
-// Not written in the table, because clients get `unavailable` instead.
+// An internal code. Clients receive `unavailable` instead.
 constexpr std::string_view overloaded = "overloaded";
 
-// In the order of the numbers, which never change.
+// Indexed by the numeric value of `errc`.
 constexpr std::array<entry, errc_max + 1> entries{{
   {"none", false, "No error."},
   {"bad_request", false, "The request is malformed, or a field is invalid."},

@@ -1,4 +1,4 @@
-// Checks and makes ids, and finds the shard of a conversation or user.
+// Validates and builds ids, and maps conversations and users to shards.
 #include "model/ids.hpp"
 
 #include <algorithm>
@@ -89,8 +89,8 @@ std::uint64_t stable_hash(std::string_view bytes) noexcept {
     hash ^= c;
     hash *= 0x100000001b3ULL;
   }
-  // FNV's high bits move little for short keys; the finaliser of MurmurHash3
-  // spreads them before the modulo.
+  // FNV mixes its high bits poorly for short keys, so apply the MurmurHash3
+  // finaliser before the caller takes the modulo.
   hash ^= hash >> 33;
   hash *= 0xff51afd7ed558ccdULL;
   hash ^= hash >> 33;

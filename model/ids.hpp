@@ -1,5 +1,4 @@
-// The types of all ids, the shard of each conversation and user, and what a
-// conversation's id says.
+// Id types, conversation id parsing, and the mapping of ids to shards.
 #pragma once
 
 #include "model/limits.hpp"
@@ -13,14 +12,15 @@
 
 namespace caucus {
 
-/// A value of type `Rep` that only means what `Tag` says. Explicit both ways:
-/// a `node_id` never becomes a `shard_id` by accident.
+/// A strongly typed wrapper around `Rep`. All conversions are explicit, so that
+/// a `node_id` cannot be used as a `shard_id` by accident.
 template <class Rep, class Tag>
 class strong_id {
 public:
   using rep = Rep;
 
-  /// Too large for a number of JavaScript, so JSON has it as a string.
+  /// True for ids that exceed JavaScript's safe integer range, and are
+  /// therefore encoded as JSON strings.
   static constexpr bool uses_all_bits
     = std::is_same_v<
         Tag, struct message_tag> || std::is_same_v<Tag, struct session_tag>;
@@ -37,74 +37,76 @@ private:
   Rep value_{};
 };
 
-/// A person or a program; see `valid_user_id`.
+/// Identifies a user, bot or backend. See `valid_user_id`.
 using user_id = strong_id<std::string, struct user_tag>;
-/// A conversation, opaque to clients: `d:<a>:<b>` (direct, names sorted),
-/// `g:<random letters>` (group) or `a:<any name>` (group, named by a back end).
-/// At most `limits::conv_bytes_max` bytes.
+/// A conversation id, opaque to clients: `d:<a>:<b>` (direct, with sorted user
+/// ids), `g:<random letters>` (group) or `a:<any name>` (group with a
+/// backend-chosen id). At most `limits::conv_bytes_max` bytes.
 using conv_id = strong_id<std::string, struct conv_tag>;
 /// A message's position in its conversation: 1, 2, 3, ...; 0 means "none yet".
 using message_seq = strong_id<std::uint64_t, struct seq_tag>;
-/// A Snowflake: 41 bits of ms since 2024-01-01 UTC, 10 of node, 12 of count.
+/// A Snowflake id: a 41-bit millisecond timestamp since 2024-01-01 UTC, a
+/// 10-bit node number and a 12-bit counter.
 using message_id = strong_id<std::uint64_t, struct message_tag>;
-/// 0..1023: a node of the cluster; the node part of a Snowflake.
+/// A node number from 0 to 1023, also embedded in Snowflake ids.
 using node_id = strong_id<std::uint16_t, struct node_tag>;
 /// 0..shard_count-1: a partition of conversations and of users.
 using shard_id = strong_id<std::uint16_t, struct shard_tag>;
-/// One authenticated connection; unique in the cluster, never used again.
+/// Identifies an authenticated connection. Unique in the cluster; never reused.
 using session_id = strong_id<std::uint64_t, struct session_tag>;
-/// A Raft server: one incarnation of one replica; never 0, never used again.
-/// Its upper 16 bits are its node.
+/// The Raft server id of one incarnation of a replica. Never 0 and never
+/// reused. The upper 16 bits are the node number.
 using replica_id = strong_id<std::uint64_t, struct replica_tag>;
-/// A cluster. The node that starts the cluster chooses the id; 0: none yet.
+/// Identifies a cluster. Chosen at bootstrap, and 0 until then.
 using cluster_id = strong_id<std::uint64_t, struct cluster_tag>;
-/// One run of a node's process; never 0, never used again.
+/// Identifies one run of a node's process. Never 0 and never reused.
 using boot_id = strong_id<std::uint64_t, struct boot_tag>;
 /// A Raft term.
 using log_term = strong_id<std::uint64_t, struct term_tag>;
 /// A position in a shard's Raft log, from 1; 0 means "before the log".
 using log_index = strong_id<std::uint64_t, struct index_tag>;
 
-/// The Raft group that stores the list of nodes, the placement of shards, and
-/// settings. Its number follows those of the shards.
+/// The control group: the Raft group that stores node membership, shard
+/// placement and settings. It is numbered directly after the last shard.
 inline constexpr shard_id control_shard{limits::shard_count};
 
-/// Whether `name` is a user's id: 1 to 64 letters, digits and `._@|+=~-`, but
-/// not `.` or `..`, which have another meaning in a URL. Case matters.
+/// Whether `name` is a valid user id: 1 to 64 letters, digits or `._@|+=~-`,
+/// except `.` and `..`, which are special in URLs. Ids are case-sensitive.
 [[nodiscard]] bool valid_user_id(std::string_view name) noexcept;
 
-/// Whether people may register `name` themselves: `[a-z0-9][a-z0-9_.-]{0,63}`,
-/// so that nobody can look like someone else.
+/// Whether `name` is allowed for self-registration:
+/// `[a-z0-9][a-z0-9_.-]{0,63}`. The stricter rule guards against look-alike
+/// names.
 [[nodiscard]] bool valid_own_name(std::string_view name) noexcept;
 
-/// The users in order of their names, each only once.
+/// Sorts user ids and removes duplicates.
 [[nodiscard]] std::vector<user_id> sorted_unique(std::vector<user_id> users);
 
 /// Whether `conv` could be a conversation's id (length and characters only).
 [[nodiscard]] bool valid_conv_id(std::string_view conv) noexcept;
 
-/// The id of the direct conversation of two users, in either order. `a` may
-/// equal `b`: notes to oneself.
+/// The id of the direct conversation between two users, given in either order.
+/// `a` may equal `b`, for notes to self.
 [[nodiscard]] conv_id direct_conv_id(const user_id& a, const user_id& b);
 
-/// The other user of a direct conversation, or `user` in notes to oneself.
-/// Empty: `conv` is not a direct conversation of `user`.
+/// The other user in a direct conversation, or `user` for notes to self. Empty
+/// if `conv` is not one of the direct conversations of `user`.
 [[nodiscard]] user_id peer_in(const conv_id& conv, const user_id& user);
 
-/// The users of a direct conversation, sorted by name; only one in notes to
-/// oneself. Empty: `conv` is a group.
+/// The users in a direct conversation, sorted by id; only one for notes to
+/// self. Empty if `conv` is a group.
 [[nodiscard]] std::vector<user_id> people_in(const conv_id& conv);
 
 [[nodiscard]] inline bool is_direct(const conv_id& conv) noexcept {
   return conv.value().starts_with("d:");
 }
 
-/// Whether a group's id cannot be guessed. Anybody who knows the id of an open
-/// group may join it.
+/// Whether the group id is unguessable. This matters because knowing the id is
+/// enough to join an `open` group.
 [[nodiscard]] bool is_secret(const conv_id& conv) noexcept;
 
-/// Whether a back end chose this id, such as `a:order-1`. Such a group has no
-/// owner, unless the back end names one.
+/// Whether a backend chose this id, such as `a:order-1`. Such a group has no
+/// owner unless the backend assigns one.
 [[nodiscard]] bool is_named(const conv_id& conv) noexcept;
 
 /// Makes the id of a new replica on `node`. The lower 48 bits of `random` make
@@ -124,7 +126,7 @@ inline constexpr shard_id control_shard{limits::shard_count};
 /// The shard that owns a conversation.
 [[nodiscard]] shard_id shard_of(const conv_id& conv) noexcept;
 
-/// The shard that owns a user's record, list and credentials.
+/// The shard that owns a user's account, conversation list and credentials.
 [[nodiscard]] shard_id shard_of(const user_id& user) noexcept;
 
 [[nodiscard]] constexpr message_seq next_seq(message_seq seq) noexcept {

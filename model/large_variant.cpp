@@ -1,4 +1,5 @@
-// Compiles copy, move and destructor of the model's large variants once.
+// Explicitly instantiates the large variants, so that their copy, move and
+// destructor code is compiled only once.
 #include "support/large_variant.hpp"
 
 #include "model/frames/frame.hpp"

@@ -1,5 +1,5 @@
-// The limits that most of a node needs. Each file of model/limits/ has those of
-// one subject, and says what happens beyond them.
+// Includes the most widely used limits. Each file in model/limits/ covers one
+// subject, and documents what happens when a limit is exceeded.
 #pragma once
 
 #include "model/limits/accounts.hpp"

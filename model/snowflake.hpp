@@ -1,4 +1,4 @@
-// Makes and reads message ids (Snowflake ids), which contain a time.
+// Builds and parses Snowflake message ids, which embed a timestamp.
 #pragma once
 
 #include "model/ids.hpp"
@@ -12,7 +12,7 @@ inline constexpr unsigned node_bits = 10;
 inline constexpr unsigned count_bits = 12;
 inline constexpr std::uint64_t ids_per_ms = 1ULL << count_bits;
 
-/// Composes an id. `ms` before the epoch counts as the epoch.
+/// Builds an id. A time before `epoch_ms` is clamped to `epoch_ms`.
 [[nodiscard]] constexpr message_id make(unix_ms ms, node_id node,
                                         std::uint64_t count) noexcept {
   auto since = ms > epoch_ms ? static_cast<std::uint64_t>(ms - epoch_ms) : 0;
@@ -21,8 +21,8 @@ inline constexpr std::uint64_t ids_per_ms = 1ULL << count_bits;
                     | (count & (ids_per_ms - 1))};
 }
 
-/// The time in an id. After a clock was ahead it may be in the future, because
-/// ids must rise. For the time that people see, use `display_time`.
+/// The timestamp in an id. It can be in the future after a fast clock was
+/// corrected, because ids must increase. Use `display_time` for display.
 [[nodiscard]] constexpr unix_ms time_of(message_id id) noexcept {
   return epoch_ms
          + static_cast<unix_ms>(id.value() >> (node_bits + count_bits));
@@ -32,8 +32,8 @@ inline constexpr std::uint64_t ids_per_ms = 1ULL << count_bits;
 /// by at most this many milliseconds.
 inline constexpr unix_ms time_error_max = 1000;
 
-/// The `ts` to store beside an id that is given out at `now`. 0 if the id's own
-/// time is close enough.
+/// The `ts` to store with an id assigned at `now`, or 0 if the id's own
+/// timestamp is accurate enough.
 [[nodiscard]] constexpr unix_ms ts_beside(message_id id, unix_ms now) noexcept {
   const auto error = time_of(id) - now;
   return error > time_error_max || error < -time_error_max ? now : 0;
@@ -49,8 +49,8 @@ inline constexpr unix_ms time_error_max = 1000;
 
 namespace caucus {
 
-/// The name of a stored fact. Its value is later than the time in every message
-/// id that this node has made: ms since 1970, in decimal.
+/// The storage key of the sequencer's high-water mark: a time later than that
+/// of every message id issued by this node, as decimal Unix milliseconds.
 inline constexpr std::string_view fact_sequencer_horizon
   = "sequencer_horizon_ms";
 

@@ -1,4 +1,4 @@
-// Types for time. Nothing in this folder reads a clock.
+// Time types. Code in model/ never reads a clock.
 #pragma once
 
 #include <chrono>
@@ -24,8 +24,8 @@ template <class Duration>
   return time - time % in_ms(std::chrono::days{1});
 }
 
-/// Reads the wall clock. Passed in, so that tests decide what time it is.
-/// Thread safe.
+/// A thread-safe source of wall-clock time, injected so that tests control
+/// time.
 using wall_clock = std::function<unix_ms()>;
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// The versions of this program, and whether a program fits a cluster.
+// The cluster versions that this binary supports, and the compatibility check.
 #include "model/version.hpp"
 
 #include "model/limits.hpp"

@@ -9,7 +9,7 @@
 
 namespace caucus {
 
-/// The highest version in these sources.
+/// The highest cluster version that this source tree supports.
 inline constexpr version_number newest_version = 4;
 
 /// The version that release 1.1 adds. Below it, a cluster stores and issues
@@ -20,7 +20,7 @@ inline constexpr version_number version_1_1 = 4;
 /// only for data written by 1.0.0-rc.1: see docs/internals/rc1_data.md.
 inline constexpr version_number version_1_0 = 3;
 
-/// What a node's program can do.
+/// The range of cluster versions, and the shard count, that a binary supports.
 struct program_format {
   version_number lowest = 0;
   version_number highest = 0;
@@ -29,7 +29,7 @@ struct program_format {
   bool operator==(const program_format&) const = default;
 };
 
-/// What a cluster uses. 0: not known, because the cluster is only beginning.
+/// A cluster's version and shard count. Both are 0 during bootstrap.
 struct cluster_format {
   version_number version = 0;
   std::uint16_t shards = 0;
@@ -37,15 +37,15 @@ struct cluster_format {
   bool operator==(const cluster_format&) const = default;
 };
 
-/// Ask this instead of `newest_version`: tests link a program that pretends to
-/// be older.
+/// Use this instead of `newest_version`, because tests override it to simulate
+/// an older binary.
 [[nodiscard]] program_format this_program() noexcept;
 
-/// For people: `version 2`, or `versions 2 to 3`.
+/// Formats the version range: `version 2`, or `versions 2 to 3`.
 [[nodiscard]] std::string describe_versions(const program_format& program);
 
-/// Why the program cannot work in the cluster, as a sentence without its
-/// subject: "has 32 shards, but the cluster has 64". Empty: it can.
+/// Explains why a binary is incompatible with the cluster, as a phrase such as
+/// "has 32 shards, but the cluster has 64". Empty if it is compatible.
 [[nodiscard]] std::string find_incompatibility(const program_format& program,
                                                const cluster_format& cluster);
 

@@ -1,4 +1,5 @@
-// Whom members can find in the directory. Admins and services find everybody.
+// Which users a regular user can find in the directory. Admins and services can
+// always find all users.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -6,8 +7,8 @@
 namespace caucus {
 
 enum class directory_mode : std::uint8_t {
-  all = 0,    // everybody, and all open groups
-  shared = 1, // people with whom they share a conversation
+  all = 0,    // all users and all public groups
+  shared = 1, // users who share a conversation with the caller
   off = 2,
   last = off,
 };

@@ -1,4 +1,4 @@
-// The name that people see in place of a user's id.
+// Display names, which clients show instead of user ids.
 #pragma once
 
 #include "model/limits/directory.hpp"
@@ -6,7 +6,8 @@
 
 namespace caucus {
 
-/// Turns any text into a valid display name, or into an empty one.
+/// Normalises and truncates `text` to a valid display name. The result is empty
+/// if `text` has no visible characters.
 [[nodiscard]] inline std::string make_display_name(std::string_view text) {
   return line_form(text, limits::name_characters_max);
 }

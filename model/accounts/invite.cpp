@@ -1,4 +1,4 @@
-// Decides whether an invite link works.
+// Validation of invite links.
 #include "model/accounts/invite.hpp"
 
 #include "model/rights/moderation.hpp"
@@ -10,7 +10,8 @@ namespace caucus {
 
 namespace {
 
-/// A link adds people in its creator's name, so it needs the right to do that.
+/// Whether the invite's group still exists and the invite's creator may still
+/// add members to it.
 bool leads_into_group(const invite_row& invite, const invite_facts& facts) {
   if (facts.group == nullptr || facts.group->start != invite.group_start)
     return false;
@@ -21,7 +22,8 @@ bool leads_into_group(const invite_row& invite, const invite_facts& facts) {
                  || facts.creator->role != member_role::member));
 }
 
-/// Call it only for a link that `leads_into_group`.
+/// Whether the invite is temporarily unusable: its creator is timed out, or the
+/// group is read-only or abandoned. Requires `leads_into_group`.
 bool is_suspended(const invite_row& invite, const invite_facts& facts,
                   unix_ms now) {
   if (!facts.has_sanctions)
@@ -91,7 +93,8 @@ bool invite_policy::allows(const invite_row& invite,
                            const user_row& creator) const noexcept {
   if (creator.disabled)
     return false;
-  // A group may give the right to somebody who lacks it by default.
+  // For a group invite, only an explicit denial counts, because the group may
+  // grant `invite` to a user who lacks that permission by default.
   if (const auto rights = rights_of_user(creator, no_rights);
       rights
       && (invite.has_group() ? rights->overrides.denied.has(right::invite)

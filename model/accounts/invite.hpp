@@ -1,4 +1,4 @@
-// Invite links: what is stored, and when a link works
+// Invite links: stored rows and validity rules
 // (docs/internals/decisions/0055-invite-links-and-reports.md).
 #pragma once
 
@@ -8,28 +8,31 @@
 
 namespace caucus {
 
-/// A code is the id of its link, followed by 60 secret bits. No two of its
-/// letters look alike, so people can type it.
+/// An invite code is the invite id followed by 60 secret bits. The alphabet has
+/// no look-alike characters, so that codes are easy to type.
 inline constexpr std::string_view invite_alphabet
   = "0123456789abcdefghjkmnpqrstvwxyz";
 inline constexpr std::size_t invite_code_size = 20;
 inline constexpr std::size_t invite_id_size = 8;
 
-/// Names a link in keys, lists and cursors, but lets nobody in.
+/// The non-secret prefix of an invite code. It identifies the invite in storage
+/// keys, lists and cursors, but cannot be used to join.
 [[nodiscard]] inline std::string invite_id(std::string_view code) {
   return std::string{code.substr(0, invite_id_size)};
 }
 
 [[nodiscard]] bool valid_invite_code(std::string_view code) noexcept;
 
-/// That of the link's group, or else that of its creator. The id is enough.
+/// The shard that stores the invite: the group's shard, or the creator's for a
+/// server invite. Accepts a full code or only the invite id.
 [[nodiscard]] shard_id shard_of_invite(std::string_view code) noexcept;
 
 enum class invite_state : std::uint8_t {
   active = 0,
   used = 1,
   expired = 2,
-  revoked = 3, // also: the group is gone, or the creator has lost the right
+  // Also if the group was deleted, or the creator may no longer invite users.
+  revoked = 3,
   last = revoked,
 };
 
@@ -38,32 +41,34 @@ to_string(invite_state state) noexcept {
   return name_in({"active", "used", "expired", "revoked"}, state);
 }
 
-/// One sentence for whoever has opened the link.
+/// A one-sentence explanation for the user who opened the link.
 [[nodiscard]] std::string describe(invite_state state);
 
 inline constexpr const char* unknown_invite_text
   = "This invite link does not exist. Check that you copied the whole link.";
 
-/// A use that is counted already, while another shard creates the account.
+/// Reserves one use of an invite while another shard creates the account.
 struct invite_reservation {
   user_id user{};
-  /// Only this attempt may give the use back. 0: none, because several share
-  /// it.
+  /// The registration attempt that may release the reservation. 0 if several
+  /// attempts share the reservation, in which case none may release it.
   std::uint64_t attempt = 0;
 };
 
 struct invite_row {
-  /// Only the id is stored. 1.0.0-rc.1 has stored all of it, and no `secret`.
+  /// Only the id part of the code is stored. Rows written by 1.0.0-rc.1 contain
+  /// the full code and no `secret`.
   std::string code{};
-  conv_id conv{}; // empty: the link leads to the server
+  conv_id conv{}; // empty for a server invite
   user_id creator{};
   unix_ms created_ms = 0;
   unix_ms expires_ms = 0;     // 0: never
   std::uint32_t max_uses = 0; // 0: no limit
-  /// The creator has used the rights of a service or of a server's admin.
+  /// True if the creator acted as a service or a server admin.
   bool privileged = false;
   key_list provenance{};
-  /// Tells the group from a later one with the same id.
+  /// The group's `start` seq, which distinguishes the group from one that is
+  /// later created with the same id.
   message_seq group_start{};
   std::uint32_t uses = 0;
   bool revoked = false;
@@ -78,34 +83,38 @@ struct invite_row {
   [[nodiscard]] bool is_reserved_for(const user_id& user) const;
 };
 
-/// What else the link's own shard knows about it.
+/// The other state in the invite's shard that affects the invite's validity.
 struct invite_facts {
-  const conversation_row* group = nullptr; // null: there is none
-  const member_row* creator = nullptr;     // null: not in the group
-  bool is_fenced = false;    // a key of its `provenance` was revoked
-  bool has_sanctions = true; // false below `version_1_0`
+  const conversation_row* group = nullptr; // null if there is no group
+  const member_row* creator = nullptr;     // null if not a group member
+  // True if an API key in the invite's `provenance` was revoked.
+  bool is_fenced = false;
+  // Whether invites can be suspended. False below `version_1_0`.
+  bool has_sanctions = true;
 };
 
-/// The state as far as the link's own shard can tell.
+/// Computes the invite's state from data in its own shard. `invite_policy`
+/// checks the creator's account separately.
 [[nodiscard]] invite_state state_of(const invite_row& invite,
                                     const invite_facts& facts, unix_ms now);
 
-/// A link is not used up for somebody whose use it has counted already.
+/// Whether `user` may use the invite. An invite that has reached `max_uses`
+/// still admits users who hold a reservation.
 [[nodiscard]] bool admits(const invite_row& invite, invite_state state,
                           const user_id& user);
 
-/// The options `--registration` and `--invites`. Their rules need the creator's
-/// account, which is in another shard, so apply cannot check them.
+/// The rules set by `--registration` and `--invites`. The state machine cannot
+/// enforce them, because the invite creator's account is in another shard.
 struct invite_policy {
   registration mode = registration::open;
   bool members_invite = false;
   bool sign_on_needs_invite = false; // `invite=true` in `--oidc`
 
-  /// Whether this role may invite people to the server.
+  /// Whether users with this role may create server invites.
   [[nodiscard]] bool may_invite(user_role role) const noexcept;
-  /// Whether a link by this role creates accounts with a password.
+  /// Whether an invite created by this role allows password registration.
   [[nodiscard]] bool may_register(user_role role) const noexcept;
-  /// Whether the creator still has the rights that the link needs.
+  /// Whether the creator still has the permissions that the invite requires.
   [[nodiscard]] bool allows(const invite_row& invite,
                             const user_row& creator) const noexcept;
 };

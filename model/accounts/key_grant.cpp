@@ -1,4 +1,4 @@
-// Records what service keys have made in an account, and reads these records.
+// Updates and queries the record of what API keys did to an account.
 #include "model/accounts/key_grant.hpp"
 
 #include "model/conversations/message.hpp"
@@ -10,8 +10,8 @@ namespace caucus {
 
 namespace {
 
-/// Whether all tokens that the grant covers have expired. Waits a day longer,
-/// because the clocks of nodes differ.
+/// Whether all tokens covered by the grant have expired. Allows one extra day
+/// for clock skew between nodes.
 bool covers_only_expired(const key_grant& grant, unix_ms now) {
   constexpr auto life = in_ms(limits::token_grant_time + limits::token_lifetime
                               + std::chrono::days{1});
@@ -83,8 +83,8 @@ bool add_grants(key_grants& grants, const key_list& keys, grant_kind kind,
     else
       same->at_ms = std::max(same->at_ms, now);
   }
-  // Only when the list is full: a clock that is weeks ahead would otherwise
-  // erase the record of valid tokens.
+  // Prune expired grants only when the list is full. Otherwise a clock that is
+  // weeks ahead would erase the record of tokens that are still valid.
   if (grants.size() > limits::key_grants_max)
     std::erase_if(grants, [now](const key_grant& grant) {
       return covers_only_expired(grant, now);

@@ -1,5 +1,6 @@
-// Records what service keys have made, so that an operator can revoke it after
-// a theft (docs/internals/decisions/0037-what-a-key-has-made.md).
+// Tracks the access that each API key has granted, so that an operator can
+// revoke that access if the key is stolen
+// (docs/internals/decisions/0037-what-a-key-has-made.md).
 #pragma once
 
 #include "model/time.hpp"
@@ -11,8 +12,8 @@
 
 namespace caucus {
 
-/// Names a service key, also after its removal. The time tells it from a later
-/// key with the same name.
+/// Identifies an API key, even a deleted one. The creation time distinguishes
+/// keys that reuse a name.
 struct key_ref {
   std::string name{};
   unix_ms created_ms = 0;
@@ -20,31 +21,33 @@ struct key_ref {
   bool operator==(const key_ref&) const = default;
 };
 
-/// The keys behind a command, or behind the thing that it made: the sender's
-/// key, and all keys that gave the sender its access. Empty: an operator, or a
-/// person who owes nothing to a key.
+/// The provenance of a command, or of the object it created: the sender's API
+/// key, and all keys that granted the sender access. Empty for an operator, or
+/// for a user whose access does not derive from a key.
 using key_list = std::vector<key_ref>;
 
 inline constexpr const char* revoked_key_text
   = "this access was granted by an API key that has been revoked";
 
-/// What a key can do to an account. Numbers are on disk: never renumber.
+/// What an API key did to an account. The values are stored on disk, so never
+/// renumber them.
 enum class grant_kind : std::uint8_t {
-  claim = 0,    // was the first to open it
-  tokens = 1,   // made tokens for it
-  password = 2, // set its password, which the user may have changed since
+  claim = 0,    // claimed the account
+  tokens = 1,   // issued tokens
+  password = 2, // set the password, which the user may have changed since
   role = 3,     // made the user an admin
-  enabled = 4,  // enabled it after it was disabled
+  enabled = 4,  // re-enabled the account
   device = 5,   // registered a push device
-  reset = 6,    // made a reset link that nobody has used yet
+  reset = 6,    // created a password reset link that is still unused
   last = reset,
 };
 
-/// One thing that a key has made in an account. It goes when the thing goes.
+/// Records one change that an API key made to an account. The record is deleted
+/// when the change is no longer in effect.
 struct key_grant {
   key_ref key{};
   grant_kind kind = grant_kind::claim;
-  std::string device{}; // only for `device`: its name
+  std::string device{}; // the device name, for `grant_kind::device`
   unix_ms at_ms = 0;
 
   bool operator==(const key_grant&) const = default;
@@ -59,23 +62,24 @@ using key_grants = std::vector<key_grant>;
 /// Appends the keys that `list` lacks.
 void merge_keys(key_list& list, const key_list& more);
 
-/// Whether the key with this name has made something of this kind.
+/// Whether the API key named `key` has a grant of this kind.
 [[nodiscard]] bool has_grant(const key_grants& grants, std::string_view key,
                              grant_kind kind);
 
-/// The keys that gave an account its login or its rights.
+/// The API keys that gave an account its credentials or its permissions.
 [[nodiscard]] key_list keys_behind_rights(const key_grants& grants);
 
-/// The keys whose holders may be logged in to an account now.
+/// The API keys whose holders could currently be logged in to the account.
 [[nodiscard]] key_list keys_behind_login(const key_grants& grants, unix_ms now);
 
-/// Whether the grants already cover a token that `keys` make now. One grant
-/// covers the tokens of limits::token_grant_time.
+/// Whether existing grants cover a token that `keys` issue at `now`. One grant
+/// covers all tokens issued within limits::token_grant_time.
 [[nodiscard]] bool covers_token(const key_grants& grants, const key_list& keys,
                                 unix_ms now);
 
-/// Records that `keys` have made something. False: the account has more than
-/// limits::key_grants_max, so the caller must discard the change.
+/// Records a grant for each of `keys`. Returns false if the account then
+/// exceeds limits::key_grants_max, in which case the caller must discard the
+/// change.
 [[nodiscard]] bool add_grants(key_grants& grants, const key_list& keys,
                               grant_kind kind, unix_ms now,
                               const std::string& device = {});

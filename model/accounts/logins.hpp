@@ -1,4 +1,5 @@
-// What a person sees of each of their logins (decision 0124).
+// A user's list of active sessions, called logins in the protocol
+// (decision 0124).
 #pragma once
 
 #include "model/time.hpp"
@@ -10,46 +11,50 @@
 
 namespace caucus {
 
-/// Stands for all logins from before the list, whose tokens no row describes.
+/// A placeholder id for all sessions that predate session tracking and
+/// therefore have no row.
 inline constexpr std::uint64_t earlier_logins_id = 0;
 
-/// A login begins with a password or a single sign-on, and lasts across the
-/// renewals of its token.
+/// A session. It starts with a password or SSO login, and survives token
+/// renewals.
 struct login_info {
   static constexpr version_number added_in = 3;
 
   std::uint64_t id = 0; // the `token_facts::hash` of all its tokens
   unix_ms began_ms = 0;
-  unix_ms renewed_ms = 0; // when it got its newest token
-  unix_ms expires_ms = 0; // of that token
-  /// Who asked for that token. The client chooses `agent`.
+  unix_ms renewed_ms = 0; // when the latest token was issued
+  unix_ms expires_ms = 0; // when the latest token expires
+  /// The IP address and `User-Agent` that requested the latest token. `agent`
+  /// is client-supplied.
   std::string address{};
   std::string agent{};
-  /// Its first token is from before the list, and so has no serial.
+  /// True if the session's first token predates session tracking, and therefore
+  /// has no serial number.
   bool is_adopted = false;
 
   bool operator==(const login_info&) const = default;
 };
 
-/// A login, and what the user's devices say about it. Never stored.
+/// A session, and whether it has a push device. Never stored.
 struct login_state {
   static constexpr version_number added_in = 3;
 
   login_info login{};
-  bool has_pushes = false; // it has registered a push device
+  bool has_pushes = false;
 
-  /// Pushes outlast a token. So the list shows an expired login while it has a
-  /// device, or a thief could read along unseen.
+  /// Push notifications continue after a token expires. An expired session
+  /// therefore stays listed while it has a push device; otherwise an attacker
+  /// could keep receiving messages unnoticed.
   [[nodiscard]] bool is_over(unix_ms now) const {
     return login.expires_ms <= now && !has_pushes;
   }
 
-  /// What `expire_logins` leaves of the login.
+  /// The session without the personal data that `expire_logins` would clear.
   [[nodiscard]] login_info kept_at(unix_ms now) const {
     auto kept = login;
     if (login.expires_ms <= now)
       kept.address.clear();
-    if (is_over(now)) // the list no longer shows it
+    if (is_over(now)) // no longer shown in the session list
       kept.agent.clear();
     return kept;
   }
@@ -58,7 +63,7 @@ struct login_state {
 struct user_logins {
   static constexpr version_number added_in = 3;
 
-  std::vector<login_state> all{}; // the last renewed one last
+  std::vector<login_state> all{}; // most recently renewed last
 };
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// What an account stores about resets of its password.
+// The password reset state of an account.
 #pragma once
 
 #include "model/accounts/key_grant.hpp"
@@ -8,30 +8,32 @@
 
 namespace caucus {
 
-/// What the code of a reset link says. The account stores its newest link, and
-/// only that one works.
+/// The payload of a password reset link. The account stores only the most
+/// recent link, which invalidates earlier links.
 struct reset_link {
   user_id user{};
-  user_id by{}; // a person or a key. Empty: an operator at a terminal
+  // The user or API key that created the link. Empty if an operator created it
+  // on the command line.
+  user_id by{};
   unix_ms expires_ms = 0;
 
   bool operator==(const reset_link&) const = default;
 };
 
-/// A link that nobody has used yet.
+/// A reset link that has not been used yet.
 struct pending_reset {
   reset_link link{};
   key_list provenance{};
-  token_facts by_token{}; // with which a person has asked for the link
+  token_facts by_token{}; // the token of the user who created the link
 
   bool operator==(const pending_reset&) const = default;
 };
 
-/// A link that was used. The user is told of it.
+/// A completed password reset, kept so that the user can be informed.
 struct password_reset {
   user_id by{}; // as in reset_link
   unix_ms at_ms = 0;
-  std::uint64_t ended_epoch = 0; // of the tokens that it has revoked
+  std::uint64_t ended_epoch = 0; // the token epoch that the reset revoked
 
   bool operator==(const password_reset&) const = default;
 };

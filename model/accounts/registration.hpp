@@ -8,13 +8,13 @@
 namespace caucus {
 
 enum class registration : std::uint8_t {
-  open,   // everybody
-  invite, // users with an activation link from an operator
-  closed, // nobody: accounts come from token issuers
+  open,   // anyone
+  invite, // only users with an invite or activation link
+  closed, // no self-registration: accounts come from token issuers
   last = closed,
 };
 
-/// The names by number, as operators and clients write them.
+/// The names used in options and in the protocol, indexed by enum value.
 inline constexpr std::array<std::string_view, 3> registration_names{
   "open", "invite", "closed"};
 

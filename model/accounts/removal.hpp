@@ -1,4 +1,4 @@
-// What is stored about a person who was removed (decision 0066).
+// The stored state of an account deletion (decision 0066).
 #pragma once
 
 #include "model/time.hpp"
@@ -9,7 +9,8 @@
 
 namespace caucus {
 
-/// What happens to the person's messages. Numbers are on disk: never renumber.
+/// What happens to a deleted user's messages. The values are stored on disk, so
+/// never renumber them.
 enum class removal_mode : std::uint8_t { keep = 0, erase = 1, last = erase };
 
 [[nodiscard]] constexpr std::string_view to_string(removal_mode mode) noexcept {
@@ -19,7 +20,8 @@ enum class removal_mode : std::uint8_t { keep = 0, erase = 1, last = erase };
 struct user_removal {
   unix_ms at_ms = 0;
   removal_mode mode = removal_mode::keep;
-  std::uint64_t swept = 0; // a bit for each shard that has finished
+  // One bit for each shard that has finished processing the deletion.
+  std::uint64_t swept = 0;
 
   [[nodiscard]] std::uint32_t shards_done() const noexcept {
     return static_cast<std::uint32_t>(std::popcount(swept));

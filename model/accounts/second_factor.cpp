@@ -1,4 +1,4 @@
-// The pause after wrong codes.
+// Exponential back-off after incorrect one-time codes.
 #include "model/accounts/second_factor.hpp"
 
 #include "model/limits/second_factor.hpp"
@@ -13,7 +13,7 @@ unix_ms wrong_codes::wait_ms(unix_ms now) const {
   const auto doubled = std::min(count - limits::wrong_codes_free, 30U);
   const auto pause = std::min(in_ms(limits::wrong_code_pause_min) << doubled,
                               in_ms(limits::wrong_code_pause_max));
-  // The nodes' clocks differ, so `last_ms` may be later than `now`.
+  // Clock skew between nodes can make `last_ms` later than `now`.
   return std::clamp<unix_ms>(last_ms + pause - now, 0, pause);
 }
 

@@ -1,4 +1,4 @@
-// What an account stores about its second factor (decision 0123).
+// The two-factor authentication (2FA) state of an account (decision 0123).
 #pragma once
 
 #include "model/time.hpp"
@@ -9,7 +9,7 @@
 
 namespace caucus {
 
-/// Who must have a second factor. Only accounts with a password can have one.
+/// Which users must enable 2FA. Applies only to accounts with a password.
 enum class second_factor_rule : std::uint8_t {
   optional = 0,
   admins = 1,
@@ -17,14 +17,14 @@ enum class second_factor_rule : std::uint8_t {
   last = all,
 };
 
-/// Wrong codes since the last right one.
+/// Counts consecutive incorrect one-time codes.
 struct wrong_codes {
   static constexpr version_number added_in = 3;
 
   std::uint32_t count = 0;
   unix_ms last_ms = 0;
 
-  /// Milliseconds until the next try is allowed; 0: now.
+  /// Milliseconds until the next attempt is allowed, or 0 if it is allowed now.
   [[nodiscard]] unix_ms wait_ms(unix_ms now) const;
 
   bool operator==(const wrong_codes&) const = default;
@@ -34,16 +34,18 @@ struct second_factor_row {
   static constexpr version_number added_in = 3;
 
   std::string secret{};                       // encrypted with `token.key`
-  std::vector<std::string> recovery_hashes{}; // of the unused codes
-  /// Codes up to this time step are used up.
+  std::vector<std::string> recovery_hashes{}; // of unused recovery codes
+  /// The last accepted TOTP time step. Codes up to this step cannot be reused.
   std::uint64_t last_step = 0;
-  /// The last `try_code` that was accepted, so that its retry is too.
+  /// The attempt id of the last accepted `try_code` command, so that a retry of
+  /// that command also succeeds.
   std::uint64_t last_attempt = 0;
-  /// Counted apart, so that a reset link cannot pause the owner's logins.
+  /// Failures are counted separately, so that the holder of a reset link cannot
+  /// throttle the account owner's password logins.
   wrong_codes with_password{};
   wrong_codes with_reset_link{};
-  /// It was set up with a password that a key had set, so perhaps by a thief of
-  /// that key. `key revoke` then removes both.
+  /// True if 2FA was enabled using a password that an API key had set. The key
+  /// may have been stolen, so `key revoke` removes both the password and 2FA.
   bool follows_key = false;
 
   bool operator==(const second_factor_row&) const = default;

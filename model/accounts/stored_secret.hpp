@@ -1,4 +1,4 @@
-// What the store keeps of a hook's token or an invite's code
+// The stored form of an incoming webhook token or an invite code
 // (docs/internals/decisions/0093-signed-and-stored-credentials.md).
 #pragma once
 
@@ -11,8 +11,9 @@ namespace caucus {
 struct stored_secret {
   static constexpr version_number added_in = 3;
 
-  std::string hash{}; // recognises the secret
-  std::string box{};  // the secret, encrypted, to show it to its creator again
+  std::string hash{}; // used to verify the secret
+  // The encrypted secret, so that its creator can view it again.
+  std::string box{};
 };
 
 } // namespace caucus

@@ -9,19 +9,19 @@
 
 namespace caucus {
 
-/// The facts of a token that decide whether it is valid, besides the signature.
+/// The token claims that determine validity once the signature is verified.
 struct token_facts {
-  /// Tells the token from the user's other tokens. With a `serial`, it is the
-  /// id of the login, and so the same after a renewal.
+  /// Identifies the token among the user's tokens. If `serial` is set, this is
+  /// the session id, which stays the same across renewals.
   std::uint64_t hash = 0;
-  /// The user's epoch when the token was made. Unused for external issuers.
+  /// The user's token epoch at issue time. Unused for external issuers.
   std::uint64_t epoch = 0;
   unix_ms issued_ms = 0;
-  /// Who made the token: `issuer_hash`; 0: this cluster. External issuers do
-  /// not know epochs, so `issued_ms` counts for their tokens.
+  /// The `issuer_hash` of the token's issuer, or 0 for this cluster. External
+  /// tokens have no epoch, so their revocation is checked against `issued_ms`.
   std::uint64_t issuer = 0;
-  /// `token_rule::last_serial` once the login was listed. 0: the token belongs
-  /// to no login, or is from before the list.
+  /// The value of `token_rule::last_serial` after the session was recorded. 0
+  /// if the token has no session, or predates session tracking.
   std::uint64_t serial = 0;
 
   static constexpr std::tuple added_fields{
@@ -30,15 +30,15 @@ struct token_facts {
   bool operator==(const token_facts&) const = default;
 };
 
-/// Returns a number for the name of an issuer. Never 0.
+/// Hashes an issuer name. Never returns 0.
 [[nodiscard]] inline std::uint64_t issuer_hash(std::string_view name) noexcept {
   const auto hash = stable_hash(name);
   return hash == 0 ? 1 : hash;
 }
 
-/// The `issuer` in the token_facts of service keys. A user with this issuer can
-/// log in only with a key. No external issuer can have this name, because of
-/// the zero byte.
+/// The `token_facts::issuer` value for API keys. A user with this issuer can
+/// authenticate only with an API key. The null byte prevents a collision with
+/// the name of an external issuer.
 [[nodiscard]] inline std::uint64_t key_issuer() noexcept {
   return issuer_hash(std::string_view{"caucus\0key", 10});
 }
@@ -51,23 +51,25 @@ struct ended_token {
   bool operator==(const ended_token&) const = default;
 };
 
-/// Decides which of a user's tokens are valid. Stored beside the password.
+/// A user's token revocation state. Stored with the password hash.
 struct token_rule {
-  /// This cluster's own tokens are valid only in the epoch that they name.
+  /// Tokens issued by this cluster are valid only if they carry this epoch.
   std::uint64_t epoch = 0;
-  /// When the epoch last changed; 0: never. Older external tokens are invalid.
+  /// When the epoch last changed, or 0 if never. External tokens issued up to
+  /// this time are invalid.
   unix_ms since_ms = 0;
-  /// Tokens that were revoked one by one; at most limits::ended_tokens_max.
+  /// Individually revoked tokens; at most limits::ended_tokens_max.
   std::vector<ended_token> ended{};
-  /// Who makes the user's tokens, as in `token_facts`. No other issuer's tokens
-  /// are valid for the user.
+  /// The only issuer whose tokens are valid for the user. See `token_facts`.
   std::uint64_t issuer = 0;
   /// The user cannot log in: no token is valid.
   bool disabled = false;
-  /// The ids of the listed logins. A token with a serial needs its own here.
+  /// The ids of the user's sessions. A token with a serial number is valid only
+  /// while its session is in this list.
   std::vector<std::uint64_t> login_ids{};
-  std::uint64_t last_serial = 0; // counts the logins that were ever listed
-  /// The logins from before the list were ended: every token needs its id here.
+  std::uint64_t last_serial = 0; // the number of sessions ever recorded
+  /// True if the sessions that predate session tracking were revoked. Tokens
+  /// without a serial number must then also be in `login_ids`.
   bool only_listed = false;
 
   static constexpr std::tuple added_fields{
@@ -79,7 +81,7 @@ struct token_rule {
     return std::ranges::count(login_ids, token.hash) > 0;
   }
 
-  /// False if all of the user's tokens were revoked after `token` was made.
+  /// False if all of the user's tokens were revoked after `token` was issued.
   [[nodiscard]] bool is_current(const token_facts& token) const {
     return token.issuer == 0 ? token.epoch == epoch
                              : since_ms == 0 || token.issued_ms > since_ms;
@@ -91,8 +93,9 @@ struct token_rule {
            && ((token.serial == 0 && !only_listed) || lists(token));
   }
 
-  /// Like `allows`, but this rule may be out of date. Also accepts a token of a
-  /// newer epoch or login, because the shard that allowed it has a newer rule.
+  /// Like `allows`, but for a possibly stale copy of the rule. Also accepts
+  /// tokens from a later epoch or session, which the user's shard has validated
+  /// against newer state.
   [[nodiscard]] bool may_allow(const token_facts& token) const {
     return allows(token)
            || (token.issuer == 0 && issuer == 0

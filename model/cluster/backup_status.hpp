@@ -1,4 +1,4 @@
-// What a node knows about the backups of its cluster.
+// The backup status of the cluster, as seen by one node.
 #pragma once
 
 #include "model/time.hpp"
@@ -10,11 +10,12 @@ namespace caucus {
 
 struct backup_status {
   bool is_on = false;            // the node has `--backup-to`
-  bool is_on_other_disk = false; // or in a bucket
+  bool is_on_other_disk = false; // also true for an S3 bucket
   unix_ms last_ms = 0; // when the last complete backup began; 0: never
-  /// For the operator: the last backup here has failed, or is incomplete.
+  /// A message for the operator if this node's last backup failed or is
+  /// incomplete.
   std::string problem{};
-  // Since the start:
+  // Counters since the process started.
   std::uint64_t failures = 0;
   std::uint64_t sent_bytes = 0;
 };

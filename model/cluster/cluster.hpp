@@ -1,4 +1,4 @@
-// The nodes of a cluster, and which nodes have which shard.
+// The cluster map: node membership and shard placement.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -10,13 +10,15 @@
 
 namespace caucus {
 
-/// The state of a node. Numbers are on disk: never renumber.
+/// The lifecycle state of a node. The values are stored on disk, so never
+/// renumber them.
 enum class node_state : std::uint8_t {
-  /// Receives replicas and clients.
+  /// Hosts replicas and accepts clients.
   active = 1,
-  /// Hands over its shards' leadership, then its clients, then its replicas.
+  /// Transfers shard leadership, then clients, then replicas to other nodes.
   draining = 2,
-  /// Gone for good. Its number is never reused, and other nodes refuse it.
+  /// Permanently removed. The node number is never reused, and other nodes
+  /// reject the node.
   removed = 3,
   first = active,
   last = removed,
@@ -26,16 +28,17 @@ enum class node_state : std::uint8_t {
   return name_in({"active", "draining", "removed"}, state);
 }
 
-/// A node of the cluster. One that stays away leaves the map until it returns:
-/// see `forget_node`.
+/// A cluster member. A node that is unreachable for too long is dropped from
+/// the cluster map until it returns: see `forget_node`.
 struct node_row {
   node_id node{};
   node_state state = node_state::active;
-  std::string cluster_address{}; // HOST:PORT of its links
-  std::string client_url{};      // where its clients connect
+  std::string cluster_address{}; // HOST:PORT for cluster links
+  std::string client_url{};      // the URL that clients connect to
   unix_ms since_ms = 0;
-  std::string zone{}; // empty: it counts as a zone of its own
-  /// A new node has joined at its address, and it has not reported since.
+  std::string zone{}; // if empty, the node is its own zone
+  /// True if a new node has joined at this node's address, and this node has
+  /// not reported since.
   bool is_superseded = false;
 
   static constexpr std::tuple added_fields{
@@ -44,16 +47,18 @@ struct node_row {
   bool operator==(const node_row&) const = default;
 };
 
-/// The nodes that should have a shard. Its leader's rebalancer moves it there.
+/// The target placement of a shard. The rebalancer on the shard's leader moves
+/// the replicas to these nodes.
 struct placement_row {
   shard_id shard{};
-  /// The first one should lead.
+  /// The first node is the preferred leader.
   std::vector<node_id> nodes{};
 
   bool operator==(const placement_row&) const = default;
 };
 
-/// A former secret of a service key. It works until an operator retires it.
+/// An API key's secret from before a rotation. It stays valid until it expires
+/// or an operator retires it.
 struct old_secret {
   static constexpr version_number added_in = 3;
 
@@ -63,10 +68,10 @@ struct old_secret {
   bool operator==(const old_secret&) const = default;
 };
 
-/// A key of a program that uses Caucus. The program shows the whole key; the
-/// cluster keeps only its hash.
+/// An API key. The client presents the full key; the cluster stores only a
+/// hash.
 struct service_key {
-  std::string name{}; // also the user as whom the program acts
+  std::string name{}; // also the user id that the API client acts as
   user_role role = user_role::service;
   std::string hash{}; // SHA-256, 32 bytes
   unix_ms created_ms = 0;
@@ -80,14 +85,15 @@ struct service_key {
   bool operator==(const service_key&) const = default;
 };
 
-/// The nodes, the placement and the keys, as of one applied index of the
-/// control group. The map with the higher `version` is the newer one.
+/// The nodes, shard placement and API keys as of one applied Raft index of the
+/// control group. A higher `version` means a newer map.
 struct cluster_map {
   std::uint64_t version = 0;
   cluster_id cluster{};
-  std::vector<node_row> nodes{};          // by number
-  std::vector<placement_row> placement{}; // by shard, with the control group
-  std::vector<service_key> keys{};        // by name
+  std::vector<node_row> nodes{}; // sorted by node number
+  // Sorted by shard. Includes the control group.
+  std::vector<placement_row> placement{};
+  std::vector<service_key> keys{}; // sorted by name
   cluster_format format{};
   std::string setup{}; // the value of `setting_setup`
   store_layout files{};
@@ -101,28 +107,33 @@ struct cluster_map {
   bool operator==(const cluster_map&) const = default;
 };
 
-/// A setting of the control group: the cluster's id, in decimal, set once.
+/// The control group setting that holds the cluster id, in decimal. Set once.
 inline constexpr std::string_view setting_cluster_id = "cluster_id";
-/// The cluster_format, in decimal. Only `raise_version` writes these two.
+/// The two fields of `cluster_format`, in decimal. Written only by
+/// `raise_version`.
 inline constexpr std::string_view setting_cluster_version = "cluster_version";
 inline constexpr std::string_view setting_shards = "shards";
-/// Until this time, in decimal, `sync` accepts the unencrypted cursors
-/// of 1.0.0. `upgrade finish` sets it. A cluster that never issued any has no
-/// such setting.
+/// The time, in decimal, until which `sync` accepts the unencrypted cursors of
+/// 1.0.0. Set by `upgrade finish`. Absent if the cluster never issued such
+/// cursors.
 inline constexpr std::string_view setting_plain_cursors_end
   = "plain_cursors_end";
-/// A service key is stored in the setting `key/NAME`. An empty value removes
-/// the key.
+/// Each API key is stored in a setting named `key/NAME`. Setting an empty value
+/// deletes the key.
 inline constexpr std::string_view setting_key_prefix = "key/";
-/// The state of the setup link. Empty: unused. A user's id: reserved for that
-/// name. `setup_finished`, which is no valid id: used. `setup_on_demand`:
-/// no use is known, but the cluster has had a service key or was restored.
+/// The state of the initial setup link:
+/// - Empty: unused.
+/// - A user id: reserved for that user.
+/// - `setup_finished`, which is not a valid user id: used.
+/// - `setup_on_demand`: not known to be used, but the cluster has had an API
+///   key or was restored from a backup.
 inline constexpr std::string_view setting_setup = "setup";
 inline constexpr std::string_view setup_finished = "(finished)";
 inline constexpr std::string_view setup_on_demand = "(on demand)";
 
-/// Whether nodes log setup links, and accept them. A product with a key or an
-/// issuer needs none, so its log would offer one for ever.
+/// Whether nodes print setup links to their logs and accept them. A deployment
+/// with an API key or a JWT issuer never uses the link, so it would otherwise
+/// be logged indefinitely.
 [[nodiscard]] inline bool logs_setup_links(const cluster_map& map,
                                            bool has_issuers) {
   return !has_issuers && map.keys.empty() && map.setup != setup_on_demand

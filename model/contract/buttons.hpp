@@ -1,4 +1,4 @@
-// How the buttons of a message look in commands and in entries.
+// The JSON schema of message buttons, in commands and in conversation entries.
 #pragma once
 
 #include "model/contract/schemas.hpp"
@@ -8,7 +8,7 @@
 
 namespace caucus {
 
-// `Row` is const in answers, and not in commands.
+// `Row` is const when encoding a response, and mutable when decoding a command.
 
 template <class Row>
 requires std::same_as<const Row, const button>
@@ -21,7 +21,7 @@ void describe(auto& d, Row& row) {
              api::line(1, limits::action_label_characters_max));
 }
 
-/// The fields that a decision shares with the event of its click.
+/// The fields shared by an approval's decision and the `message.acted` event.
 void describe_click_record(auto& d, auto& click) {
   d.optional("credential", click.credential, api::credential);
   d.optional("key", click.key,
@@ -46,7 +46,7 @@ void describe(auto& d, Row& row) {
              "the message was edited afterwards.");
 }
 
-/// The fields that the author sets.
+/// The button fields that the message's author sets.
 void describe_buttons(auto& d, auto& buttons) {
   d.optional("actions", buttons.actions, api::list(1, limits::actions_max),
              "Buttons that users can click with `msg.act`. Without `once`, the "
@@ -58,7 +58,7 @@ void describe_buttons(auto& d, auto& buttons) {
              "The users who may click a button. Defaults to all members.");
 }
 
-/// The fields that clicks set.
+/// The fields that hold the results of button clicks.
 void describe_clicks(auto& d, auto& buttons) {
   d.optional("counts", buttons.counts, api::vote_counts,
              "The vote count for each button in `actions`. Omitted until the "
@@ -66,7 +66,7 @@ void describe_clicks(auto& d, auto& buttons) {
   d.optional("decided", buttons.decision);
 }
 
-/// As members get them.
+/// A message's buttons, as sent to members.
 void describe(auto& d, const button_set& buttons) {
   describe_buttons(d, buttons);
   describe_clicks(d, buttons);
@@ -75,7 +75,7 @@ void describe(auto& d, const button_set& buttons) {
              "mention lists and reports.");
 }
 
-/// Checks the buttons that a command has. Empty: it has none.
+/// Validates a command's buttons. Returns nullopt if the command has none.
 std::optional<button_set> take_buttons(auto& d, button_set buttons) {
   const auto& actions = buttons.actions;
   d.check(!actions.empty() || buttons == button_set{},

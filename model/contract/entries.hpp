@@ -1,4 +1,4 @@
-// How the entries of a conversation look in events and in pages.
+// The JSON schema of conversation entries, in events and history pages.
 #pragma once
 
 #include "model/contract/rows.hpp"
@@ -22,8 +22,9 @@ struct entry_header {
   }
 };
 
-/// A message, deleted or not. This is only for the reference: messages are on
-/// the path of each send, so net/protocol/encode_frame.cpp writes them by hand.
+/// Describes a message or its tombstone, for the API reference only. Encoding
+/// messages is on the hot path, so net/protocol/encode_frame.cpp has a
+/// hand-written encoder.
 void describe(auto& d, const conv_entry& entry) {
   const message_entry message;
   const thread_place thread;
@@ -160,7 +161,7 @@ void describe_entry(auto& d, entry_header header, const mute_entry& mute) {
   d.required("until", mute.until_ms, api::mute_end);
 }
 
-/// Two kinds share this event.
+/// `roles_entry` and `settings_entry` both produce this event.
 void describe_conv_updated(auto& d, entry_header header) {
   d.event("conv.updated", "A group's settings or member roles changed.",
           "The event contains either `members` and `role`, or all of the "
@@ -189,7 +190,8 @@ void describe_entry(auto& d, entry_header header,
   d.either({"role"}, {"open", "topic", "keep_messages_s", "avatar", "data"});
 }
 
-/// Shows each event of an entry to a new `Visitor`, and passes that to `take`.
+/// For each event type that an entry can produce, describes the event to a new
+/// `Visitor` and passes the visitor to `take`.
 template <class Visitor>
 void describe_entry_events(auto take) {
   const conv_entry entry;
@@ -211,7 +213,7 @@ void describe_entry_events(auto take) {
   describe_kind(edit_entry{.stream = stream_state{}});
 }
 
-/// What readers of the event feed may ask for, beside the entries.
+/// The event types, other than entries, that event feed consumers can request.
 inline constexpr std::array other_feed_events{
   "conv.added", "conv.joined", "conv.removed", "user.changed",
   "mark",       "typing",      "presence"};

@@ -1,5 +1,5 @@
-// How stored rows look in the client protocol. Only visitors include this file,
-// so that the rows' own headers know nothing of JSON.
+// The JSON schema of stored rows in the client protocol. Only visitors include
+// this file, which keeps JSON out of the rows' own headers.
 #pragma once
 
 #include "model/contract/buttons.hpp"
@@ -58,7 +58,8 @@ void describe(auto& d, imported_message& message) {
   d.optional("edited", message.edited_ms, api::sent_time);
   d.optional("deleted", message.deleted_ms, api::sent_time,
              "When the message was deleted. If set, `body` must be `{}`.");
-  // The content would stay in the log, with no purge to follow.
+  // Any content would remain in the Raft log, because importing a deleted
+  // message does not schedule a purge.
   d.check(message.deleted_ms == 0
             || (message.body == "{}" && !d.has("files") && !d.has("reactions")
                 && !d.has("mentions") && !d.has("pinned") && !d.has("actions")),
@@ -74,7 +75,7 @@ void describe(auto& d, imported_message& message) {
   message.buttons = take_buttons(d, std::move(buttons));
 }
 
-// -- in answers and events ----------------------------------------------------
+// -- in responses and events --------------------------------------------------
 
 void describe(auto& d, const attachment& file) {
   d.object("UploadedFile", "A file attached to a message.");

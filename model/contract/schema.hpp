@@ -1,5 +1,6 @@
-// The limits of one field of the client protocol. The field's C++ type says
-// whether it is a text, a number or a list, and its schema says the rest.
+// Validation constraints for client protocol fields. A field's C++ type
+// determines its JSON type (string, number or array), and its schema adds the
+// constraints.
 #pragma once
 
 #include "model/error.hpp"
@@ -9,7 +10,7 @@
 
 namespace caucus::api {
 
-/// The functions below explain the forms.
+/// The kind of validation. See the factory functions below.
 enum class form : std::uint8_t {
   by_type,
   text,
@@ -31,26 +32,27 @@ enum class form : std::uint8_t {
 
 inline constexpr std::uint64_t unbounded = UINT64_MAX;
 
-/// The decoder refuses a value beyond these limits with `bad_request`. In
-/// answers they are a promise, which the tests check.
+/// The decoder rejects values that violate the schema with `bad_request`.
+/// Responses are checked against their schemas only in tests.
 struct schema {
   form kind = form::by_type;
-  std::uint64_t min = 0; // the value of a number, or the bytes of a text
+  std::uint64_t min = 0; // a number's value, or a string's length in bytes
   std::uint64_t max = unbounded;
-  std::uint64_t choices = unbounded; // a bit for each value of an enum
-  bool allows_zero = false;          // although `min` is higher
-  const char* refusal = nullptr;     // of a number; follows the field's name
+  std::uint64_t choices = unbounded; // bit mask of allowed enum values
+  bool allows_zero = false;          // accept 0 even if `min` is higher
+  // The error message for an out-of-range number, appended to the field name.
+  const char* refusal = nullptr;
 
-  // If the field is a list, all other members are about its items.
+  // Bounds on the length of an array. The other constraints apply to each item.
   std::uint64_t items_min = 0;
   std::uint64_t items_max = unbounded;
   errc too_many_users = errc::bad_request;
 
-  // Only for the reference and the client packages.
+  // Used only to generate the API reference and the SDKs.
   const char* name = nullptr;
   const char* about = "";
   const char* pattern = nullptr;
-  bool is_internal = false; // they leave the field out
+  bool is_internal = false; // omit the field from the reference and SDKs
 
   [[nodiscard]] constexpr schema list(std::uint64_t least,
                                       std::uint64_t most) const {
@@ -60,7 +62,7 @@ struct schema {
     return result;
   }
 
-  /// Makes it a type of its own, to which fields refer.
+  /// Turns the schema into a named type that several fields can reference.
   [[nodiscard]] constexpr schema named(const char* type,
                                        const char* description) const {
     auto result = *this;
@@ -69,7 +71,8 @@ struct schema {
     return result;
   }
 
-  /// Documents a rule that the node checks in its own way.
+  /// Adds a regex for documentation only. The server validates the field in
+  /// code.
   [[nodiscard]] constexpr schema matching(const char* regex) const {
     auto result = *this;
     result.pattern = regex;
@@ -89,34 +92,36 @@ struct schema {
   }
 };
 
-/// Whatever the C++ type allows.
+/// No constraints beyond those of the C++ type.
 inline constexpr schema by_type{};
-/// Only the node itself sends the field.
+/// An undocumented field that only the server itself sends.
 inline constexpr schema internal{.is_internal = true};
-/// In answers: a string that has JSON.
+/// For responses: the C++ string contains serialised JSON.
 inline constexpr schema any_json{form::any_json};
 
-/// Text that a program chooses: no control characters, and no broken ones.
+/// A machine-generated string. Control characters and invalid Unicode are
+/// rejected.
 constexpr schema text(std::uint64_t min, std::uint64_t max) {
   return {form::text, min, max};
 }
 
-/// Text that people write: broken characters become U+FFFD.
+/// User-written text. Invalid Unicode is replaced with U+FFFD.
 constexpr schema prose(std::uint64_t min, std::uint64_t max) {
   return {form::prose, min, max};
 }
 
-/// Prose that others see in a list. It is normalised, and must show something.
+/// User-written text that appears in lists, such as a title. It is normalised,
+/// and must contain a visible character.
 constexpr schema label(std::uint64_t min, std::uint64_t max) {
   return {form::label, min, max};
 }
 
-/// Like a label, but its limit counts characters.
+/// Like `label`, but the maximum is in code points instead of bytes.
 constexpr schema line(std::uint64_t min, std::uint64_t characters_max) {
   return {form::line, min, characters_max};
 }
 
-/// Text that may have control characters, such as a password.
+/// A string that may contain control characters, such as a password.
 constexpr schema opaque(std::uint64_t min, std::uint64_t max) {
   return {form::opaque, min, max};
 }
@@ -129,12 +134,13 @@ constexpr schema hex(std::uint64_t min, std::uint64_t max) {
   return schema{form::hex, min, max}.matching("^[0-9A-Fa-f]+$");
 }
 
-/// The member gets the decoded bytes.
+/// A base64url string. The C++ field receives the decoded bytes.
 constexpr schema base64url(std::uint64_t bytes) {
   return schema{form::base64url, bytes, bytes}.matching("^[A-Za-z0-9_-]+$");
 }
 
-/// The member has the object's JSON. A longer one gets `too_large`.
+/// A JSON object, kept in serialised form. Exceeding the limit returns
+/// `too_large`.
 constexpr schema json_object(std::uint64_t bytes_max) {
   return {form::json_object, 0, bytes_max};
 }
@@ -143,7 +149,7 @@ constexpr schema number(std::uint64_t min, std::uint64_t max = unbounded) {
   return {form::number, min, max};
 }
 
-/// A higher number counts as `max`.
+/// A number that is clamped to `max` instead of being rejected.
 constexpr schema clamped(std::uint64_t min, std::uint64_t max) {
   return {form::clamped, min, max};
 }
@@ -166,13 +172,13 @@ constexpr schema all_but(std::initializer_list<Enum> values) {
   return {.choices = ~one_of(values).choices};
 }
 
-/// A union that scripts/contract/dump.cpp defines.
+/// A reference to a union type defined in scripts/contract/dump.cpp.
 constexpr schema reference(const char* name) {
   return {.kind = form::reference, .name = name};
 }
 
-/// The value of an answer's optional field. It is sent if `condition` holds,
-/// even if it is 0 or false.
+/// Includes an optional response field if and only if `condition` holds, even
+/// if `value` is 0 or false.
 template <class Value>
 const Value* when(bool condition, const Value& value) {
   return condition ? &value : nullptr;

@@ -12,7 +12,7 @@
 
 namespace caucus::api {
 
-// -- ids: a field of such a C++ type needs no schema --------------------------
+// -- ids: these schemas are inferred from the C++ type ------------------------
 
 inline constexpr auto user
   = text(1, limits::user_bytes_max)
@@ -46,7 +46,8 @@ inline constexpr auto sent_time
       .refused_with("must be a Unix time in milliseconds")
       .named("SentTime", "Unix time in milliseconds. Imported messages keep "
                          "their original timestamps.");
-/// A time in seconds would be in 1970, and so be over at once.
+/// The lower bound catches timestamps mistakenly given in seconds, which would
+/// fall in 1970 and expire immediately.
 inline constexpr auto until
   = number(snowflake::epoch_ms, limits::import_time_max)
       .refused_with(sent_time.refusal);
@@ -60,9 +61,9 @@ inline constexpr auto token_time = number(0).named(
   "TokenTime", "Seconds until the access token expires, at which point the "
                "server closes the connection.");
 
-// -- pages --------------------------------------------------------------------
+// -- pagination ---------------------------------------------------------------
 
-/// Where a page begins, if the list's cursors have at most `bytes_max`.
+/// A pagination cursor of at most `bytes_max` bytes.
 constexpr schema after(std::uint64_t bytes_max) {
   return {.kind = form::text,
           .max = bytes_max,

@@ -1,4 +1,4 @@
-// Everything that a function `describe(auto& d)` can say about its struct.
+// The interface through which `describe(auto& d)` declares a struct's schema.
 #pragma once
 
 #include "model/contract/rows.hpp"
@@ -19,11 +19,11 @@ struct field {
   bool is_required;
 };
 
-/// Ignores all that it is told. The decoder, the encoder, the route table and
-/// the dumper each derive from it, and replace the functions that they need.
+/// A base visitor whose methods do nothing. The decoder, encoder, route table
+/// and schema dumper derive from it and override the methods that they need.
 ///
-/// The last two run `describe` on a struct with default values. So they do not
-/// see a field under an `if`.
+/// The route table and the dumper call `describe` on a default-constructed
+/// struct, so they miss fields that are declared conditionally.
 template <class Derived>
 class visitor {
 public:
@@ -38,8 +38,8 @@ public:
     required(name, value, by_type, about);
   }
 
-  /// If a command lacks the field, `value` stays as it is. An answer leaves out
-  /// a value that is 0, false or empty; see also `api::when`.
+  /// When decoding, an absent field leaves `value` unchanged. When encoding, a
+  /// value that is 0, false or empty is omitted; see also `api::when`.
   void optional(std::string_view name, auto&& value,
                 const schema& shape = by_type, const char* about = "") {
     self().visit({name, shape, false}, value);
@@ -49,13 +49,13 @@ public:
     optional(name, value, by_type, about);
   }
 
-  /// A command must have the field if the condition holds, and else must not.
+  /// A field that is required if the condition holds, and forbidden otherwise.
   void required_if(bool /*condition*/, std::string_view name, auto& value,
                    const schema& shape, const char* about) {
     optional(name, value, shape, about);
   }
 
-  /// The fields of another struct, by its member `describe` or a free one.
+  /// Inlines the fields of another struct, using its member or free `describe`.
   void include(auto&& other) {
     if constexpr (requires { other.describe(self()); })
       other.describe(self());
@@ -66,40 +66,42 @@ public:
   // -- commands ---------------------------------------------------------------
 
   void about(const char* /*summary*/, const char* /*details*/ = "") {}
-  /// A method of the client packages: "pin(conv, seq)". All other fields become
-  /// its options.
+  /// Declares the SDK method, such as "pin(conv, seq)". Fields that are not in
+  /// the signature are passed as options.
   void method(const char* /*signature*/) {}
-  /// In the path, `{conv}` is that field, and `{user:members}` is the only item
-  /// of `members`. `id` is the `operationId` of OpenAPI.
+  /// Declares a REST route. In the path, `{conv}` binds the field `conv`, and
+  /// `{user:members}` binds the single item of `members`. `id` is the OpenAPI
+  /// `operationId`.
   void route(const char* /*method*/, const char* /*path*/, const char* /*id*/,
              unsigned /*status*/ = 200) {}
-  /// An error beyond those that any command can get.
+  /// Documents an error that is specific to this command.
   void error(errc /*code*/, const char* /*when*/) {}
 
   /// Whether the client has sent the field.
   bool has(std::string_view /*name*/) { return false; }
-  /// Refuses the command with `bad_request`, unless the condition holds.
+  /// Rejects the command with `bad_request` unless the condition holds.
   void check(bool /*condition*/, const char* /*why*/) {}
-  /// Refuses a command that has both fields.
+  /// Rejects the command if both fields are present.
   void exclusive(const char* /*one*/, const char* /*other*/) {}
 
-  // -- answers, rows and events -----------------------------------------------
+  // -- responses, rows and events ---------------------------------------------
 
   /// Names the struct's schema. The name of an included struct is ignored.
   void object(const char* /*name*/, const char* /*about*/) {}
-  /// In place of `object`. Also adds the field `ev`.
+  /// Like `object`, but for events. Also adds the `ev` field.
   void event(const char* /*name*/, const char* /*summary*/,
              const char* /*details*/ = "") {}
-  /// Must come before a field with a `conv_entry`, which lacks this id.
+  /// Supplies the conversation id, which `conv_entry` does not contain. Must be
+  /// called before any field that holds entries.
   void entries_of(const conv_id& /*conv*/) {}
-  /// The fields of an object that is JSON already.
+  /// Inlines the fields of an already serialised JSON object.
   void include_json(std::string_view /*object*/) {}
 
-  // -- rules across fields, only for the reference ----------------------------
+  // -- cross-field rules, for the API reference only --------------------------
 
-  /// `fields` are there exactly if the field `name` has one of `values`.
+  /// `fields` are present if and only if the field `name` has one of `values`.
   void present_if(const char* /*name*/, words /*values*/, words /*fields*/) {}
-  /// There are fields of exactly one of the two groups.
+  /// Fields from exactly one of the two sets are present.
   void either(words /*these*/, words /*those*/) {}
 
   // -- for derived classes ----------------------------------------------------
@@ -123,13 +125,13 @@ concept id_type = requires {
   typename T::rep;
 };
 
-/// What JSON has as a string, apart from 64-bit ids.
+/// Types that are encoded as JSON strings, other than 64-bit ids.
 template <class T>
 concept text_type
   = std::is_convertible_v<T, std::string_view> || std::is_enum_v<
     T> || std::is_same_v<typename T::rep, std::string>;
 
-/// Pairs, which JSON has as an object.
+/// Containers of pairs, which are encoded as JSON objects.
 template <class T>
 concept map_type = requires(T pairs) {
   pairs.begin()->second;

@@ -1,8 +1,8 @@
-// The buttons of a message, for approvals and polls
+// Message buttons, for approvals and polls
 // (docs/internals/decisions/0121-buttons.md).
 //
-// The structs are on disk. So new fields go at the end and have a default
-// (support/codec.hpp).
+// These structs are stored on disk, so new fields must be appended and have a
+// default (support/codec.hpp).
 #pragma once
 
 #include "model/ids.hpp"
@@ -26,10 +26,10 @@ struct button {
   bool operator==(const button&) const = default;
 };
 
-/// Numbers are on disk: never renumber.
+/// The values are stored on disk, so never renumber them.
 enum class credential_kind : std::uint8_t {
   login = 0, // a password or SSO login
-  token = 1, // from a back end or an external issuer
+  token = 1, // issued by a backend or an external issuer
   key = 2,   // an API key, or a service
   last = key,
 };
@@ -40,17 +40,20 @@ to_string(credential_kind kind) noexcept {
   return names[static_cast<std::size_t>(kind)];
 }
 
-/// The click that has won.
+/// The first click on an approval, which decides the outcome.
 struct button_decision {
   static constexpr version_number added_in = 3;
 
   user_id by{};
   std::string action{};
   unix_ms at_ms = 0;
-  std::optional<credential_kind> credential{}; // empty before version 4
-  user_id key{};         // the API key or service behind the click; empty: none
-  unix_ms edited_ms = 0; // the message's version at the click; 0: not edited
-  /// The body at the click. Empty until an edit replaces it in the message.
+  // Absent below cluster version 4.
+  std::optional<credential_kind> credential{};
+  user_id key{}; // the API key or service behind the click, if any
+  // The message's edit timestamp at the time of the click, or 0 if unedited.
+  unix_ms edited_ms = 0;
+  /// The message body at the time of the click. Saved here only once an edit
+  /// replaces that body.
   std::string body{};
 
   static constexpr std::tuple added_fields{
@@ -62,20 +65,22 @@ struct button_decision {
   bool operator==(const button_decision&) const = default;
 };
 
-/// Without `is_once` this is a poll. Its votes are in the table `vote`, so the
-/// size of this struct does not depend on the number of voters.
+/// The buttons of an approval (`is_once`) or a poll. Individual votes are
+/// stored in the `vote` table, so this struct does not grow with the number of
+/// voters.
 struct button_set {
   static constexpr version_number added_in = 3;
 
   std::vector<button> actions{};
   bool is_once = false;
-  std::vector<user_id> allowed{};      // who may click; empty: every member
-  std::vector<std::uint32_t> counts{}; // as `actions`; empty: no vote so far
+  std::vector<user_id> allowed{}; // who may click; empty: every member
+  // Votes per button, in the order of `actions`. Empty until the first vote.
+  std::vector<std::uint32_t> counts{};
   std::optional<button_decision> decision{};
-  /// The action for which the reader has voted. Never on disk.
+  /// The id of the button that the requesting user voted for. Never stored.
   std::string chosen{};
 
-  /// The position in `actions`. Empty: no button has this id.
+  /// Returns the index in `actions` of the button with this id, if any.
   [[nodiscard]] std::optional<std::uint32_t> find(std::string_view id) const {
     const auto found = std::ranges::find(actions, id, &button::id);
     if (found == actions.end())

@@ -1,5 +1,6 @@
-// The rules of a conversation that its actor needs too, because it acts without
-// a commit. All other rules are in apply alone (decision 0042).
+// Rules shared by the state machine and the conversation actor, which evaluates
+// them without a Raft commit. All other conversation rules exist only in the
+// state machine (decision 0042).
 #pragma once
 
 #include "model/conversations/entry.hpp"
@@ -10,31 +11,32 @@
 
 namespace caucus {
 
-/// Whether somebody who is no member may join. The id is the key to an open
-/// group, so it must be one that nobody can guess, unless the group is public.
+/// Whether a non-member may join. Knowing the id is enough to join an `open`
+/// group, so the id must be unguessable unless `is_public` is set.
 [[nodiscard]] inline bool may_be_joined(const conversation_row& conv) {
   return conv.open && (conv.is_public || is_secret(conv.conv));
 }
 
-/// Whether `user`, who is no member yet, may write first in a direct
-/// conversation that the other person has created.
+/// Whether `user`, who is not yet a member, may send the first message in a
+/// direct conversation that the other user created.
 [[nodiscard]] inline bool may_write_first(const conversation_row& conv,
                                           const user_id& user) {
   return conv.unannounced && !peer_in(conv.conv, user).value().empty();
 }
 
-/// The marks that other members see.
+/// The delivery and read positions that are visible to other members.
 [[nodiscard]] inline mark_pair shown_marks(const member_row& member) {
   return member.shown.value_or(mark_pair{member.delivered, member.read});
 }
 
-/// Moves the marks forward, at most to `head`, and returns whether the row has
-/// changed. A read mark moves the delivered mark too. Others see `hidden` marks
-/// only together with the next one that is not hidden.
+/// Advances the member's delivery and read positions, at most to `head`, and
+/// returns whether the row changed. Reading implies delivery. A `hidden` update
+/// stays invisible to other members until the next non-hidden update.
 inline bool advance_marks(member_row& member, mark_pair wanted,
                           message_seq head, bool hidden) {
   auto read = std::max(member.read, std::min(wanted.read, head));
-  for (const auto& own : member.sent_ahead) // a send may overtake a mark
+  // The member's own message may be applied before an earlier read receipt.
+  for (const auto& own : member.sent_ahead)
     if (own.seq == next_seq(read) && own.count == 1)
       read = own.seq;
   const auto delivered
@@ -54,8 +56,8 @@ inline bool advance_marks(member_row& member, mark_pair wanted,
   return true;
 }
 
-/// The row in the list of a user who is a member from the start. Until somebody
-/// writes, a direct conversation names only the user.
+/// Builds the conversation list row for an initial member. Until a direct
+/// conversation has a message, the row does not name the other user.
 [[nodiscard]] inline membership_row
 first_membership(const conversation_row& conv, const user_id& user,
                  unix_ms since_ms, const user_id& adder) {
@@ -68,7 +70,7 @@ first_membership(const conversation_row& conv, const user_id& user,
           .has_channel = conv.has_channel};
 }
 
-/// The row in the lists of those who have just come into `group`.
+/// Builds the conversation list row for users who have just joined `group`.
 [[nodiscard]] inline membership_row
 joined_membership(const conversation_row& group, unix_ms now_ms,
                   const user_id& adder) {
@@ -79,7 +81,8 @@ joined_membership(const conversation_row& group, unix_ms now_ms,
           .has_channel = group.has_channel};
 }
 
-/// The row in the lists of those whom `removal` takes out of a group.
+/// Builds the conversation list row for users whom `removal` removes from a
+/// group.
 [[nodiscard]] inline membership_row
 ended_membership(const conv_id& group, const conv_entry& removal) {
   return {.conv = group,

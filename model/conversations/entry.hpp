@@ -1,8 +1,8 @@
-// The entries of a conversation's log, as they are stored and as clients get
-// them. An entry is a header and one struct for each kind.
+// Conversation log entries, as stored and as sent to clients. An entry consists
+// of a common header and a struct for its kind.
 //
-// A new kind takes an unused `wire_id`. A new field goes at the end of its
-// struct and has a default (support/codec.hpp).
+// A new kind needs an unused `wire_id`. New fields must be appended and have a
+// default (support/codec.hpp).
 #pragma once
 
 #include "model/conversations/buttons.hpp"
@@ -16,7 +16,7 @@
 
 namespace caucus {
 
-/// Who put the same reaction on a message, in name order.
+/// A reaction to a message, and the users who added it, sorted by id.
 struct reaction_row {
   std::string text{};
   std::vector<user_id> users{};
@@ -24,16 +24,16 @@ struct reaction_row {
   bool operator==(const reaction_row&) const = default;
 };
 
-/// The place of a message in its thread. A reply has the first three fields,
-/// and the thread's first message has `replies`.
+/// A message's position in a thread. Replies set the first three fields, and
+/// the thread's root message sets `replies`.
 struct thread_place {
   message_seq reply_to{};
   message_seq root{};             // the thread's first message
   std::uint32_t reply_number = 0; // 1, 2, ... within the thread
-  std::uint32_t replies = 0;      // deleted ones too
-  bool is_thread_only = false;    // a reply that the room does not show
-  /// Who wrote or was mentioned in the thread so far. Only in its first
-  /// message, and with `is_thread_only`.
+  std::uint32_t replies = 0;      // includes deleted replies
+  bool is_thread_only = false;    // the reply is hidden from the main timeline
+  /// The users who have posted or been mentioned in the thread so far. Set only
+  /// in the root message and in thread-only replies.
   std::vector<user_id> participants{};
 
   static constexpr std::tuple added_fields{
@@ -43,7 +43,8 @@ struct thread_place {
   bool operator==(const thread_place&) const = default;
 };
 
-/// Whom `@here` and `@everyone` mention. Numbers are on disk: never renumber.
+/// A mention of all members: `@here` or `@everyone`. The values are stored on
+/// disk, so never renumber them.
 enum class mention_scope : std::uint8_t {
   here = 0,
   everyone = 1,
@@ -55,7 +56,8 @@ to_string(mention_scope value) noexcept {
   return name_in({"here", "everyone"}, value);
 }
 
-/// Which mentions apply takes from `body.text`. Numbers are on disk.
+/// Which mentions the state machine extracts from `body.text`. The values are
+/// stored on disk, so never renumber them.
 enum class text_mentions : std::uint8_t {
   none = 0,
   users = 1,
@@ -63,29 +65,32 @@ enum class text_mentions : std::uint8_t {
   last = all
 };
 
-/// A message as it is now. Later entries about it change this row too.
+/// The current state of a message. Later edits, reactions, pins and button
+/// clicks update this row in place.
 struct message_entry {
   static constexpr unsigned wire_id = 0;
 
-  std::string cid{};  // the client's own id
+  std::string cid{};  // the client's idempotency key
   std::string body{}; // the client's JSON object, byte for byte
   std::vector<user_id> mentions{};
-  /// An imported message is never unread, and has no `ordinal` of its own.
+  /// Imported messages never count as unread, and do not increment `ordinal`.
   bool imported = false;
-  std::optional<unix_ms> edited_ms{}; // of the newest edit
+  std::optional<unix_ms> edited_ms{}; // time of the latest edit
   std::vector<reaction_row> reactions{};
-  bool pinned = false; // its seq is in conversation_row::pins
+  bool pinned = false; // mirrors conversation_row::pins
   std::optional<thread_place> thread{};
   std::vector<attachment> files{};
-  /// Not empty: an incoming hook has posted the message, under this name.
+  /// The display name of the incoming webhook that posted the message, if any.
   std::string hook{};
-  std::optional<stream_state> stream{}; // empty: it was sent at once
+  std::optional<stream_state> stream{}; // set only for streamed messages
   user_id hook_creator{};
   std::optional<mention_scope> mentions_all{};
-  user_id
-    reply_to_user{}; // empty: no reply, or one to the author's own message
+  /// The author of the `reply_to` message. Empty if this message is not a
+  /// reply, or if both messages have the same author.
+  user_id reply_to_user{};
   std::optional<button_set> buttons{};
-  std::optional<link_card> card{}; // only while the text has its link
+  // The link preview. Removed if an edit removes the URL from the text.
+  std::optional<link_card> card{};
 
   static constexpr std::tuple added_fields{
     added_field{&message_entry::card, 3},
@@ -94,7 +99,8 @@ struct message_entry {
     added_field{&message_entry::hook_creator, 3},
     added_field{&message_entry::buttons, 3}};
 
-  /// Its text is still in rows of its own. Apply and the store fill it in.
+  /// Whether the message is still streaming. If so, its text is stored in
+  /// separate rows, and is merged into `body` when the message is read.
   [[nodiscard]] bool is_open() const noexcept {
     return stream && stream->status == stream_status::open;
   }
@@ -102,7 +108,7 @@ struct message_entry {
   bool operator==(const message_entry&) const = default;
 };
 
-/// Takes the place of a `message_entry` that was deleted.
+/// Replaces the `message_entry` of a deleted message.
 struct tombstone_entry {
   static constexpr unsigned wire_id = 1;
 
@@ -114,20 +120,22 @@ struct tombstone_entry {
   bool operator==(const tombstone_entry&) const = default;
 };
 
-/// The message `target` got another body.
+/// Records an edit of the message `target`.
 struct edit_entry {
   static constexpr unsigned wire_id = 2;
 
   message_seq target{};
-  /// The body that the message has now, if it still exists. Never on disk, so
-  /// that a deletion has only one row to erase: apply and readers fill it in.
+  /// The message's current body, if the message still exists. Filled in by the
+  /// state machine and on reads, but never stored, so that deleting a message
+  /// has to erase only one row.
   std::optional<std::string> body{};
-  /// Present: this is no edit, but the close of a streamed message.
+  /// If set, the entry records the end of a streamed message instead of an
+  /// edit.
   std::optional<stream_state> stream{};
-  /// Present: the edit has replaced the message's mentions with these two.
+  /// If `mentions` is set, these two fields replace the message's mentions.
   std::optional<std::vector<user_id>> mentions{};
   std::optional<mention_scope> mentions_all{};
-  bool removes_card = false; // the link has left the text
+  bool removes_card = false; // the edit removed the previewed URL
 
   static constexpr std::tuple added_fields{
     added_field{&edit_entry::removes_card, 3},
@@ -137,7 +145,7 @@ struct edit_entry {
   bool operator==(const edit_entry&) const = default;
 };
 
-/// The message `target` became a tombstone.
+/// Records the deletion of the message `target`.
 struct deletion_entry {
   static constexpr unsigned wire_id = 3;
 
@@ -151,7 +159,7 @@ struct reaction_entry {
 
   message_seq target{};
   std::string text{};
-  bool added = true; // false: taken off
+  bool added = true; // false: the reaction was removed
 
   bool operator==(const reaction_entry&) const = default;
 };
@@ -160,23 +168,24 @@ struct pin_entry {
   static constexpr unsigned wire_id = 5;
 
   message_seq target{};
-  bool pinned = true; // false: taken off
+  bool pinned = true; // false: unpinned
 
   bool operator==(const pin_entry&) const = default;
 };
 
-/// `from` has clicked a button of the message `target`.
+/// Records a button click on the message `target`.
 struct click_entry {
   static constexpr unsigned wire_id = 180;
   static constexpr version_number added_in = 3;
 
   message_seq target{};
-  std::string action{}; // empty: the vote was taken back, or erased
-  bool is_once = false; // the message has `once`, and this click has won
-  /// The counts that the poll has now. Never on disk, where they would reveal
-  /// an erased vote: apply and readers fill them in.
+  std::string action{}; // empty if the vote was retracted or erased
+  bool is_once = false; // this click decided an approval
+  /// The poll's current vote counts, filled in by the state machine and on
+  /// reads. Never stored, because historical counts would reveal an erased
+  /// vote.
   std::vector<std::uint32_t> counts{};
-  // Only with `is_once`, as in `button_decision`.
+  // Set only if `is_once`. See `button_decision`.
   std::optional<credential_kind> credential{};
   user_id key{};
   unix_ms edited_ms = 0;
@@ -188,7 +197,7 @@ struct click_entry {
   bool operator==(const click_entry&) const = default;
 };
 
-/// Whoever joins a group is both `from` and the only one of `users`.
+/// Records new members. When a user joins, `users` contains only `from`.
 struct members_added_entry {
   static constexpr unsigned wire_id = 6;
 
@@ -197,12 +206,12 @@ struct members_added_entry {
   bool operator==(const members_added_entry&) const = default;
 };
 
-/// Whoever leaves a group is both `from` and the only one of `users`.
+/// Records removed members. When a user leaves, `users` contains only `from`.
 struct members_removed_entry {
   static constexpr unsigned wire_id = 7;
 
   std::vector<user_id> users{}; // sorted
-  /// How many members stay. 0 unless the group was large.
+  /// The number of remaining members. Set only for large groups.
   std::uint32_t remaining = 0;
 
   static constexpr std::tuple added_fields{
@@ -211,7 +220,7 @@ struct members_removed_entry {
   bool operator==(const members_removed_entry&) const = default;
 };
 
-/// `users` now have `role`.
+/// Records that `users` were assigned `role`.
 struct roles_entry {
   static constexpr unsigned wire_id = 8;
 
@@ -221,7 +230,7 @@ struct roles_entry {
   bool operator==(const roles_entry&) const = default;
 };
 
-/// `user` cannot write before `until_ms`. 0: the mute was ended.
+/// Records that `user` is timed out until `until_ms`. 0 lifts the timeout.
 struct mute_entry {
   static constexpr unsigned wire_id = 14;
 
@@ -231,7 +240,7 @@ struct mute_entry {
   bool operator==(const mute_entry&) const = default;
 };
 
-/// All settings of a group, after at least one of them has changed.
+/// Records a group's settings after a change.
 struct settings_entry {
   static constexpr unsigned wire_id = 9;
 
@@ -255,7 +264,8 @@ using entry_content = large_variant<type_list<
   settings_entry, mute_entry, click_entry>>;
 extern template class large_variant<entry_content::types>;
 
-/// The kinds that change a message, their `target`. Pages fold them into it.
+/// Entry kinds that modify the message `target`. History pages omit these
+/// entries and return the updated message instead.
 template <class Kind>
 concept is_change
   = is_alternative<Kind, type_list<edit_entry, deletion_entry, reaction_entry,
@@ -267,10 +277,11 @@ struct conv_entry {
   message_id id{};
   user_id from{};
   entry_content content{};
-  /// The wall clock, if the id's time is too far from it. 0: the id's time
-  /// (`snowflake::display_time`).
+  /// The wall-clock time, if it differs too much from the timestamp in `id`.
+  /// Otherwise 0: see `snowflake::display_time`.
   unix_ms ts = 0;
-  /// How many entries so far `is_counted`, including this one.
+  /// The number of entries up to and including this one for which `is_counted`
+  /// holds. Used to compute unread counts.
   std::uint64_t ordinal = 0;
   /// The index of the Raft log entry that added this entry, for `sync`. 0 is
   /// older than every cursor.
@@ -279,7 +290,7 @@ struct conv_entry {
   static constexpr std::tuple added_fields{
     added_field{&conv_entry::added_at, 3}};
 
-  /// Null: the entry is of another kind.
+  /// Returns null if the entry is of a different kind.
   template <class Kind>
   [[nodiscard]] const Kind* as() const noexcept {
     return get_if<Kind>(&content);
@@ -289,12 +300,13 @@ struct conv_entry {
     return get_if<Kind>(&content);
   }
 
-  /// A message, even a deleted one.
+  /// True for messages, including deleted messages.
   [[nodiscard]] bool is_message() const noexcept {
     return as<message_entry>() != nullptr || as<tombstone_entry>() != nullptr;
   }
 
-  /// The person behind the entry, to whom blocks apply.
+  /// The user against whom blocks are checked: the author, or the creator of
+  /// the incoming webhook that posted the message.
   [[nodiscard]] authored_seq author() const {
     const auto* message = as<message_entry>();
     if (message == nullptr || message->hook_creator.value().empty())
@@ -308,7 +320,7 @@ struct conv_entry {
     return message != nullptr && message->is_open();
   }
 
-  /// Null: the entry is no poll, or nobody has voted in it yet.
+  /// Returns null unless the entry is a poll that has received a vote.
   [[nodiscard]] const button_set* poll_with_votes() const noexcept {
     const auto* message = as<message_entry>();
     return message != nullptr && message->buttons
@@ -317,8 +329,8 @@ struct conv_entry {
              : nullptr;
   }
 
-  /// The message that an edit, a deletion, a reaction, a pin or a click
-  /// changes. Empty for messages and notices.
+  /// The message that an edit, deletion, reaction, pin or button click
+  /// modifies. Absent for messages and system messages.
   [[nodiscard]] std::optional<message_seq> target() const {
     return visit(
       []<class Kind>(const Kind& kind) -> std::optional<message_seq> {
@@ -329,7 +341,7 @@ struct conv_entry {
       content);
   }
 
-  /// Null: the entry is no message, or is in no thread.
+  /// Returns null unless the entry is a message in a thread.
   [[nodiscard]] const thread_place* thread() const noexcept {
     if (const auto* message = as<message_entry>())
       return message->thread ? &*message->thread : nullptr;
@@ -342,8 +354,8 @@ struct conv_entry {
     return thread() != nullptr && thread()->is_thread_only;
   }
 
-  /// A message that was sent to the room, not imported. The read mark is about
-  /// these.
+  /// Whether the entry counts towards unread counts: true for messages that are
+  /// neither thread-only nor imported.
   [[nodiscard]] bool is_counted() const noexcept {
     if (is_thread_only())
       return false;
@@ -356,9 +368,9 @@ struct conv_entry {
   bool operator==(const conv_entry&) const = default;
 };
 
-/// A message of the past, on its way from `msg.import` to the log.
+/// A historical message, as passed from `msg.import` to the Raft log.
 struct imported_message {
-  message_id id{}; // a new one, which the conversation's actor gives
+  message_id id{}; // newly assigned by the conversation actor
   user_id from{};
   std::string cid{};
   std::string body{};
@@ -368,7 +380,7 @@ struct imported_message {
   std::vector<reaction_row> reactions{};
   bool pinned = false;
   unix_ms edited_ms = 0;  // 0: never
-  unix_ms deleted_ms = 0; // not 0: it arrives as a tombstone
+  unix_ms deleted_ms = 0; // if non-zero, imported as a tombstone
   std::vector<file_ref> files{};
   std::string hook{};
   std::optional<stream_status> stream{}; // never `open`

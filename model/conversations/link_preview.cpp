@@ -1,4 +1,4 @@
-// Decides whether a card belongs to a text.
+// Checks whether a message's text contains the URL of its link preview.
 #include "model/conversations/link_preview.hpp"
 
 #include "support/encoding/json_view.hpp"
@@ -7,8 +7,9 @@ namespace caucus {
 
 namespace {
 
-/// Whether an address ends where `rest` begins. Only punctuation may follow it,
-/// up to a blank, a bracket, a quote, or a character such as 。
+/// Whether a URL ends where `rest` begins. The URL may be followed only by
+/// punctuation, and then whitespace, a bracket, a quote or a non-ASCII
+/// character.
 bool ends_link(std::string_view rest) {
   const auto next = rest.find_first_not_of(".,;:!?'*_~`([{");
   if (next == std::string_view::npos)
@@ -25,7 +26,8 @@ bool begins_link(std::string_view before) {
               == std::string_view::npos;
 }
 
-/// Looks only at the first few matches, so that the time is linear.
+/// Checks only the first few occurrences of `link`, to keep the run time
+/// linear.
 bool has_typed_link(std::string_view text, std::string_view link) {
   constexpr int matches_max = 8;
   auto at = text.find(link);

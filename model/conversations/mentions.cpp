@@ -1,4 +1,4 @@
-// Whom a message mentions, and the names after an @ in a text.
+// Parses @mentions and computes a member's unread mentions.
 #include "model/conversations/mentions.hpp"
 
 #include "model/limits/commands.hpp"
@@ -10,16 +10,18 @@ namespace caucus {
 
 namespace {
 
-/// Letters of two bytes count, such as é. Longer ones do not, because their
-/// scripts need no blank around a name.
+/// Whether `byte` starts a two-byte UTF-8 letter, such as é. Longer sequences
+/// do not count, because their scripts need no space around a mention.
 bool starts_accented_letter(char byte) {
   const auto value = static_cast<unsigned char>(byte);
   return value >= 0xC3 && value <= 0xDF;
 }
 
-/// An @ inside a word or a path belongs to an address.
+/// An @ inside a word or path is part of an email address or URL, not a
+/// mention.
 bool may_precede_mention(std::string_view before) {
-  before = before.substr(0, before.find_last_not_of("_~\\") + 1); // formatting
+  // Skip Markdown formatting characters.
+  before = before.substr(0, before.find_last_not_of("_~\\") + 1);
   if (before.size() > 1 && starts_accented_letter(before[before.size() - 2]))
     return false;
   return before.empty()
@@ -32,7 +34,7 @@ bool is_part_of_id(char byte) {
 
 void add_typed_name(typed_mentions& found, std::string_view name) {
   while (!name.empty() && !is_letter_or_digit(name.back()))
-    name.remove_suffix(1); // the end of a sentence
+    name.remove_suffix(1); // trailing punctuation
   const auto word = ascii_lowercase(name);
   if (word == "everyone" || word == "channel" || word == "all")
     found.all = mention_scope::everyone;
@@ -44,8 +46,8 @@ void add_typed_name(typed_mentions& found, std::string_view name) {
     found.users.push_back(std::move(user));
 }
 
-/// Returns the position after the code that the backtick at `start` opens. Only
-/// a block of code has several lines.
+/// Returns the position after the Markdown code opened by the backtick at
+/// `start`. Only fenced code blocks may span lines.
 std::size_t skip_code(std::string_view text, std::size_t start) {
   const auto signs = std::min(text.find_first_not_of('`', start), text.size());
   const auto fence

@@ -1,26 +1,27 @@
-// Whom a message mentions (docs/internals/decisions/0113-mentions.md).
+// Mentions in messages (docs/internals/decisions/0113-mentions.md).
 #pragma once
 
 #include "model/conversations/entry.hpp"
 
 namespace caucus {
 
-/// Whether the message names the user, replies to them, or addresses all
-/// members. Nobody mentions themselves.
+/// Whether the message mentions `user` by name, replies to them, or mentions
+/// all members. Always false for the user's own messages.
 [[nodiscard]] bool mentions_user(const conv_entry& entry, const user_id& user);
 
-/// The member's own unread mentions and those of all members, the oldest first.
+/// The member's unread mentions, including `@here` and `@everyone`, oldest
+/// first.
 [[nodiscard]] author_list unread_mentions(const conversation_row& conv,
                                           const member_row& member);
 
 struct typed_mentions {
-  std::vector<user_id> users{}; // apply drops those who are not members
+  std::vector<user_id> users{}; // the state machine drops non-members
   std::optional<mention_scope> all{};
 };
 
-/// Finds the words after an @, except in code and in addresses. The page has
-/// the same rules in web/ui/mentions.js. Apply calls this, so another rule
-/// needs a cluster version.
+/// Extracts @mentions, ignoring code, URLs and email addresses. The web client
+/// implements the same rules in web/ui/mentions.js. The state machine calls
+/// this function, so changing its behaviour requires a new cluster version.
 [[nodiscard]] typed_mentions find_mentions(std::string_view text);
 
 } // namespace caucus

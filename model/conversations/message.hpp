@@ -1,6 +1,6 @@
-// Conversations, members and users, as they are stored. New fields go
-// at the end and have a default, and no field is ever removed, reordered or
-// given another meaning (support/codec.hpp).
+// The stored rows for conversations, members and users. New fields must be
+// appended and have a default. Never remove, reorder or repurpose a field
+// (support/codec.hpp).
 #pragma once
 
 #include "model/accounts/key_grant.hpp"
@@ -22,8 +22,8 @@
 
 namespace caucus {
 
-/// The name of an enum's value. `names` are those of all values, in the order
-/// of their numbers.
+/// Returns the name of an enum value. `names` must list all values in numeric
+/// order.
 template <class Enum, std::size_t Count>
 [[nodiscard]] constexpr std::string_view
 name_in(const std::string_view (&names)[Count], Enum value) noexcept {
@@ -38,7 +38,8 @@ name_in(const std::string_view (&names)[Count], Enum value) noexcept {
   return i < Count ? names[i] : "unknown";
 }
 
-/// What a member may do. Numbers are on disk: never renumber.
+/// A member's role in a group. The values are stored on disk, so never renumber
+/// them.
 enum class member_role : std::uint8_t {
   owner = 1,
   admin = 2,
@@ -47,7 +48,6 @@ enum class member_role : std::uint8_t {
   last = member,
 };
 
-/// The kind of a conversation.
 enum class conv_kind : std::uint8_t {
   direct = 1,
   group = 2,
@@ -63,15 +63,15 @@ enum class conv_kind : std::uint8_t {
   return name_in({"owner", "admin", "member"}, role);
 }
 
-/// The order of a user's list of conversations.
+/// The sort order of a user's conversation list.
 enum class list_order : std::uint8_t { id = 0, recent = 1, last = recent };
 
 [[nodiscard]] constexpr std::string_view to_string(list_order order) noexcept {
   return name_in({"id", "recent"}, order);
 }
 
-/// How present a user is. Numbers are on disk: never renumber. Others never see
-/// `invisible`: they see `offline`.
+/// A user's presence status. Other users see `invisible` as `offline`. The
+/// values are stored on disk, so never renumber them.
 enum class presence_status : std::uint8_t {
   offline = 0,
   online = 1,
@@ -86,13 +86,15 @@ to_string(presence_status status) noexcept {
   return name_in({"offline", "online", "away", "busy", "invisible"}, status);
 }
 
-/// What a user may do on the server. Numbers are on disk: never renumber.
+/// A user's server-wide role. The values are stored on disk, so never renumber
+/// them.
 enum class user_role : std::uint8_t {
   member = 0,
-  /// Looks after people and groups: may do in every group what an owner may do,
-  /// but nothing in the direct conversations of others.
+  /// Manages users and groups. Has owner permissions in every group, but no
+  /// access to other users' direct conversations.
   admin = 1,
-  /// A program: may do everything in every conversation, and act for any user.
+  /// A bot or backend. Has full access to every conversation, and may act on
+  /// behalf of any user.
   service = 2,
   last = service,
 };
@@ -101,7 +103,7 @@ enum class user_role : std::uint8_t {
   return name_in({"member", "admin", "service"}, role);
 }
 
-/// How far a member has received and read a conversation.
+/// A member's delivery and read positions in a conversation.
 struct mark_pair {
   message_seq delivered{};
   message_seq read{};
@@ -109,7 +111,7 @@ struct mark_pair {
   bool operator==(const mark_pair&) const = default;
 };
 
-/// A member of a conversation. The marks only move forward.
+/// A conversation member. The `delivered` and `read` positions only advance.
 struct member_row {
   user_id user{};
   member_role role = member_role::member;
@@ -117,34 +119,38 @@ struct member_row {
   message_seq read{};
   /// The `ordinal` of the entry at `read`. Later messages are unread.
   std::uint64_t read_ordinal = 0;
-  /// The marks that others see, if the member was invisible when they moved.
+  /// The older positions shown to other members, if the real positions advanced
+  /// while the member was invisible.
   std::optional<mark_pair> shown{};
-  // Only the member sees the next three.
-  std::optional<notify_rule> notify{}; // empty: all messages notify
+  // The next three fields are private to the member.
+  std::optional<notify_rule> notify{}; // if absent, notify on all messages
   std::optional<unread_mark> unread{};
-  /// Who has mentioned the member after `read`. Only the row on disk is up to
-  /// date.
+  /// Mentions of the member after `read`. May be stale in cached copies of the
+  /// row.
   author_list mentioned_by{};
-  /// Earlier entries are hidden from the member: see `seen_by`. 0: none are.
+  /// Entries before this seq are hidden from the member (see `seen_by`). 0 if
+  /// no history is hidden.
   message_seq first_seq{};
-  unix_ms muted_until_ms = 0; // may be in the past
-  /// The stamp of the last receipt or preference. A stamp is the index of the
-  /// Raft log entry that changed a row. `sync` compares stamps with its cursor,
-  /// and 0 is older than every cursor.
+  unix_ms muted_until_ms = 0; // end of the timeout; may be in the past
+  /// The Raft log index of the member's last receipt or preference change.
+  /// `sync` compares this index with its cursor. 0 is older than every cursor.
   log_index changed_at{};
-  /// The member's newest message, imports aside. 0: none is known.
+  /// The member's latest message, excluding imports. 0 if none is known.
   message_seq last_sent{};
   conv_folder folder{};
-  /// The stamp of the member's row in the table `draft`. 0: there is none.
+  /// The Raft log index at which the member's draft was saved to the `draft`
+  /// table. 0 if there is no draft.
   log_index drafted_at{};
-  /// The member's own messages after `read`, which are not unread.
+  /// The member's own messages after `read`, which do not count as unread.
   std::vector<own_messages> sent_ahead{};
-  /// Only the row on disk is up to date.
+  /// Unread thread replies. May be stale in cached copies of the row.
   std::vector<unread_reply> unread_replies{};
   silenced_seqs silenced{};
-  /// A device may show a push, so the user's shard must hear of the next read.
+  /// True if a device may be showing a push notification. The next read receipt
+  /// must then be reported to the user's shard, which clears the notification.
   bool has_notification = false;
-  /// The head when the member came in. 0: a founder, or a member since rc.1.
+  /// The conversation's latest seq when the member joined. 0 for initial
+  /// members, and for members who joined under rc.1.
   message_seq joined_after{};
 
   static constexpr std::tuple added_fields{
@@ -170,58 +176,63 @@ struct conversation_row {
   unix_ms created_ms = 0;
   /// The newest entry's seq.
   message_seq head{};
-  /// The newest entry's id; the sequencer never leases below it.
+  /// The newest entry's id. The sequencer never allocates a lower id.
   message_id last_id{};
   std::uint32_t member_count = 0;
-  /// Members with the role `owner`. A group has at least one, unless everybody
-  /// has left, or a back end manages it.
+  /// The number of owners. At least 1, unless the group is empty or is managed
+  /// by a backend.
   std::uint32_t owner_count = 0;
-  /// Anybody may join, and every member may add others.
+  /// A public group: any user may join, and any member may add users.
   bool open = false;
   /// The newest entry's `ordinal`, and the seq of the newest message.
   std::uint64_t ordinal = 0;
   message_seq last_message{};
-  /// Members who can be reached by push.
+  /// The number of members who have a push device.
   std::uint32_t reachable = 0;
-  /// Direct, without a message yet: only users who asked for it are members.
+  /// True for a direct conversation without messages. Until the first message,
+  /// only users who explicitly created the conversation are members.
   bool unannounced = false;
   /// The pinned messages, the newest pin last.
   std::vector<message_seq> pins{};
-  /// A JSON object of the product's own, which all members see. Empty: none.
+  /// Custom application data: a JSON object visible to all members, or empty.
   std::string data{};
-  /// Not 0: a conversation with this id was deleted before, and this one
-  /// continues its numbers after this seq.
+  /// Non-zero if this id previously belonged to a deleted conversation.
+  /// Sequence numbers then continue after this seq.
   message_seq start{};
-  /// Nobody reads an entry before this seq, even if its row still exists. Above
-  /// `start`, and at most `head` + 1.
+  /// The oldest readable seq, although rows of earlier entries may still exist.
+  /// Greater than `start`, and at most `head` + 1.
   message_seq first_seq{1};
-  /// Direct: one of the two people blocks the other.
+  /// In a direct conversation, true if either user has blocked the other.
   bool blocked = false;
-  /// While it is open, anybody may join, although its id can be guessed.
+  /// Allows joining the group while it is `open`, even if its id is guessable.
   bool is_public = false;
   /// Always equal to `open`. Only rc.1 reads it.
   bool listed = false;
-  /// Older messages are removed. 0: only `--keep-messages` counts.
+  /// The message retention period. If 0, only `--keep-messages` applies.
   std::uint32_t keep_messages_s = 0;
   file_id avatar{};                    // empty: none
   std::optional<conv_policy> policy{}; // read it with `policy_of`
-  std::vector<message_seq> streams{};  // the open messages, the oldest first
-  /// The stamp of the last entry, expiry or join.
+  // Messages that are still streaming, oldest first.
+  std::vector<message_seq> streams{};
+  /// The Raft log index of the last new entry, message expiry or join.
   log_index changed_at{};
-  /// The stamp of the last mark that other members see. Only the row on disk is
-  /// up to date.
+  /// The Raft log index of the last receipt visible to other members. May be
+  /// stale in cached copies of the row.
   log_index marked_at{};
-  /// The time of `last_message`. 0: none, or it is older than stamps.
+  /// The timestamp of `last_message`. 0 if there is no message, or if the
+  /// message predates this field.
   unix_ms last_message_ms = 0;
-  /// The group is large, or was once: its members' nodes subscribe to it.
+  /// True if the group is or ever was large. Nodes with connected members then
+  /// subscribe to the group's pub/sub channel.
   bool has_channel = false;
-  /// With `has_channel`: nobody has left or was removed after this entry.
+  /// If `has_channel`: no member has left or been removed after this seq.
   message_seq last_removal{};
-  /// Who has last mentioned all members. Only the row on disk is up to date.
+  /// The latest `@here` and `@everyone` mentions. May be stale in cached copies
+  /// of the row.
   author_list mentioned_by{};
   std::string topic{};
-  /// The last entries that have closed streamed messages. Only the row on disk
-  /// is up to date.
+  /// The most recent entries that closed a streamed message. May be stale in
+  /// cached copies of the row.
   std::vector<message_seq> closes{};
 
   static constexpr std::tuple added_fields{
@@ -242,27 +253,28 @@ struct conversation_row {
   return row.policy ? *row.policy : defaults;
 }
 
-/// A row of a user's list of conversations, kept in the user's shard.
+/// A row in a user's conversation list, stored in the user's shard.
 struct membership_row {
-  static constexpr unsigned wire_id = 0; // in outbox_row
+  static constexpr unsigned wire_id = 0; // variant tag in outbox_row
 
   conv_id conv{};
   conv_kind kind = conv_kind::group;
-  /// The other person of a direct conversation; else empty.
+  /// The other user in a direct conversation. Empty for groups.
   user_id peer{};
   unix_ms since_ms = 0;
-  /// The seq of the entry that added or removed the user. The row with the
-  /// higher version wins, in whatever order they arrive.
+  /// The seq of the entry that added or removed the user. Updates may arrive
+  /// out of order, and the highest version wins.
   message_seq version{};
   /// The user is no longer in the conversation.
   bool gone = false;
-  /// Whose share of the user's list this row takes: see `conversation_counts`.
-  /// Empty: nobody's, because a back end or a direct message has added it.
+  /// Who added the user, for the quotas in `conversation_counts`. Empty if a
+  /// backend or a direct message added the row, which counts against no quota.
   user_id adder{};
-  /// The stamp of the user's shard.
+  /// The Raft log index of the last change, in the user's shard.
   log_index changed_at{};
-  /// As in the group's row, but never with `gone`. Wins against the same
-  /// `version`, because a join without an entry has that of the entry before.
+  /// Copied from the group's row, but always false if `gone`. Between updates
+  /// with the same `version`, true wins, because joining a large group adds no
+  /// entry and so reuses the previous entry's seq.
   bool has_channel = false;
 
   static constexpr std::tuple added_fields{
@@ -279,7 +291,7 @@ struct conversation_counts {
   /// Added by the user or by one of the user's contacts: at most
   /// limits::own_conversations_max.
   std::uint32_t own = 0;
-  /// Added by other people, who share limits::added_conversations.
+  /// Added by any other user: see limits::added_conversations.
   std::uint32_t added = 0;
 
   bool operator==(const conversation_counts&) const = default;
@@ -292,42 +304,45 @@ struct user_row {
   unix_ms created_ms = 0;
   /// When the user was last seen online; 0: never.
   unix_ms last_seen_ms = 0;
-  /// `chosen`, `offline` without a session, or `away` without an active one.
-  /// This is what the shard's log says: a new leader uses it until it knows the
-  /// sessions.
+  /// The last committed status: `offline` with no connection, `away` with no
+  /// active connection, and otherwise `chosen`. A new shard leader uses this
+  /// value until the nodes have reported their connections.
   presence_status status = presence_status::offline;
-  /// How many contacts the user has.
   std::uint32_t contacts = 0;
-  /// The status to show while the user has a session. Never `offline`.
+  /// The status to show while the user is connected. Never `offline`.
   presence_status chosen = presence_status::online;
-  /// A JSON object of the product's own, for services and admins only. Empty:
-  /// none.
+  /// Custom application data: a JSON object visible only to services and
+  /// admins, or empty.
   std::string data{};
   user_role role = user_role::member;
-  /// The user cannot log in. The same as in the user's token_rule.
+  /// The user cannot log in. Mirrors `token_rule::disabled`.
   bool disabled = false;
-  /// A back end created the account, and nobody has had a way to log in yet.
+  /// True if a backend created the account and no login method was set up yet.
   bool unclaimed = false;
-  /// Who created the account, in the creator's own words. Empty: not said.
+  /// An optional free-form label for the system that created the account.
   std::string origin{};
-  /// What service keys have made here. Clients never see it.
+  /// Changes that API keys made to this account. Never sent to clients.
   key_grants grants{};
   conversation_counts conversations{};
-  /// An admin who may also do everything that an operator's token allows.
+  /// True for an admin who also has all permissions of an operator token.
   bool is_operator = false;
   std::optional<password_reset> last_reset{};
-  /// The user's own line in the profile, which everybody may read.
+  /// The one-line bio in the user's public profile.
   std::string about{};
-  /// Present: the row only keeps the id from being given out again.
+  /// Set if the account was deleted. The row remains to prevent reuse of the
+  /// id.
   std::optional<user_removal> removal{};
   file_id avatar{}; // empty: none
-  /// Has only the right `send` by default, and is not in the directory.
+  /// A restricted user has only the `send` permission by default, and is hidden
+  /// from the directory.
   bool restricted = false;
   std::optional<right_overrides> rights{};
   std::optional<notification_settings> notifications{};
-  /// A person uses a session, even if invisibly. Clients never see this.
+  /// True if the user is actively using a connection, even with the status
+  /// `invisible`. Never sent to clients.
   bool is_active = false;
-  /// Never stored: a reader copies it from the credentials on request.
+  /// Whether 2FA is enabled. Not stored in this row: reads copy it from the
+  /// credentials on request.
   bool has_second_factor = false;
 
   static constexpr std::tuple added_fields{
@@ -338,15 +353,16 @@ struct user_row {
   bool operator==(const user_row&) const = default;
 };
 
-/// Somebody who is told about a user's presence, kept in that user's shard.
+/// A subscriber to a user's presence, stored in the watched user's shard.
 struct watcher_row {
-  static constexpr unsigned wire_id = 1; // in outbox_row
+  static constexpr unsigned wire_id = 1; // variant tag in outbox_row
 
   user_id watcher{};
-  /// Rises with each change by the watcher. The row with the higher version
-  /// wins, in whatever order they arrive.
+  /// Increases with each change by the watcher. Updates may arrive out of
+  /// order, and the highest version wins.
   std::uint64_t version = 0;
-  /// The watcher has stopped. The row stays, so that an older change loses.
+  /// The watcher has unsubscribed. The row remains as a tombstone, so that
+  /// delayed older updates are ignored.
   bool gone = false;
 
   bool operator==(const watcher_row&) const = default;
@@ -354,7 +370,8 @@ struct watcher_row {
 
 // -- push notifications -------------------------------------------------------
 
-/// The service that reaches a device. Numbers are on disk: never renumber.
+/// The push service of a device. The values are stored on disk, so never
+/// renumber them.
 enum class push_kind : std::uint8_t {
   webhook = 1,
   webpush = 2,
@@ -368,25 +385,27 @@ enum class push_kind : std::uint8_t {
   return name_in({"webhook", "webpush", "fcm", "apns"}, kind);
 }
 
-/// A device that a user registered.
+/// A device registered for push notifications.
 struct push_device {
-  /// The user's own name for it.
+  /// The client-chosen device name.
   std::string device{};
   push_kind kind = push_kind::webhook;
-  /// webhook, webpush: the URL. fcm, apns: the service's token for the device.
+  /// The endpoint URL (webhook, webpush) or the device token (fcm, apns).
   std::string target{};
-  /// webhook: the secret that signs requests. webpush: the browser's public key
-  /// (65 bytes). Else empty.
+  /// The request signing secret (webhook) or the browser's 65-byte public key
+  /// (webpush). Otherwise empty.
   std::string key{};
-  /// webpush: the browser's secret (16 bytes). Else empty.
+  /// The browser's 16-byte authentication secret (webpush). Otherwise empty.
   std::string auth{};
   /// Whether `key` is encrypted with `token.key`.
   bool is_encrypted = false;
-  /// It wants to hear when a notification is out of date.
+  /// Whether the device receives a `clear` push when a notification is
+  /// obsolete.
   bool clears = false;
-  /// fcm, apns: what the phone shows, in the app's language. Empty: English.
+  /// Localised notification text for fcm and apns. If empty, English is used.
   std::string notification_body{};
-  /// The id of the login that has registered it. 0: no listed one.
+  /// The session that registered the device, or 0 if the session is not
+  /// tracked.
   std::uint64_t login = 0;
 
   static constexpr std::tuple added_fields{
@@ -398,10 +417,10 @@ struct push_device {
   bool operator==(const push_device&) const = default;
 };
 
-/// A push to one device that was given up.
+/// A push notification that permanently failed for one device.
 struct failed_push {
   conv_id conv{};
-  message_seq after{}; // the push was about the messages in (after, seq]
+  message_seq after{}; // the push covered the messages in (after, seq]
   message_seq seq{};
   unix_ms at_ms = 0;
   std::string device{};
@@ -410,39 +429,40 @@ struct failed_push {
   bool operator==(const failed_push&) const = default;
 };
 
-/// Tells a conversation whether a member can be reached by push.
+/// Outbox task: records in a conversation whether a member has a push device.
 struct push_reach {
-  static constexpr unsigned wire_id = 2; // in outbox_row
+  static constexpr unsigned wire_id = 2; // variant tag in outbox_row
 
-  /// Empty: all conversations of the user.
+  /// If empty, applies to all of the user's conversations.
   conv_id conv{};
   bool on = false;
 
   bool operator==(const push_reach&) const = default;
 };
 
-/// The user of an outbox row can log in for the first time, and joins the
-/// server's default groups.
+/// Outbox task: adds a user to the server's default groups, once the user is
+/// first able to log in.
 struct newcomer {
-  static constexpr unsigned wire_id = 9; // in outbox_row
+  static constexpr unsigned wire_id = 9; // variant tag in outbox_row
   static constexpr version_number added_in = 3;
 
   bool operator==(const newcomer&) const = default;
 };
 
-/// What a user's devices were told about a conversation.
+/// The last push notification sent to a user for one conversation.
 struct pushed_row {
   static constexpr version_number added_in = 3;
 
   message_seq seq{};     // the `cause` of the last alert
-  bool is_shown = false; // its notification was not cleared
+  bool is_shown = false; // the notification has not been cleared
 
   bool operator==(const pushed_row&) const = default;
 };
 
-/// A member has read something, so a notification may be out of date.
+/// Outbox task: checks whether a read receipt made a push notification
+/// obsolete.
 struct notification_check {
-  static constexpr unsigned wire_id = 20; // in outbox_row
+  static constexpr unsigned wire_id = 20; // variant tag in outbox_row
   static constexpr version_number added_in = 3;
 
   conv_id conv{};
@@ -450,18 +470,18 @@ struct notification_check {
   bool operator==(const notification_check&) const = default;
 };
 
-/// A row of the durable outbox: work that the shard of `user` must still do.
+/// A row in the transactional outbox: pending cross-shard work for `user`.
 struct outbox_row {
   std::uint64_t row = 0;
   user_id user{};
-  /// The user's list of conversations changes. Or somebody starts or stops
-  /// watching the user, with the version `row`. Or pushes can reach the user,
-  /// or no longer, which the shards of the user's conversations must know.
+  /// The task to perform. For a `watcher_row`, the outbox row number serves as
+  /// the version. A `push_reach` goes to the shards of the user's
+  /// conversations.
   std::variant<membership_row, watcher_row, push_reach, block_change, newcomer,
                notification_check>
     work{};
 
-  /// Null: the work is of another kind.
+  /// Returns null if the task is of a different kind.
   template <class Kind>
   [[nodiscard]] const Kind* as() const noexcept {
     return get_if<Kind>(&work);

@@ -7,7 +7,7 @@
 
 namespace caucus {
 
-/// Numbers are on disk: never renumber.
+/// The values are stored on disk, so never renumber them.
 enum class stream_status : std::uint8_t {
   open = 0,
   done = 1,
@@ -23,24 +23,27 @@ to_string(stream_status status) noexcept {
 
 struct stream_state {
   stream_status status = stream_status::open;
-  /// Of the text, in bytes of UTF-8. An entry has it only after the close.
+  /// The text length in UTF-8 bytes. Stored in the entry only once it is
+  /// closed.
   std::uint32_t length = 0;
 
   bool operator==(const stream_state&) const = default;
 };
 
-/// Comes with a body whose `text` is empty, so that apply reads no JSON.
+/// The initial text of a streamed message. It is split from the body, whose
+/// `text` field is left empty, so that the state machine need not parse JSON.
 struct stream_start {
-  std::uint32_t text_at = 0; // in the body: between the quotes of `text`
-  std::string text{};        // what the client had there
+  // The offset in the body between the quotes of the empty `text` value.
+  std::uint32_t text_at = 0;
+  std::string text{}; // the `text` value that the client sent
 };
 
-/// What became of one append, or of a close that came too late.
+/// The result of one append, or of closing an already closed message.
 struct stream_outcome {
   errc error = errc::none;
   std::string reason{}; // as in apply_result
   stream_state state{};
-  std::uint32_t added = 0; // bytes at the end of the append that were new
+  std::uint32_t added = 0; // trailing bytes of the append that were new
 
   bool operator==(const stream_outcome&) const = default;
 };

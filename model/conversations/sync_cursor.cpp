@@ -1,4 +1,4 @@
-// Moves the cursor of `sync`, and converts it to text and back.
+// Advances, serialises and parses `sync` cursors.
 #include "model/conversations/sync_cursor.hpp"
 
 #include "support/codec.hpp"
@@ -22,8 +22,8 @@ std::string plain_cursor_header(cluster_id cluster) {
   return header;
 }
 
-/// Finds mistakes, and needs no secret: a cursor only selects among the rows
-/// that its sender may read anyway.
+/// Detects accidental corruption. No MAC is needed, because a cursor only
+/// filters rows that the user may read anyway.
 std::uint32_t cursor_checksum(const std::string& fields, const user_id& user) {
   return static_cast<std::uint32_t>(stable_hash(fields + user.value()));
 }

@@ -1,4 +1,4 @@
-// The cursor of `sync`: up to which log entries a client knows its
+// The `sync` cursor: the Raft log positions up to which a client has synced its
 // conversations (docs/internals/decisions/0100-one-cursor.md).
 #pragma once
 
@@ -14,28 +14,32 @@
 
 namespace caucus {
 
-/// A log index for each shard, and one for the user's list of conversations.
-/// 0: the client knows nothing there. The positions move only at the end of a
-/// round, which reads the whole list and may take several pages. Plain class.
+/// Holds one Raft log index per shard, plus one for the user's conversation
+/// list. 0 means that nothing was synced yet. Positions advance only at the end
+/// of a round: a full pass over the conversation list, which may span several
+/// pages.
 class sync_cursor {
 public:
-  /// Slots below this one are shards. The list has a slot of its own, because
-  /// it may have to stay behind the conversations of the user's shard.
+  /// Lower slots correspond to shards. The conversation list has its own slot,
+  /// because its position may lag behind that of the conversations in the same
+  /// shard.
   static constexpr std::size_t list_slot = limits::shard_count;
   static constexpr std::size_t slot_count = list_slot + 1;
 
-  /// Reads the unencrypted text of 1.0.0. auth/cursor_codec.hpp chooses the
-  /// format. errc::bad_request: the text is damaged, or is another user's.
-  /// errc::cursor_expired: another cluster made it, as before a restore.
+  /// Parses the unencrypted format of 1.0.0; auth/cursor_codec.hpp selects the
+  /// format. Returns `bad_request` if the cursor is corrupt or belongs to
+  /// another user, and `cursor_expired` if the cluster id differs, as after a
+  /// restore.
   [[nodiscard]] errc parse(std::string_view text, const user_id& user,
                            cluster_id cluster);
-  /// Empty if the cursor says nothing.
+  /// Serialises in the unencrypted format. An empty cursor gives an empty
+  /// string.
   [[nodiscard]] std::string to_text(const user_id& user,
                                     cluster_id cluster) const;
 
-  /// The fields alone, which every format contains.
+  /// Serialises only the positions, which are the payload of every format.
   [[nodiscard]] std::string encode() const;
-  /// False: `fields` is malformed, and the cursor is unchanged.
+  /// Returns false and leaves the cursor unchanged if `fields` is malformed.
   [[nodiscard]] bool decode(std::string_view fields);
 
   [[nodiscard]] bool empty() const noexcept {
@@ -44,7 +48,7 @@ public:
   /// The position that `slot` would have if the round ended now.
   [[nodiscard]] log_index furthest(std::size_t slot) const;
 
-  /// By slot.
+  /// Indexed by slot.
   [[nodiscard]] const std::vector<log_index>& positions() const noexcept {
     return positions_;
   }
@@ -54,10 +58,12 @@ public:
   }
 
   void begin_round() { reached_.assign(slot_count, std::nullopt); }
-  /// The round has read rows that had all entries up to `applied`. The lowest
-  /// one counts. Does nothing outside a round.
+  /// Records that this round read from a replica at the applied index
+  /// `applied`. Each slot keeps its lowest such index. Does nothing outside a
+  /// round.
   void note_read(std::size_t slot, log_index applied);
-  /// The round has left something out, so this position must not move.
+  /// Prevents `slot` from advancing, because this round skipped some of its
+  /// data.
   void hold(std::size_t slot) { note_read(slot, {}); }
   void end_round();
 

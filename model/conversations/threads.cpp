@@ -1,4 +1,4 @@
-// Keeps the lists of threads.hpp within their limits.
+// Updates the size-limited lists declared in threads.hpp.
 #include "model/conversations/threads.hpp"
 
 #include <algorithm>
@@ -9,8 +9,8 @@ void add_unread_reply(std::vector<unread_reply>& replies, unread_reply reply) {
   replies.push_back(std::move(reply));
   if (replies.size() <= limits::unread_replies_max)
     return;
-  // The oldest goes for which a later one can stand in. Best one of the same
-  // author, because the member may block the others.
+  // Evict the oldest reply whose thread has a later unread reply. Prefer a pair
+  // by the same author, because the member may have blocked other authors.
   for (const bool is_any_author : {false, true})
     for (auto old = replies.begin(); old != replies.end(); ++old) {
       const auto stands_in = [&](const unread_reply& later) {

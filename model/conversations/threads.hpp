@@ -1,13 +1,15 @@
-// What a member's read mark cannot say: which replies in threads are unread,
-// and which later messages are the member's own (decision 0114). These structs
-// are stored (support/codec.hpp).
+// Unread state that a read position cannot express: unread thread replies, and
+// the member's own messages after the read position (decision 0114).
+//
+// These structs are stored on disk, so new fields must be appended and have a
+// default (support/codec.hpp).
 #pragma once
 
 #include "model/notifications/preferences.hpp"
 
 namespace caucus {
 
-/// A reply that is only in its thread, and that a participant has not read.
+/// A thread-only reply that a thread participant has not read.
 struct unread_reply {
   static constexpr version_number added_in = 3;
 
@@ -18,10 +20,10 @@ struct unread_reply {
   bool operator==(const unread_reply&) const = default;
 };
 
-/// Keeps the oldest first. A full list forgets the reply that says least.
+/// Appends `reply`. If the list is full, evicts the least informative reply.
 void add_unread_reply(std::vector<unread_reply>& replies, unread_reply reply);
 
-/// Keeps the latest last. Hooks take no part.
+/// Adds `user` or moves them to the end. Ignores invalid or empty user ids.
 void add_participant(std::vector<user_id>& participants, const user_id& user);
 
 /// `count` of a member's own messages, the first of which is at `seq`.

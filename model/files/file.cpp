@@ -1,4 +1,4 @@
-// Makes and reads the ids of files.
+// Builds and parses file ids.
 #include "model/files/file.hpp"
 
 #include "support/bytes.hpp"

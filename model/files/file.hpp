@@ -1,6 +1,8 @@
-// Uploaded files: their ids, their rows, and how messages name them
-// (docs/internals/decisions/0061-the-life-of-a-file.md). The structs are on
-// disk, so the rule of support/codec.hpp holds.
+// Uploaded files: ids, stored rows and message attachments
+// (docs/internals/decisions/0061-the-life-of-a-file.md).
+//
+// These structs are stored on disk, so new fields must be appended and have a
+// default (support/codec.hpp).
 #pragma once
 
 #include "model/ids.hpp"
@@ -9,8 +11,8 @@
 
 namespace caucus {
 
-/// 32 hex digits in lower case: 2 for the shard of the row, 4 for the node that
-/// collects the bytes, and 26 random ones. Never used twice.
+/// 32 lowercase hex digits: 2 for the shard that stores the file's row, 4 for
+/// the node that receives the upload, and 26 random digits. Never reused.
 using file_id = strong_id<std::string, struct file_tag>;
 
 inline constexpr std::size_t file_id_size = 32;
@@ -20,18 +22,18 @@ inline constexpr std::size_t file_id_size = 32;
                                    std::string_view random);
 [[nodiscard]] bool valid_file_id(std::string_view id) noexcept;
 
-/// These two need a valid id.
+/// `shard_of` and `node_of` require a valid file id.
 [[nodiscard]] shard_id shard_of(const file_id& id) noexcept;
 [[nodiscard]] node_id node_of(const file_id& id) noexcept;
 
-/// The file's name in the store. `sha256`: 64 hex digits.
+/// The file's object name in the file store. `sha256` is 64 hex digits.
 [[nodiscard]] std::string object_name(const file_id& id,
                                       std::string_view sha256);
 
-/// What the sender of a message says about one of its files.
+/// A reference to an upload, with metadata supplied by the message's sender.
 struct file_ref {
   file_id id{};
-  std::uint32_t width = 0; // pixels; 0: not said
+  std::uint32_t width = 0; // in pixels; 0 if not specified
   std::uint32_t height = 0;
   std::string preview{}; // a ThumbHash in base64
   file_id thumbnail{};   // another upload; may be empty
@@ -42,7 +44,8 @@ struct file_ref {
   bool operator==(const file_ref&) const = default;
 };
 
-/// A file of a message: a `file_ref`, with the facts from the file's row.
+/// A message attachment: a `file_ref` combined with metadata from the
+/// `file_row`.
 struct attachment {
   file_id id{};
   std::string name{};
@@ -60,35 +63,37 @@ struct attachment {
   bool operator==(const attachment&) const = default;
 };
 
-/// A file never returns to `begun`, `stored` or `attached`. Numbers are on
-/// disk: never renumber.
+/// The lifecycle of a file. A file never goes back to `begun`, `stored` or
+/// `attached`. The values are stored on disk, so never renumber them.
 enum class file_state : std::uint8_t {
   begun = 0,
-  stored = 1,   // its object is durable
+  stored = 1,   // durably written to the file store
   attached = 2, // to one message, or as one avatar
-  released = 3, // waits for the collector
-  /// Collected while a put may have been under way. It is released once more.
+  released = 3, // awaiting garbage collection
+  /// Garbage-collected while a write to the file store may have been in flight.
+  /// The file is released again later, in case that write recreates the object.
   collected = 4,
   last = collected,
 };
 
-/// In the shard of its conversation, or else of its owner.
+/// File metadata. Stored in the conversation's shard, or in the owner's shard
+/// if `conv` is empty.
 struct file_row {
   file_id id{};
-  user_id owner{};        // has uploaded it, and pays for it
-  conv_id conv{};         // empty: it can only be the owner's avatar
+  user_id owner{};        // the uploader, whose storage quota is charged
+  conv_id conv{};         // if empty, usable only as the owner's avatar
   std::uint64_t size = 0; // bytes
   std::string name{};
   std::string type{};
-  /// When it is released, if it is `begun`, `stored` or `collected`.
+  /// When a `begun`, `stored` or `collected` file is released for deletion.
   unix_ms expires_ms = 0;
   file_state state = file_state::begun;
-  std::string sha256{};     // empty: unknown, and no put has started
-  unix_ms put_until_ms = 0; // 0: no put is under way
-  message_seq seq{};        // the entry of `conv` that has attached it
+  std::string sha256{};     // empty until a write to the file store starts
+  unix_ms put_until_ms = 0; // deadline of the in-flight write, or 0
+  message_seq seq{};        // the entry that the file is attached to
   log_index released_by{};
-  std::string cid{};   // of `file.begin`; may be empty
-  file_id thumbnail{}; // is released with this file
+  std::string cid{};   // optional idempotency key of `file.begin`
+  file_id thumbnail{}; // released together with this file
 
   static constexpr std::tuple added_fields{
     added_field{&file_row::thumbnail, 3}};

@@ -1,4 +1,4 @@
-// Converts the list of file stores to the value of its setting, and back.
+// Serialises the list of file stores to and from its setting.
 #include "model/files/store_layout.hpp"
 
 #include "support/codec.hpp"

@@ -1,4 +1,5 @@
-// Which folder or bucket has the files of a cluster, and what nodes see there.
+// The directory or S3 bucket that holds a cluster's uploaded files, and each
+// node's health report for it.
 #pragma once
 
 #include "model/ids.hpp"
@@ -9,52 +10,54 @@
 
 namespace caucus {
 
-/// How to reach a folder or a bucket.
+/// The location and credentials of a directory or S3 bucket.
 struct store_access {
   std::string url{};    // see storage/files/store_url.hpp
-  std::string key_id{}; // empty: the key in the node's environment
+  std::string key_id{}; // if empty, taken from the node's environment
   std::string secret{}; // encrypted in a `store_row`
 
   bool operator==(const store_access&) const = default;
 };
 
 struct store_row {
-  std::string id{}; // as in the store's marker
+  std::string id{}; // matches the id in the store's marker file
   store_access access{};
   node_id node{}; // only for a local store
 
-  /// Whether it is the folder `files` in the data folder of `node`.
+  /// Whether this is the `files` subdirectory of the data directory of `node`.
   [[nodiscard]] bool is_local() const { return access.url.empty(); }
 
   bool operator==(const store_row&) const = default;
 };
 
-/// New files go to the last store. Any before it are folders whose files are
-/// moving there.
+/// New files are written to the last store. Any earlier stores are directories
+/// whose files are being migrated to it.
 using store_layout = std::vector<store_row>;
 
-/// The setting of the control group that has the store_layout.
+/// The control group setting that holds the `store_layout`.
 inline constexpr std::string_view setting_files = "files";
 
-/// What one node found at its last check.
+/// The result of a node's latest file store health check.
 struct store_report {
-  std::string store{};             // the id of its last store
-  std::string probe{};             // random text that it has written there
-  std::vector<std::string> seen{}; // the ids of the stores that it has found
-  bool differs = false;            // it sees another store than other nodes
-  std::string problem{};           // for the operator
-  std::uint64_t moved = 0;         // files that it has moved to the last store
+  std::string store{}; // the id of the last store in the layout
+  std::string probe{}; // a random string that the node wrote to that store
+  std::vector<std::string> seen{}; // ids of the stores that the node found
+  bool differs = false;    // the node sees a different store than its peers
+  std::string problem{};   // an error message for the operator
+  std::uint64_t moved = 0; // files that the node migrated to the last store
 
   bool operator==(const store_report&) const = default;
 };
 
-/// From an operator: keep the files in `to` from now on. Never crosses a link.
+/// An operator's request to migrate all files to `to`. Never sent between
+/// nodes.
 struct move_files {
   store_access to{};
-  bool takes_over = false; // even if another cluster owns that store
+  bool takes_over = false; // proceed even if another cluster owns the store
 };
 
-/// The value of `setting_files`, and back. An empty layout is an empty value.
+/// Converts to and from the value of `setting_files`. An empty layout is
+/// encoded as an empty string.
 [[nodiscard]] std::string encode_layout(const store_layout& layout);
 [[nodiscard]] store_layout decode_layout(std::string_view bytes);
 

@@ -1,5 +1,5 @@
-// Messages about a part: the bytes of an unfinished upload, on the disk of the
-// node that the file's id names.
+// Requests for partial uploads ("parts"). A partial upload is stored on the
+// disk of the node whose number is in the file id.
 #pragma once
 
 #include "model/files/file.hpp"
@@ -14,7 +14,7 @@ namespace caucus {
 enum class part_op : std::uint8_t {
   read_offset = 0,
   append = 1,
-  /// Puts the complete part into the file store, and commits that.
+  /// Writes the completed upload to the file store and commits its new state.
   finish = 2,
   remove = 3,
   last = remove,
@@ -25,13 +25,13 @@ struct part_call {
   part_op op = part_op::read_offset;
   file_id id{};
   user_id user{};
-  std::uint64_t size = 0;   // of the whole file
+  std::uint64_t size = 0;   // the total file size
   std::uint64_t offset = 0; // only for append: where `bytes` begin
   std::string bytes{};
 };
 
-/// Where the client must continue. It is the file's size only in the answer to
-/// `finish`, because tus clients take that as the confirmation.
+/// The offset at which the client must resume. It equals the file size only in
+/// the response to `finish`, because tus clients treat that value as success.
 struct part_offset {
   std::uint64_t bytes = 0;
 };

@@ -1,4 +1,4 @@
-// The command that clicks a button. `msg.send` makes the buttons.
+// The `msg.act` command, which clicks a button created by `msg.send`.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -13,11 +13,12 @@ struct msg_act {
 
   conv_id conv;
   message_seq seq;
-  std::string action{}; // this and the next two as in `click_button`
+  // See `click_button` for the next three fields.
+  std::string action{};
   std::string cid{};
   unix_ms edited_ms = 0;
-  message_id target_id{}; // 0: not checked
-  // INTERNAL: the connection sets these two, as in `button_decision`.
+  message_id target_id{}; // expected message id; 0 skips the check
+  // INTERNAL: set by the connection actor. See `button_decision`.
   std::optional<credential_kind> credential{};
   user_id key{};
 
@@ -55,7 +56,7 @@ struct msg_act {
                             "the `cid` was used for a different request.");
   }
 
-  /// None: restricted users must be able to answer an assistant.
+  /// Requires no permission, so that restricted users can respond to a bot.
   void named_rights(auto&) const {}
 
   [[nodiscard]] quota_cost cost() const {

@@ -1,4 +1,4 @@
-// The commands about conversations and their members.
+// Commands for conversations and their members.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -11,15 +11,16 @@ struct conv_create {
   static constexpr unsigned wire_id = 5;
 
   conv_kind kind = conv_kind::group;
-  std::vector<user_id> members; // the caller may be left out
+  std::vector<user_id> members; // need not include the caller
   std::string title;
   bool open = false;
-  /// A retry with the same `cid` gets the same group. Empty: always a new one.
+  /// An optional idempotency key. A retry with the same key returns the same
+  /// group.
   std::string cid{};
-  std::string data{};     // a JSON object of the product's own; empty: none
-  bool is_public = false; // INTERNAL: `conv.put` sets it
+  std::string data{};     // custom application data: a JSON object, or empty
+  bool is_public = false; // INTERNAL: set by `conv.put`
   bool restore = false;   // as in conv_put
-  std::optional<policy_patch> policy{}; // INTERNAL: `conv.put` sets it
+  std::optional<policy_patch> policy{}; // INTERNAL: set by `conv.put`
   std::string topic{};
 
   static constexpr declaration declared{.name = "conv.create",
@@ -46,7 +47,8 @@ struct conv_create {
     d.optional("open", open, api::open);
     d.optional("cid", cid, api::retry_cid);
     d.optional("data", data, api::new_data);
-    // The other person could neither change nor report them.
+    // In a direct conversation, the other user could neither change nor report
+    // the content of these fields.
     d.check(kind == conv_kind::group
               || (title.empty() && topic.empty() && data.empty() && !open),
             "`title`, `topic`, `data` and `open` are valid only for groups");
@@ -103,7 +105,8 @@ struct conv_add {
 
   void named_rights(auto& need) const {
     need.in_conversation(right::invite);
-    need.not_denied(right::send); // new members see the title
+    // Adding users shows them the title, which is a way to send them text.
+    need.not_denied(right::send);
   }
 
   [[nodiscard]] quota_cost cost() const {
@@ -212,7 +215,7 @@ struct conv_leave {
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
-/// `conv.update` becomes one of two structs: this one, or `conv_roles`.
+/// `conv.update` decodes to this struct, or to `conv_roles` if `role` is set.
 struct conv_update {
   static constexpr unsigned wire_id = 13;
 
@@ -221,7 +224,7 @@ struct conv_update {
   std::optional<bool> open;
   std::optional<std::string> data{};
   std::optional<std::uint32_t> keep_messages_s{};
-  std::optional<file_id> avatar{}; // an empty id removes it
+  std::optional<file_id> avatar{}; // an empty id removes the avatar
   std::optional<policy_patch> policy{};
   std::optional<std::string> topic{};
 
@@ -272,8 +275,9 @@ struct conv_update {
     need.not_denied(right::send, open == true, "when setting `open`");
   }
 
-  /// The entry repeats the group's title and data, even if the command does
-  /// not. Closing a group was paid for when it was opened.
+  /// The resulting entry stores the group's title and data even if the command
+  /// omits them. Making a group private costs no bytes, because they were
+  /// charged when it was made public.
   [[nodiscard]] quota_cost cost() const {
     if (!title && !topic && !data && !keep_messages_s && !avatar && !policy
         && open == false)
@@ -300,7 +304,8 @@ struct conv_roles {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  /// The decoder takes this struct if the command has this field.
+  /// The decoder selects this struct over `conv_update` if this field is
+  /// present.
   static constexpr std::string_view chosen_by = "role";
   using answer = struct entry_made;
 
@@ -355,7 +360,7 @@ struct conv_info {
 struct conv_list {
   static constexpr unsigned wire_id = 6;
 
-  std::string after; // the `next` of the page before; empty: from the start
+  std::string after; // the previous page's `next`, or empty
   std::uint32_t limit = 0;
   list_order order = list_order::id;
   bool only_important = false;

@@ -1,4 +1,4 @@
-// Estimates what a text costs the search index.
+// Estimates the number of search index terms in a string.
 #include "model/frames/cost.hpp"
 
 namespace caucus {

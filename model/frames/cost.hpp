@@ -1,4 +1,4 @@
-// The price of work, in the units that a user's quotas count.
+// The cost of operations, as charged against a user's rate limit and quota.
 #pragma once
 
 #include "model/conversations/buttons.hpp"
@@ -14,22 +14,23 @@
 
 namespace caucus {
 
-/// What a command pays before it runs. Work that depends on the stored data is
-/// paid afterwards: see `frame::reply::units`.
+/// The cost charged before a command runs. Work that depends on stored data is
+/// charged afterwards: see `frame::reply::units`.
 struct quota_cost {
-  /// Counts for `limits::user_commands_per_second`. One unit is the work of one
-  /// small message to a small group.
+  /// Charged against `limits::user_commands_per_second`. One unit is the work
+  /// of sending one small message to a small group.
   std::size_t units = 1;
-  /// About how many bytes the command stores for good, in each replica. They
-  /// count for `limits::user_bytes_per_day`. 0: it stores nothing, replaces old
-  /// data, or undoes something that was paid for. So a user beyond that limit
-  /// can still read, mark and delete.
+  /// The approximate number of bytes stored permanently on each replica,
+  /// charged against `limits::user_bytes_per_day`. 0 if the command stores
+  /// nothing, overwrites data, or undoes a write that was already charged. A
+  /// user who is over quota can therefore still read, send receipts and delete.
   std::size_t bytes = 0;
 };
 
-// How much costs one unit. Reading a row takes a few look-ups, while messages
-// and members lie side by side. Telling a person takes a look-up of sessions
-// and often a write to a socket. Each command in a shard's log costs a unit.
+// The amount of work that costs one rate-limit unit. Reading a row takes
+// several lookups, whereas messages and members are scanned sequentially.
+// Notifying a user takes a connection lookup and often a socket write. Each
+// Raft command costs one unit.
 inline constexpr std::size_t rows_per_unit = 8;
 inline constexpr std::size_t messages_per_unit = 16;
 inline constexpr std::size_t members_per_unit = 64;
@@ -37,21 +38,23 @@ inline constexpr std::size_t people_per_unit = 200;
 inline constexpr std::size_t bytes_per_unit = 8 * 1024; // written
 inline constexpr std::size_t read_bytes_per_unit = 32 * 1024;
 
-/// For a frame to a conversation. The price has a ceiling, because absent
-/// members cause no work, and the group's pace bounds the work for the others.
+/// The cost of fanning out one event to a conversation. It is capped, because
+/// offline members cause no work, and back-pressure on the group bounds the
+/// work for online members.
 [[nodiscard]] constexpr std::size_t
 fan_out_units(std::size_t members) noexcept {
   constexpr std::size_t units_max = 25;
   return std::min(members / people_per_unit, units_max);
 }
 
-/// A row with its key, plus the row that remembers its `cid`.
+/// The estimated size of a row and its key, plus the row for its idempotency
+/// key.
 inline constexpr std::size_t row_bytes = 200;
-/// A member's row in the group, plus one in the member's own list.
+/// The estimated size of a member row plus the member's conversation list row.
 inline constexpr std::size_t member_bytes = 300;
 
-/// An entry without its content. The conversation's id is in the entry's row,
-/// in that of its `cid`, and in the event feed.
+/// The estimated size of an entry without its content. The conversation id is
+/// stored three times: with the entry, with its `cid`, and in the event feed.
 [[nodiscard]] inline std::size_t entry_bytes(const conv_id& conv) noexcept {
   return row_bytes + 3 * conv.value().size();
 }
@@ -76,20 +79,20 @@ button_bytes(const std::optional<button_set>& buttons) noexcept {
   return bytes;
 }
 
-/// For reading or writing the rows with this much text of an open message.
+/// The cost of reading or writing this many bytes of a streamed message's text.
 [[nodiscard]] constexpr std::size_t chunk_units(std::size_t bytes) noexcept {
   return bytes / limits::stream_chunk_bytes / rows_per_unit;
 }
 
-/// Terms of the search index that cost a unit, and the size of a rare one.
+/// The number of search index terms per cost unit, and the size of a rare term.
 inline constexpr std::size_t terms_per_unit = 32;
 inline constexpr std::size_t term_bytes = 20;
 
-/// About how many terms the search index makes of a text or a body: one for
-/// each word, and one for each letter of scripts such as Han.
+/// Estimates the number of search index terms in a string or message body: one
+/// per word, and one per character in scripts such as Han.
 [[nodiscard]] std::size_t estimate_terms(std::string_view text) noexcept;
 
-/// Adds the price of indexing `text`. That of a short text is in `price`.
+/// Adds the cost of indexing `text`. The base cost already covers a short text.
 [[nodiscard]] inline quota_cost with_indexing(quota_cost price,
                                               std::string_view text) noexcept {
   const auto units = estimate_terms(text) / terms_per_unit;
@@ -97,12 +100,12 @@ inline constexpr std::size_t term_bytes = 20;
           price.bytes + units * terms_per_unit * term_bytes};
 }
 
-/// For the rows of the directory by which a long title is found.
+/// The cost of writing the directory index rows for a long group title.
 [[nodiscard]] inline std::size_t title_units(std::string_view title) noexcept {
   return estimate_terms(title) / rows_per_unit;
 }
 
-/// What was read for an answer.
+/// Counts the data read for a response, to compute its rate-limit cost.
 struct reading {
   std::size_t rows = 0;
   std::size_t messages = 0;
@@ -124,8 +127,8 @@ struct reading {
   }
 };
 
-/// What it costs to find out who sees a user's presence, and to tell them.
-/// `hidden`: the people whom a block keeps from seeing it.
+/// The cost of finding and notifying the recipients of a user's presence
+/// change. `hidden` is the number of users excluded by a block.
 [[nodiscard]] constexpr std::uint32_t
 presence_units(std::size_t conversations, std::size_t hidden = 0) noexcept {
   const auto read = std::min(conversations, 3 * limits::presence_peers_max);

@@ -1,6 +1,6 @@
-// What each command of a client declares about itself. The node takes a
-// command's route, rights, order and audit line from here, and
-// docs/reference/permissions.md is made from the same values.
+// Static metadata for client commands. It determines each command's routing,
+// authorisation, ordering and audit logging, and is also the source of
+// docs/reference/permissions.md.
 #pragma once
 
 #include "model/contract/schemas.hpp"
@@ -14,16 +14,17 @@ namespace caucus {
 
 /// Where a command runs.
 enum class runs_at : std::uint8_t {
-  session,      // the connection itself: no `as`, and not over HTTP
+  session,      // the connection actor; no `as`, and not over HTTP
   conversation, // the actor of the conversation that the command names
-  own_user,     // the shard of the user who sends it
+  own_user,     // the sender's shard
   named_user,   // the shard of the command's `user`
   all_shards,
   last = all_shards,
 };
 
-/// What a user must be in the conversation. Apply checks this, because only it
-/// sees the roles as earlier entries left them. "Admin" includes owners.
+/// The role that the sender needs in the conversation; "admin" includes owners.
+/// The state machine enforces this, because only it sees the effect of all
+/// earlier role changes.
 enum class needs : std::uint8_t {
   nothing,
   open_group,
@@ -41,35 +42,36 @@ enum class effect : std::uint8_t {
   reads,
   signals, // stores nothing, or replaces one small row
   stores,
-  /// Takes access or data away. Works on a full disk.
+  /// Revokes access or deletes data. Allowed even when the disk is full.
   takes_away,
   last = takes_away,
 };
 
-/// Which commands of a connection about the same conversation or user may be
-/// under way together. All others wait for the answers to earlier ones.
+/// Which of a connection's commands for the same conversation or user may be in
+/// flight concurrently. All other commands wait for earlier ones to complete.
 enum class overlaps : std::uint8_t {
   never,
   with_reads,
-  /// Messages and typing. Messages keep their order by
-  /// `append_message::follows`, and the order of the rest does not matter.
+  /// Messages and typing indicators. `append_message::follows` keeps messages
+  /// in order, and the order of typing indicators does not matter.
   with_sends,
-  /// Their offsets keep appends in order.
+  /// Appends to a streamed message, which are ordered by their offsets.
   with_appends,
-  /// Marks start as sends do. But they may wait at the leader, so later
-  /// commands do not wait for their answers.
+  /// Receipts. They start under the same rule as `with_sends`, but do not block
+  /// later commands, because the leader may delay receipts to batch them.
   with_later_commands,
-  /// As `never`, and it waits for marks too.
+  /// Like `never`, but also waits for in-flight receipts.
   not_even_marks,
   last = not_even_marks,
 };
 
-/// When a privilege that the command uses leaves a line in the log.
+/// When a command's use of admin or service privileges is audit-logged.
 enum class audited : std::uint8_t {
   always,
-  /// A service's reads, and what it does in its own name, are only counted.
+  /// A service's reads and its actions on its own behalf are counted, but not
+  /// logged.
   unless_service,
-  /// The command reads nobody's data, and clients repeat it by themselves.
+  /// For commands that read no user data and that clients poll automatically.
   never,
   last = never,
 };
@@ -78,19 +80,19 @@ enum class audited : std::uint8_t {
 struct declaration {
   std::string_view name; // the `op` on the wire
   runs_at where;
-  user_role sender; // the lowest role on the server that may send it
+  user_role sender; // the minimum server-wide role of the sender
   needs rank;
   effect does;
-  /// The answer is a page, which may have hundreds of kilobytes. Only
-  /// limits::pages_in_flight_max of them may be under way.
+  /// True if the response is paginated, and so may be hundreds of kilobytes. At
+  /// most limits::pages_in_flight_max such commands may be in flight.
   bool is_paged;
   overlaps overlap;
   audited audit;
 };
 
-/// Each command has a struct of its own, with `declared`, `answer`, `describe`
-/// (model/contract/visitor.hpp) and `cost()`. One that members may send also
-/// has `named_rights` (model/rights/needed_rights.cpp).
+/// Every command struct defines `declared`, `answer`, `describe`
+/// (model/contract/visitor.hpp) and `cost()`. Commands that regular users may
+/// send also define `named_rights` (model/rights/needed_rights.cpp).
 template <class Command>
 concept declared_command = requires(const Command& command) {
   Command::declared.where;
@@ -100,8 +102,8 @@ concept declared_command = requires(const Command& command) {
 template <declared_command Command>
 inline constexpr runs_at runs_at_of = Command::declared.where;
 
-/// The connection runs the command as a chain of others, so no other actor gets
-/// its struct.
+/// A command that the connection actor executes as a sequence of other
+/// requests. Its struct is never sent to another actor.
 template <class Command>
 concept compound_command = Command::is_compound;
 

@@ -1,4 +1,4 @@
-// The commands, replies and events of profiles and of the directory.
+// Commands, responses and events for user profiles and the directory.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -12,7 +12,7 @@ struct profile_set {
 
   std::optional<std::string> name{};
   std::optional<std::string> about{};
-  std::optional<file_id> avatar{}; // an empty id removes it
+  std::optional<file_id> avatar{}; // an empty id removes the avatar
 
   static constexpr declaration declared{.name = "profile.set",
                                         .where = runs_at::own_user,
@@ -44,8 +44,9 @@ struct profile_set {
                     "when setting a name or a non-empty bio or avatar");
   }
 
-  /// The answer adds `presence_units`, for the event. A change adds a row to
-  /// the event feed, but removing `about` was paid for when it was set.
+  /// Broadcasting the change is charged afterwards, as `presence_units`. Bytes
+  /// are charged for the event feed row, except when clearing `about`, which
+  /// was charged when it was set.
   [[nodiscard]] quota_cost cost() const {
     return {10, name || !about.value_or("").empty() ? 2 * row_bytes : 0};
   }
@@ -55,7 +56,8 @@ struct profile_get {
   static constexpr unsigned wire_id = 51;
 
   std::vector<user_id> users{};
-  /// INTERNAL: where to look first for the fellows of a user without `find`.
+  /// INTERNAL: recently used conversations. Without the `find` permission, the
+  /// caller sees only co-members, and these conversations are searched first.
   std::vector<conv_id> recent{};
 
   static constexpr declaration declared{.name = "profile.get",
@@ -83,7 +85,7 @@ struct user_search {
   static constexpr unsigned wire_id = 52;
 
   std::string text{};
-  conv_id conv{}; // only its members; empty: all whom the sender may find
+  conv_id conv{}; // if set, searches only this conversation's members
   std::uint32_t limit = 0;
   bool with_disabled = false;
 
@@ -120,10 +122,10 @@ struct group_list {
   static constexpr unsigned wire_id = 53;
 
   std::string text{};
-  bool all = false; // also groups that nobody can join; not for members
+  bool all = false; // includes private groups; admins and services only
   std::string after{};
   std::uint32_t limit = 0;
-  bool with_direct = false; // every conversation, by id; ignores `text`
+  bool with_direct = false; // lists all conversations by id; ignores `text`
 
   [[nodiscard]] std::string_view field_for_services() const {
     return with_direct ? "`with_direct`" : "";
@@ -163,7 +165,7 @@ struct group_list {
 using directory_ops
   = type_list<profile_set, profile_get, user_search, group_list>;
 
-// -- replies and events -------------------------------------------------------
+// -- responses and events -----------------------------------------------------
 
 struct profile {
   static constexpr unsigned wire_id = 27;
@@ -211,7 +213,7 @@ struct search_page {
   static constexpr unsigned wire_id = 29;
 
   std::vector<profile> profiles{};
-  std::string next{}; // clients only learn whether there is one
+  std::string next{}; // exposed to clients only as the flag `more`
 
   void describe(auto& d) const {
     d.object("ProfilePage", "The response to `user.search`.");

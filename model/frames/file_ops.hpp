@@ -1,5 +1,5 @@
-// The commands about files, and their replies. The requests of tus run the
-// first three.
+// File commands and their responses. The tus upload endpoints are built on
+// `file.begin`, `file.info` and `file.cancel`.
 #pragma once
 
 #include "model/files/file.hpp"
@@ -17,7 +17,7 @@ struct file_begin {
   std::uint64_t size = 0; // bytes
   std::string name{};
   std::string type{};
-  std::string cid{}; // empty: a repeat begins another upload
+  std::string cid{}; // optional idempotency key
 
   static constexpr declaration declared{.name = "file.begin",
                                         .where = runs_at::conversation,
@@ -55,8 +55,8 @@ struct file_begin {
   }
   static constexpr bool is_compound = true;
 
-  /// Pays for the commands of the file's whole life, and for the copy of its
-  /// row in a message. The bytes of the file count for `--file-quota`.
+  /// Covers all Raft commands in the file's lifecycle, and the copy of its
+  /// metadata in a message. The file content counts against `--file-quota`.
   [[nodiscard]] quota_cost cost() const {
     return {8, 3 * entry_bytes(conv)
                  + 2 * (name.size() + type.size() + cid.size())};
@@ -184,13 +184,13 @@ struct file_link {
 using file_ops
   = type_list<file_begin, file_info, file_cancel, file_list, file_link>;
 
-// -- replies ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
-/// What `hello` says about uploads.
+/// The upload limits in the `hello` response.
 struct upload_terms {
   std::uint64_t max_file = 0; // bytes
   std::uint64_t quota = 0;    // bytes; 0: no limit
-  std::string off{};          // why there are no uploads; empty: there are
+  std::string off{};          // why uploads are disabled; empty if enabled
   bool thumbnails = false;
 
   static constexpr std::tuple added_fields{
@@ -213,8 +213,8 @@ struct file_status {
   static constexpr unsigned wire_id = 37;
 
   file_row file{};
-  /// INTERNAL: the lowest role with which the query's viewer may download it.
-  /// Absent: nobody may.
+  /// INTERNAL: the minimum server role that the requesting user needs to
+  /// download the file. Absent if no role is sufficient.
   std::optional<user_role> readable_as{};
 
   void describe(auto& d) const {

@@ -1,6 +1,6 @@
-// The client protocol (protocol.md) as structs: events are here, commands in
-// frame_ops.hpp, and their answers in replies.hpp. net/protocol/ turns them
-// into bytes and back.
+// The client protocol (protocol.md) as structs. Events are defined here,
+// commands in frame_ops.hpp, and responses in replies.hpp. net/protocol/
+// encodes and decodes them.
 #pragma once
 
 #include "model/frames/replies.hpp"
@@ -10,7 +10,7 @@ namespace caucus::frame {
 
 // -- events: server to client, `{"ev":...}` -----------------------------------
 
-/// An entry of the log, of any kind: `message`, `message.edited`, ...
+/// The event for any conversation entry: `message`, `message.edited`, etc.
 struct entry_event {
   conv_id conv;
   conv_entry entry;
@@ -36,13 +36,14 @@ struct mark_event {
   }
 };
 
-/// For a member's own sessions, with the values of conv_summary.
+/// Sent only to the member's own connections. See `conv_summary` for the
+/// fields.
 struct preferences_event {
   conv_id conv;
   std::optional<notify_rule> notify;
   message_seq unread_from;
   std::uint64_t unread = 0;
-  message_seq head; // `unread` counts up to here
+  message_seq head; // `unread` counts messages up to this seq
   conv_folder folder = conv_folder::main;
   std::string draft{};
   std::vector<unread_reply> unread_replies{};
@@ -62,7 +63,7 @@ struct preferences_event {
   }
 };
 
-/// For the sessions of whoever blocks `user`.
+/// Sent to the connections of the user who blocked or unblocked `user`.
 struct block_event {
   user_id user;
   bool on = false;
@@ -120,7 +121,8 @@ struct typing_event {
 
 struct conv_added_event {
   conversation_row conv;
-  /// All members of a direct conversation or small group. Else empty.
+  /// All members of a direct conversation or small group. Empty for large
+  /// groups.
   std::vector<user_id> members;
 
   void describe(auto& d) const {

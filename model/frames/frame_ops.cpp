@@ -1,4 +1,4 @@
-// Finds the declaration and the price of any command.
+// Looks up the declaration and the rate-limit cost of any client command.
 #include "model/frames/frame_ops.hpp"
 
 #include "support/codec.hpp"

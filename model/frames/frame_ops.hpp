@@ -1,8 +1,7 @@
-// All commands that clients send. The headers beside this one have their
-// structs.
+// The variant of all client commands, which the *_ops.hpp headers define.
 //
-// Each struct says what its command is (model/frames/declaration.hpp) and what
-// it costs (model/frames/cost.hpp). Without both it does not compile.
+// Each command struct must declare its metadata (model/frames/declaration.hpp)
+// and its rate-limit cost (model/frames/cost.hpp), or compilation fails.
 #pragma once
 
 #include "model/conversations/entry.hpp"
@@ -44,33 +43,36 @@ using op = large_variant<
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);
-/// The lowest cluster version that has the command and the fields that are set.
+/// The lowest cluster version that supports the command and all its set fields.
 [[nodiscard]] version_number version_of(const op& command);
 
 /// The declarations of all commands. `conv.update` has two.
 [[nodiscard]] std::span<const declaration> all_declarations() noexcept;
 
-/// The first declaration with this name. Null: there is no such command.
+/// Returns the first declaration with this name, or null for an unknown
+/// command.
 [[nodiscard]] const declaration*
 find_declaration(std::string_view name) noexcept;
 
-/// One command. Without `rid` there is no reply; an error is an event then.
+/// A client request. Without a request id (`rid`), the server sends no response
+/// and reports errors as events.
 struct command {
   std::optional<std::uint64_t> rid;
   frame::op op;
-  user_id as{}; // for whom a service acts; empty: for itself
+  user_id as{}; // the user on whose behalf a service acts, if any
 };
 
-/// A command that could not be understood.
+/// A command that failed to decode.
 struct bad_command {
   std::optional<std::uint64_t> rid;
   errc code = errc::bad_request;
   std::string text;
-  /// The frame is neither JSON nor CBOR, so that none of its commands was read.
+  /// True if the frame is neither valid JSON nor CBOR, so no command was
+  /// decoded.
   bool whole_frame = false;
 };
 
-/// One decoded WebSocket message: one or many commands, good or bad.
+/// A decoded WebSocket message: one or more commands, each valid or invalid.
 using incoming = std::vector<std::variant<command, bad_command>>;
 
 } // namespace caucus::frame

@@ -1,4 +1,4 @@
-// The commands about incoming hooks, and their replies.
+// Incoming webhook commands and their responses.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -48,7 +48,8 @@ struct hook_create {
   }
 };
 
-/// The group's actor only checks the role. The connection reads the hooks.
+/// The conversation actor only checks the caller's role. The connection actor
+/// then reads the webhooks.
 struct hook_list {
   static constexpr unsigned wire_id = 82;
 
@@ -106,12 +107,12 @@ struct hook_revoke {
 
 using hook_ops = type_list<hook_create, hook_list, hook_revoke>;
 
-// -- replies ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
 struct hook_info {
   static constexpr unsigned wire_id = 56;
 
-  hook_row hook{}; // its `token` may be cut down to the id
+  hook_row hook{}; // `token` may be truncated to the webhook id
   bool is_active = false;
 
   void describe(auto& d) const {
@@ -141,7 +142,7 @@ struct hook_page {
   static constexpr unsigned wire_id = 57;
 
   std::vector<hook_info> hooks{};
-  std::string next{}; // always empty: all hooks of a group fit into one page
+  std::string next{}; // always empty: a group's webhooks fit in one page
 
   void describe(auto& d) const {
     d.object("HookList", "The response to `hook.list`.");

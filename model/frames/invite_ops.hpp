@@ -1,4 +1,4 @@
-// The commands about invite links, and their replies.
+// Invite link commands and their responses.
 #pragma once
 
 #include "model/accounts/invite.hpp"
@@ -12,10 +12,11 @@ namespace caucus::frame {
 struct invite_create {
   static constexpr unsigned wire_id = 43;
 
-  conv_id conv{};              // empty: a link to the server
+  conv_id conv{};              // empty for a server invite
   std::uint32_t expires_s = 0; // 0: never
   std::uint32_t max_uses = 0;  // 0: no limit
-  /// A retry with the same `cid` gets the same link. Empty: always a new one.
+  /// An optional idempotency key. A retry with the same key returns the same
+  /// link.
   std::string cid{};
 
   static constexpr declaration declared{.name = "invite.create",
@@ -59,7 +60,7 @@ struct invite_create {
 struct invite_list {
   static constexpr unsigned wire_id = 44;
 
-  conv_id conv{}; // not empty: only the links of this group
+  conv_id conv{}; // if set, lists only this group's invites
   std::string after{};
   std::uint32_t limit = 0;
 
@@ -93,7 +94,7 @@ struct invite_revoke {
   static constexpr unsigned wire_id = 45;
 
   std::string id{};
-  // INTERNAL: the audit log names the group and the creator.
+  // INTERNAL: the invite's group and creator, for the audit log.
   conv_id conv{};
   user_id user{};
 
@@ -121,7 +122,7 @@ struct invite_revoke {
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
-/// The connection finds the link's group, and passes the command on to it.
+/// The connection actor looks up the invite's group and forwards the command.
 struct invite_accept {
   static constexpr unsigned wire_id = 46;
 
@@ -156,19 +157,19 @@ struct invite_accept {
 using invite_ops
   = type_list<invite_create, invite_list, invite_revoke, invite_accept>;
 
-// -- replies ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
 struct invite_info {
   static constexpr unsigned wire_id = 22;
 
-  invite_row invite{}; // its `code` may be cut down to the id
+  invite_row invite{}; // `code` may be truncated to the invite id
   invite_state state = invite_state::active;
-  // Of the group. Empty for whoever may no longer know them.
+  // The group's title and size. Cleared if the caller may no longer see them.
   std::string title{};
   std::uint32_t members = 0;
-  bool is_member = false; // INTERNAL: whoever asks is in the group
+  bool is_member = false; // INTERNAL: the caller is a group member
 
-  /// Call it if the creator has lost the right to the link.
+  /// Called when the creator has lost the permission that the invite requires.
   void mark_revoked() {
     state = invite_state::revoked;
     title.clear();
@@ -215,7 +216,7 @@ struct invite_page {
 struct invite_accepted {
   static constexpr unsigned wire_id = 24;
 
-  conv_id conv{}; // empty: the link leads to the server
+  conv_id conv{}; // empty for a server invite
 
   void describe(auto& d) const {
     d.object("InviteAccepted", "The response to `invite.accept`.");

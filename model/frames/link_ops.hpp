@@ -1,4 +1,4 @@
-// The command that fetches the card of a link, and its reply.
+// The `link.preview` command and its response.
 #pragma once
 
 #include "model/conversations/link_preview.hpp"
@@ -15,10 +15,11 @@ struct link_preview {
 
   conv_id conv{};
   std::string url{};
-  std::string cid{}; // empty: a repeat stores another picture
+  std::string cid{}; // optional idempotency key
 
-  /// Declared as a read outside the conversation, so that no send waits for it.
-  /// Its picture is an upload, which a full disk refuses.
+  /// Declared as a read that is not tied to the conversation, so that it never
+  /// delays a send. The preview image is stored as an upload, which is still
+  /// rejected when the disk is full.
   static constexpr declaration declared{.name = "link.preview",
                                         .where = runs_at::all_shards,
                                         .sender = user_role::member,
@@ -46,7 +47,8 @@ struct link_preview {
   void named_rights(auto& need) const { need.own(right::link_preview); }
   static constexpr bool is_compound = true;
 
-  /// Pays for the largest page and picture, so hanging up saves nothing.
+  /// Charges for the maximum page and image size up front, so that a client
+  /// cannot avoid the cost by disconnecting.
   [[nodiscard]] quota_cost cost() const {
     const auto upload = file_begin{.conv = conv, .cid = cid}.cost();
     return {upload.units
@@ -58,7 +60,7 @@ struct link_preview {
 
 using link_ops = type_list<link_preview>;
 
-// -- replies ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
 struct link_previewed {
   static constexpr unsigned wire_id = 185;

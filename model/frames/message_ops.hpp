@@ -11,7 +11,7 @@
 
 namespace caucus::frame {
 
-/// Each mention writes a member's row, and one in the list of mentions.
+/// Each mention updates the member's row and adds a row to their mention list.
 [[nodiscard]] inline quota_cost
 mentions_cost(const std::vector<user_id>& users) {
   return {2 * users.size() / rows_per_unit,
@@ -23,9 +23,10 @@ struct msg_send {
 
   conv_id conv;
   std::string cid;
-  std::string body; // a JSON object, as the client's own bytes
+  std::string body; // a JSON object, byte for byte as the client sent it
   std::vector<user_id> mentions;
-  /// A service writes in this user's name, member or not. Empty: the sender's.
+  /// Lets a service post as this user, even a non-member. Defaults to the
+  /// sender.
   user_id from{};
   message_seq reply_to{}; // 0: none
   std::vector<file_ref> files{};
@@ -33,11 +34,11 @@ struct msg_send {
   std::optional<stream_start> stream{};
   bool is_thread_only = false;
   std::optional<mention_scope> mentions_all{};
-  bool mentions_nobody = false; // `mentions` is empty, and not absent
+  bool mentions_nobody = false; // the client sent an empty `mentions` list
   std::optional<button_set> buttons{};
   std::string card_code{};
   std::optional<link_card> card{}; // INTERNAL: from a valid `card_code`
-  message_id reply_to_id{};        // 0: not checked
+  message_id reply_to_id{};        // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&msg_send::card_code, 3},
@@ -110,7 +111,7 @@ struct msg_send {
 
   void named_rights(auto& need) const {
     need.in_conversation(right::send);
-    if (!hook.empty()) // the node has made the body
+    if (!hook.empty()) // the server generated this incoming webhook's body
       return;
     need.in_conversation(right::upload, !files.empty(), "with `files`");
     need.in_conversation(right::custom, buttons.has_value(), "with `actions`");
@@ -132,7 +133,7 @@ struct msg_send {
       price.units += 2;
       price.bytes += card_code.size();
     }
-    if (stream) { // also for the entry that closes it
+    if (stream) { // also charge for the entry that closes the stream
       price.units += 1 + chunk_units(stream->text.size());
       price.bytes += entry_bytes(conv) + stream->text.size();
       price = with_indexing(price, stream->text);
@@ -151,10 +152,11 @@ struct msg_edit {
   conv_id conv;
   message_seq seq;
   std::string body;
-  std::string cid{};                              // empty: none
-  std::optional<std::vector<user_id>> mentions{}; // present: replaces both
+  std::string cid{}; // optional idempotency key
+  // If set, replaces the message's `mentions` and `mentions_all`.
+  std::optional<std::vector<user_id>> mentions{};
   std::optional<mention_scope> mentions_all{};
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&msg_edit::mentions, 3},
@@ -214,7 +216,7 @@ struct msg_delete {
 
   conv_id conv;
   message_seq seq;
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&msg_delete::target_id, 4}};
@@ -253,8 +255,8 @@ struct msg_react {
   message_seq seq;
   std::string text;
   bool on = true;
-  std::string cid{};      // empty: none
-  message_id target_id{}; // 0: not checked
+  std::string cid{};      // optional idempotency key
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&msg_react::target_id, 4}};
@@ -293,7 +295,7 @@ struct msg_react {
                          "unless the reaction is a single emoji");
   }
 
-  /// A `cid` is stored even if there is no reaction to take off.
+  /// Removing a reaction still stores the `cid`, even if nothing changes.
   [[nodiscard]] quota_cost cost() const {
     const bool stores = on || !cid.empty();
     return {1, stores ? entry_bytes(conv) + cid.size() + text.size() : 0};
@@ -306,7 +308,7 @@ struct msg_pin {
   conv_id conv;
   message_seq seq;
   bool on = true;
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{added_field{&msg_pin::target_id, 4}};
 
@@ -344,10 +346,12 @@ struct msg_history {
   static constexpr unsigned wire_id = 2;
 
   conv_id conv;
-  std::optional<message_seq> before; // at most one of the two;
-  std::optional<message_seq> after;  // none: the newest page
-  std::uint32_t limit = 0;           // 0: the default
-  /// The page must come from a replica that has at least this message.
+  // `before` and `after` are mutually exclusive. If neither is set, the latest
+  // page is returned.
+  std::optional<message_seq> before;
+  std::optional<message_seq> after;
+  std::uint32_t limit = 0; // 0: the default
+  /// The read must be served by a replica that has reached at least this seq.
   std::optional<message_seq> seen{};
   bool linearizable = false;
   bool entries = false;

@@ -1,4 +1,4 @@
-// The commands that mute a member, and that list who is kept out of a group.
+// Moderation commands: timing out a member, and listing a group's bans.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -15,7 +15,7 @@ struct conv_mute {
 
   conv_id conv;
   user_id user;
-  unix_ms until_ms = 0; // 0 ends the mute
+  unix_ms until_ms = 0; // 0 lifts the timeout
 
   static constexpr declaration declared{.name = "conv.mute",
                                         .where = runs_at::conversation,
@@ -41,7 +41,7 @@ struct conv_mute {
 
   void named_rights(auto&) const {}
 
-  /// Each new time adds an entry, so a mute cannot be free.
+  /// Every change of the timeout adds an entry, so it counts against the quota.
   [[nodiscard]] quota_cost cost() const {
     return {1, entry_bytes(conv) + user.value().size()};
   }

@@ -1,5 +1,5 @@
-// The commands for a user's own preferences: blocks, notification levels,
-// folders, drafts and unread marks.
+// Commands for a user's preferences: blocks, notification levels, folders,
+// drafts and unread markers.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -32,7 +32,8 @@ struct block_add {
 
   void named_rights(auto&) const {}
 
-  /// Three shards take part. A user beyond the daily limit can still block.
+  /// Writes to three shards. Costs no bytes, so that blocking works even after
+  /// the daily write quota is exhausted.
   [[nodiscard]] static quota_cost cost() { return {8, 0}; }
 };
 
@@ -59,14 +60,14 @@ struct block_remove {
 
   void named_rights(auto&) const {}
 
-  /// Two shards remember for good that the block has ended.
+  /// Unblocking leaves a permanent tombstone row in two shards.
   [[nodiscard]] static quota_cost cost() { return {8, 2 * row_bytes}; }
 };
 
 struct block_list {
   static constexpr unsigned wire_id = 56;
 
-  std::string after; // the `next` of the page before; empty: from the start
+  std::string after; // the previous page's `next`, or empty
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "block.list",
@@ -96,7 +97,7 @@ struct conv_notify {
 
   conv_id conv;
   notify_level level = notify_level::all;
-  unix_ms until_ms = 0; // 0: no end
+  unix_ms until_ms = 0; // 0: never expires
 
   static constexpr declaration declared{.name = "conv.notify",
                                         .where = runs_at::conversation,
@@ -219,7 +220,7 @@ struct mark_thread {
 
   conv_id conv;
   message_seq seq;
-  message_seq thread{}; // 0: all
+  message_seq thread{}; // 0: all threads
 
   static constexpr declaration declared{.name = "mark.thread",
                                         .where = runs_at::conversation,

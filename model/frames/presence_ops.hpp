@@ -1,4 +1,4 @@
-// The commands about presence and contacts.
+// Commands for presence and contacts.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -32,7 +32,8 @@ struct presence_set {
 
   void named_rights(auto&) const {}
 
-  /// The answer adds `presence_units`, which depend on the user.
+  /// The cost of the presence fan-out depends on the user, and is charged
+  /// afterwards: see `presence_units`.
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 
@@ -108,7 +109,8 @@ struct presence_watch {
   }
 
   void named_rights(auto& need) const {
-    // Even for a fellow member, because the watch would outlast the membership.
+    // Required even to watch a co-member, because the subscription would
+    // outlast the shared membership.
     need.own(right::find, !users.empty(), "with `users`");
   }
 
@@ -209,7 +211,7 @@ struct contact_remove {
 struct contact_list {
   static constexpr unsigned wire_id = 18;
 
-  std::string after; // the `next` of the page before; empty: from the start
+  std::string after; // the previous page's `next`, or empty
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "contact.list",

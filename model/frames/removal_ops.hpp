@@ -1,4 +1,4 @@
-// The commands that remove a person. Both answer `user_reply`.
+// Account deletion commands. Both respond with `user_reply`.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -7,7 +7,8 @@
 
 namespace caucus::frame {
 
-/// Each shard starts a sweep, reports it, and ends it.
+/// Deleting an account takes three Raft commands per shard: `start_sweep`,
+/// `note_sweep` and `finish_sweep`.
 inline constexpr std::size_t removal_units
   = 3 * std::size_t{limits::shard_count};
 
@@ -36,12 +37,12 @@ struct user_remove {
     d.error(errc::user_not_found, "The user does not exist.");
   }
 
-  /// The answer adds `removal_units`.
+  /// `removal_units` are charged in addition, after the command completes.
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 
-/// Removes the sender. It has a name of its own, so that an admin who forgets
-/// `user` loses nothing.
+/// Deletes the sender's own account. This is separate from `user.remove`, so
+/// that admins cannot delete themselves by forgetting the `user` field.
 struct account_remove {
   static constexpr unsigned wire_id = 69;
 

@@ -1,4 +1,4 @@
-// The answers to commands, `{"re":rid,"ok":{...}}`, as structs.
+// Response structs, encoded as `{"re":rid,"ok":{...}}`.
 #pragma once
 
 #include "model/accounts/directory_mode.hpp"
@@ -58,7 +58,7 @@ struct hello_ok {
   session_id session;
   node_id node;
   std::uint32_t ping_s = 0;
-  /// Seconds until the session's token expires.
+  /// Seconds until the connection's token expires.
   std::uint32_t token_s = 0;
   client_limits limits{};
   /// The status that the user chose, on this or another device.
@@ -66,12 +66,12 @@ struct hello_ok {
   user_role role{};
   bool is_operator = false;
   std::optional<password_reset> last_reset{};
-  std::optional<directory_mode> directory{}; // absent: the server has none
-  bool may_invite = false;                   // may make links to the server
+  std::optional<directory_mode> directory{}; // absent if unsupported
+  bool may_invite = false;                   // may create server invites
   bool has_search = false;
-  std::uint32_t keep_messages_s = 0; // 0: for ever
+  std::uint32_t keep_messages_s = 0; // 0: keep indefinitely
   std::optional<upload_terms> uploads{};
-  std::uint32_t stream_silence_s = 0; // 0: the server has no streams
+  std::uint32_t stream_silence_s = 0; // 0 if streaming is unsupported
   std::optional<right_set> rights{};
   std::string server_name{};
   std::vector<conv_id> default_groups{};
@@ -152,8 +152,8 @@ struct msg_sent {
   conv_id conv;
   message_seq seq;
   message_id id;
-  unix_ms ts = 0;       // 0: the id's time
-  bool checked = false; // so the stored body may differ from the one sent
+  unix_ms ts = 0;       // if 0, the timestamp in `id` applies
+  bool checked = false; // a moderation webhook may have replaced the body
 
   void describe(auto& d) const {
     d.object("Ack", "The response to `msg.send`.");
@@ -167,16 +167,16 @@ struct msg_sent {
   }
 };
 
-/// The answer to a command that adds an entry other than a message. `seq` 0:
-/// it has added none.
+/// The response to a command that adds an entry other than a message. `seq` is
+/// 0 if no entry was added.
 struct entry_made {
   static constexpr unsigned wire_id = 8;
 
   conv_id conv;
   message_seq seq;
   message_id id;
-  unix_ms ts = 0;         // 0: the id's time
-  bool has_joins = false; // a large group has new members, but no entry
+  unix_ms ts = 0;         // if 0, the timestamp in `id` applies
+  bool has_joins = false; // users joined a large group, which adds no entry
 
   void describe(auto& d) const {
     d.object(
@@ -195,7 +195,7 @@ struct entry_made {
   }
 };
 
-/// The entries that a page covers, with both ends. None: `from` is `to` + 1.
+/// The inclusive seq range that a page covers. Empty if `from` is `to` + 1.
 struct seq_range {
   message_seq from{1};
   message_seq to{};
@@ -215,8 +215,8 @@ struct history_page {
   static constexpr unsigned wire_id = 4;
 
   conv_id conv;
-  std::vector<conv_entry> messages; // rising seq; pins: the newest first
-  bool more = false;                // further messages in the asked direction
+  std::vector<conv_entry> messages; // in seq order; pins are newest first
+  bool more = false; // more messages exist in the requested direction
   std::optional<seq_range> range{}; // empty for pins
   message_seq first_seq{1};         // of the conversation; unused for pins
   std::optional<std::vector<conv_entry>> changed{};
@@ -246,7 +246,8 @@ struct history_page {
   }
 };
 
-/// For the reference: the form of the page that `msg.history` gets.
+/// The `msg.history` form of `history_page`, used to generate the API
+/// reference.
 struct ranged_page : history_page {
   ranged_page() { range = seq_range{}; }
 };
@@ -255,22 +256,24 @@ struct conv_summary {
   static constexpr unsigned wire_id = 9;
 
   conversation_row conv;
-  user_id peer; // direct: the other user
+  user_id peer; // the other user in a direct conversation
   message_seq delivered;
   message_seq read;
-  std::uint64_t unread = 0;               // messages above `read`
-  member_role role = member_role::member; // the caller's
+  std::uint64_t unread = 0;               // the number of messages after `read`
+  member_role role = member_role::member; // the caller's role
   std::optional<conv_entry> last;
-  // The caller's, as in member_row.
+  // The caller's own state. See `member_row`.
   std::optional<notify_rule> notify{};
-  message_seq unread_from{}; // 0: none. Else `unread` counts from here
+  message_seq unread_from{}; // if non-zero, `unread` counts from this seq
   author_list mentioned_by{};
   unix_ms muted_until_ms = 0;
   std::optional<right_set> rights{}; // only in `conv.info`
   conv_folder folder{};
   std::string draft{};
   std::vector<unread_reply> unread_replies{};
-  std::optional<alert> news{}; // only for the pusher. `last` is its message
+  // Set only for push notifications. `last` is then the message to notify
+  // about.
+  std::optional<alert> news{};
   message_seq joined_after{};
 
   static constexpr std::tuple added_fields{
@@ -337,7 +340,7 @@ struct conv_page {
   static constexpr unsigned wire_id = 5;
 
   std::vector<conv_summary> conversations;
-  std::string next; // empty: the end
+  std::string next; // empty on the last page
   std::string cursor{};
   bool is_partial = false;
 
@@ -358,7 +361,8 @@ struct presence_row {
   user_id user;
   presence_status status = presence_status::offline;
   unix_ms last_seen_ms = 0; // 0: never
-  /// Only while `user_row::is_active` is on disk. Clients never see this.
+  /// True only while the stored `user_row::is_active` is. Never sent to
+  /// clients.
   bool is_active = false;
 
   void describe(auto& d) const {
@@ -377,7 +381,7 @@ struct presence_list {
   void describe(auto& d) const {
     d.object("PresenceList",
              "The response to `presence.get` and `presence.watch`.");
-    // With `conv`, the command gets `done` instead.
+    // Optional because `presence.watch` with `conv` responds with `done`.
     d.optional("presence", &rows, api::list(0, limits::watches_max),
                "The presence of the users requested in `users`.");
   }
@@ -466,7 +470,7 @@ struct sync_row {
   seq_range range{};
   std::optional<std::vector<conv_entry>> changed{}; // as in history_page
   std::vector<conv_entry> unfinished{};
-  bool more_unfinished = false; // not all of them fit
+  bool more_unfinished = false; // `unfinished` was truncated
   bool marks_changed = false;
 
   void describe(auto& d) const {
@@ -499,7 +503,7 @@ struct sync_page {
 
   std::vector<sync_row> conversations;
   bool more = false;
-  std::string next; // the last one that was looked at; empty: no `more`
+  std::string next; // the last conversation scanned; set only if `more`
   std::vector<conv_id> gone{};
   std::string cursor{};
   bool is_partial = false;
@@ -526,7 +530,7 @@ struct user_reply {
   static constexpr unsigned wire_id = 14;
 
   user_row row;
-  bool created = false;                // by this `user.put`
+  bool created = false;                // this `user.put` created the user
   std::vector<conv_id> large_groups{}; // only for `check_token`
 
   void describe(auto& d) const {
@@ -557,7 +561,8 @@ struct token_made {
   user_id user;
   std::string token;
   unix_ms expires_ms = 0;
-  /// INTERNAL: the user's shard answers only this, and the connection signs.
+  /// INTERNAL: the user's shard returns only the token epoch. The connection
+  /// actor then signs the token.
   std::uint64_t epoch = 0;
 
   void describe(auto& d) const {
@@ -572,7 +577,7 @@ struct reset_made {
   static constexpr unsigned wire_id = 20;
 
   reset_link link;
-  std::string code{}; // the connection signs `link`, and fills this in
+  std::string code{}; // the signed `link`, set by the connection actor
 
   void describe(auto& d) const {
     d.object("ResetCode", "The response to `user.reset`.");
@@ -586,7 +591,7 @@ struct reset_made {
 
 /// A row of the event feed.
 struct feed_event {
-  std::string json; // the event as clients get it
+  std::string json; // the serialised event, as sent to clients
   std::string cursor;
 
   void describe(auto& d) const {
@@ -600,7 +605,7 @@ struct event_page {
 
   std::vector<feed_event> events;
   std::string next;  // the cursor for the next page
-  bool more = false; // for webhooks: the page may lack events that exist
+  bool more = false; // for webhooks: more events may be available
 
   void describe(auto& d) const {
     d.object("EventPage", "The response to `event.list`.");
@@ -614,7 +619,7 @@ struct import_done {
   static constexpr unsigned wire_id = 18;
 
   conv_id conv;
-  std::uint32_t added = 0; // messages that were new
+  std::uint32_t added = 0; // messages added, excluding duplicates
 
   void describe(auto& d) const {
     d.object("ImportResult", "The response to `msg.import`.");
@@ -636,8 +641,9 @@ using reply_content = large_variant<type_list<
 struct reply : reply_content {
   using reply_content::reply_content;
 
-  /// Work beyond the command's `cost()` that depends on the stored data, in the
-  /// same units. The connection charges it to the user; no client sees it.
+  /// Rate-limit cost in addition to the command's `cost()`, for work that
+  /// depends on stored data. The connection actor charges it to the user. Never
+  /// sent to clients.
   std::uint32_t units = 0;
 };
 
@@ -651,7 +657,8 @@ struct failure {
   errc code = errc::internal;
   std::string text;
   std::uint32_t retry_after_ms = 0;
-  std::optional<stream_state> stream{}; // with `gap` and `closed`
+  // Only for the errors `gap` and `closed`.
+  std::optional<stream_state> stream{};
 
   void describe(auto& d) const {
     d.object("Failure", "The error returned for a failed command.");

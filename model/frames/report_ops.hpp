@@ -1,4 +1,4 @@
-// The commands about reported messages, and their replies.
+// Message report commands and their responses.
 #pragma once
 
 #include "model/conversations/entry.hpp"
@@ -9,14 +9,15 @@
 
 namespace caucus::frame {
 
-/// Lets the admins of the server read this one message.
+/// Reports a message, which gives server admins read access to only that
+/// message.
 struct msg_report {
   static constexpr unsigned wire_id = 47;
 
   conv_id conv{};
   message_seq seq{};
   std::string reason{};
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&msg_report::target_id, 4}};
@@ -99,14 +100,14 @@ struct report_count {
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
-/// Deletes all reports of a message, also in a direct conversation.
+/// Deletes all reports about a message. Also works in direct conversations.
 struct report_close {
   static constexpr unsigned wire_id = 49;
 
   conv_id conv{};
   message_seq seq{};
-  bool delete_message = false; // only if it has an open report
-  message_id target_id{};      // 0: not checked
+  bool delete_message = false; // only if the message has an open report
+  message_id target_id{};      // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&report_close::target_id, 4}};
@@ -143,7 +144,7 @@ struct report_close {
 using report_ops
   = type_list<msg_report, report_list, report_count, report_close>;
 
-// -- replies ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
 struct report_info {
   conv_id conv{};
@@ -151,7 +152,7 @@ struct report_info {
   user_id reporter{};
   std::string reason{};
   unix_ms at_ms = 0;
-  conv_entry message{}; // as it was reported
+  conv_entry message{}; // a copy from the time of the report
 
   void describe(auto& d) const {
     d.object("Report", "A user's report, with a copy of the message at the "

@@ -1,4 +1,4 @@
-// The commands `msg.search` and `mention.list`, and their answers.
+// The `msg.search` and `mention.list` commands, and their responses.
 #pragma once
 
 #include "model/conversations/entry.hpp"
@@ -9,11 +9,11 @@
 
 namespace caucus::frame {
 
-/// What a message must have besides the words of a search.
+/// Search criteria other than the query text.
 struct search_filter {
   user_id from{}; // empty: any author
   unix_ms since_ms = 0;
-  unix_ms until_ms = 0; // 0: no end
+  unix_ms until_ms = 0; // 0: no upper bound
   bool has_files = false;
 
   bool operator==(const search_filter&) const = default;
@@ -25,7 +25,7 @@ struct msg_search {
   std::string text{};
   conv_id conv{}; // empty: all conversations of the sender
   search_filter filter{};
-  std::string before{}; // the `next` of the page before
+  std::string before{}; // the previous page's `next`, or empty
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "msg.search",
@@ -68,7 +68,7 @@ struct mention_list {
   static constexpr unsigned wire_id = 160;
   static constexpr version_number added_in = 3;
 
-  std::string before{}; // the `next` of the page before
+  std::string before{}; // the previous page's `next`, or empty
   std::uint32_t limit = 0;
 
   static constexpr declaration declared{.name = "mention.list",

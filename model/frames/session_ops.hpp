@@ -1,4 +1,4 @@
-// The commands that begin and resume a session, and those about pushes.
+// Commands for authenticating a connection, syncing, and push notifications.
 #pragma once
 
 #include "model/accounts/token_rule.hpp"
@@ -16,7 +16,7 @@ struct hello {
   std::string token;
   std::string device;
   std::string agent;
-  /// The session does not make its user appear online.
+  /// If true, the connection does not make the user appear online.
   bool quiet = false;
   std::optional<presence_status> status{};
   std::optional<bool> is_active{};
@@ -54,7 +54,8 @@ struct hello {
 
   void named_rights(auto&) const {}
 
-  /// The session adds `presence_units`, which depend on the user.
+  /// The cost of the presence fan-out depends on the user, and is charged
+  /// afterwards: see `presence_units`.
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
@@ -83,7 +84,7 @@ struct session_set {
 
   void named_rights(auto&) const {}
 
-  /// limits::away_delay paces what others are told.
+  /// The cost is low because limits::away_delay throttles the presence events.
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
@@ -122,7 +123,7 @@ struct sync {
   static constexpr unsigned wire_id = 9;
 
   since_list since;
-  std::string after; // the `next` of the page before; empty: from the start
+  std::string after; // the previous page's `next`, or empty
   std::string cursor{};
 
   static constexpr declaration declared{.name = "sync",
@@ -218,7 +219,7 @@ struct push_register {
   static constexpr unsigned wire_id = 20;
 
   push_device device;
-  // INTERNAL: the connection sets it, as `register_device::by`.
+  // INTERNAL: set by the connection actor. See `register_device::by`.
   std::optional<token_facts> by_token{};
 
   static constexpr std::tuple added_fields{
@@ -284,8 +285,8 @@ struct push_register {
 
   void named_rights(auto&) const {}
 
-  /// All devices of a user share a row. The answer adds a unit for each of the
-  /// user's conversations that must be told.
+  /// Rewrites the row that holds all of the user's devices. One more unit is
+  /// charged afterwards for each conversation that must be updated.
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 

@@ -1,4 +1,4 @@
-// The commands about streamed messages, with their reply and their event.
+// Commands, response and event for streamed messages.
 #pragma once
 
 #include "model/conversations/stream.hpp"
@@ -16,7 +16,7 @@ struct msg_append {
   std::uint64_t offset = 0; // in bytes of UTF-8
   std::string text{};
   user_id from{};         // as in msg_send
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&msg_append::target_id, 4}};
@@ -58,7 +58,8 @@ struct msg_append {
   }
 
   [[nodiscard]] quota_cost cost() const {
-    // Each term counts, because many short appends make a long text.
+    // Unlike `with_indexing`, charge bytes for every search term, because many
+    // short appends add up to a long text.
     const auto terms = estimate_terms(text);
     return {1 + chunk_units(text.size()) + terms / terms_per_unit,
             text.size() + terms * term_bytes};
@@ -77,7 +78,7 @@ struct msg_close {
   std::optional<stream_status> status{}; // as in close_message
   user_id from{};                        // as in msg_send
   std::optional<std::uint64_t> length{}; // as in close_message
-  message_id target_id{};                // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&msg_close::length, 3}, added_field{&msg_close::target_id, 4}};
@@ -111,11 +112,13 @@ struct msg_close {
   }
 
   void named_rights(auto& need) const {
-    // Only apply knows who the author is, so it checks this right.
+    // Listed only for the reference. The state machine enforces this
+    // permission, because the check depends on the message's author.
     need.in_conversation(right::cancel, false, "for another user's message");
   }
 
-  /// `msg_send` has paid for the entry, so that a stream can always end.
+  /// `msg_send` already charged for the closing entry, so a stream can be
+  /// closed even when the quota is exhausted.
   [[nodiscard]] static quota_cost cost() { return {}; }
 
   [[nodiscard]] std::string_view field_for_services() const noexcept {
@@ -125,13 +128,13 @@ struct msg_close {
 
 using stream_ops = type_list<msg_append, msg_close>;
 
-/// The answer to both commands.
+/// The response to `msg.append` and `msg.close`.
 struct stream_reply {
   static constexpr unsigned wire_id = 53;
 
   stream_state state{};
-  /// `gap` or `closed`: the connection makes this a `failure`. Errors between
-  /// actors have no room for the state.
+  /// If `gap` or `closed`, the connection actor converts this response to a
+  /// `failure`. Errors sent between actors cannot carry the stream state.
   errc error = errc::none;
 
   void describe(auto& d) const {
@@ -146,7 +149,7 @@ struct stream_reply {
   }
 };
 
-/// For the reference: the form of the reply that `msg.close` gets.
+/// The `msg.close` form of `stream_reply`, used to generate the API reference.
 struct closed_stream : stream_reply {
   closed_stream() { state.status = stream_status::done; }
 };

@@ -1,4 +1,5 @@
-// Checks: a webhook decides about a message before it is stored.
+// Moderation webhooks ("checks"), which allow, reject or replace a message
+// before it is stored.
 #pragma once
 
 #include <array>
@@ -20,7 +21,7 @@ enum class check_action : std::uint8_t {
   return names[static_cast<std::size_t>(action)];
 }
 
-/// Makes a webhook a check.
+/// The settings that only moderation webhooks have.
 struct check_policy {
   std::uint32_t timeout_ms = 0;
   check_action on_failure = check_action::refuse; // never `replace`
@@ -28,7 +29,7 @@ struct check_policy {
   bool operator==(const check_policy&) const = default;
 };
 
-/// A check's answer.
+/// A moderation webhook's response.
 struct check_verdict {
   check_action action = check_action::refuse;
   std::string reason{}; // only for `refuse`; may be empty
@@ -37,12 +38,13 @@ struct check_verdict {
   bool operator==(const check_verdict&) const = default;
 };
 
-/// Part of a send or an edit in the log, if a check has refused or replaced its
-/// body. The log never contains that body.
+/// Attached to the Raft command for a send or edit whose body a moderation
+/// webhook rejected or replaced. The original body never enters the Raft log.
 struct check_mark {
-  /// The `content_hash` of what the client sent, which identifies a retry.
+  /// The `content_hash` of the original content, used to recognise retries.
   std::uint64_t sent_hash = 0;
-  /// Apply answers errc::refused, unless the `cid` is stored already.
+  /// If true, the state machine returns `refused`, unless the `cid` is already
+  /// stored.
   bool is_refused = false;
 };
 

@@ -1,6 +1,5 @@
-// The event feed: back ends read from it everything that happens in the
-// cluster. Each shard stores a small row for each event of its conversations
-// and users.
+// The event feed, from which backends consume all events in the cluster. Each
+// shard stores one small row per event for its own conversations and users.
 #pragma once
 
 #include "model/ids.hpp"
@@ -14,13 +13,14 @@
 
 namespace caucus {
 
-/// What happened. Numbers are on disk: never renumber.
+/// The kind of a feed event. The values are stored on disk, so never renumber
+/// them.
 enum class feed_kind : std::uint8_t {
   entry = 0, // a message, an edit, a new member, ...
   conv_added = 1,
   conv_removed = 2,
-  user_changed = 3, // or created
-  conv_joined = 4,  // new members of a large group, who get no entry
+  user_changed = 3, // also for a new user
+  conv_joined = 4,  // users joined a large group, which adds no entry
   last = conv_joined,
 };
 
@@ -28,12 +28,13 @@ constexpr auto added_values(feed_kind) {
   return std::array{added_value{feed_kind::conv_joined, 3}};
 }
 
-/// Where a row is in its shard's feed: the log entry, the command's number in
-/// it, and the event's number in that. Positions rise, with gaps.
+/// A row's position in its shard's feed. Packs the Raft log index, the
+/// command's index in that log entry, and the event's index in that command.
+/// Positions increase, but are not contiguous.
 using feed_position = std::uint64_t;
 
-// On disk: never change them.
-inline constexpr unsigned feed_number_bits = 16; // of a command and its event
+// These bit widths are part of the storage format. Never change them.
+inline constexpr unsigned feed_number_bits = 16; // command + event index
 inline constexpr unsigned feed_event_bits = 6;
 
 [[nodiscard]] constexpr feed_position
@@ -42,19 +43,19 @@ position_of(log_index index, std::uint64_t command,
   return index.value() << feed_number_bits | command << feed_event_bits | event;
 }
 
-/// A position after all others: only what happens from now on.
+/// A position after all existing rows, for reading only future events.
 inline constexpr feed_position feed_end
   = std::numeric_limits<feed_position>::max();
 
-/// A row of the feed. It says only where to find the event's content.
+/// An event feed row. It references the event's content instead of copying it.
 struct feed_row {
   feed_position position = 0;
   feed_kind kind = feed_kind::entry;
-  std::string name{}; // the conversation, or the user
-  message_seq seq{};  // of an entry
+  std::string name{}; // the conversation id or user id
+  message_seq seq{};  // for `feed_kind::entry`
   unix_ms at_ms = 0;
   std::uint32_t log_seconds = 0; // the shard's `log_clock` at that time
-  // Only for `conv_joined`, whose content is nowhere else.
+  // Set only for `conv_joined`, which has no entry to reference.
   user_id from{};
   std::vector<user_id> members{};
 
@@ -64,10 +65,10 @@ struct feed_row {
   bool operator==(const feed_row&) const = default;
 };
 
-/// Which part of the feed a shard still has.
+/// The range of the event feed that a shard still retains.
 struct feed_bounds {
   feed_position begin = 0; // rows before this position were deleted
-  bool off = false;        // the shard writes no rows
+  bool off = false;        // the feed is disabled
 
   bool operator==(const feed_bounds&) const = default;
 };

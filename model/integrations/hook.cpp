@@ -1,4 +1,4 @@
-// Decides whether an incoming hook works, and reads its ids.
+// Validates incoming webhooks, and parses their tokens and author ids.
 #include "model/integrations/hook.hpp"
 
 #include <algorithm>

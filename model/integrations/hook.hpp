@@ -1,4 +1,4 @@
-// Incoming hooks: what is stored, and when a hook works
+// Incoming webhooks: stored rows and validity rules
 // (docs/internals/decisions/0072-incoming-hooks.md).
 #pragma once
 
@@ -10,8 +10,8 @@ namespace caucus {
 
 inline constexpr std::string_view hooks_prefix = "/hooks/";
 
-/// A token is the id of its hook, followed by 103 secret bits. It has only the
-/// letters a-z and at most 32 of them, because some tools check its form.
+/// A token is the webhook id followed by 103 secret bits. It is limited to 32
+/// lowercase letters, because some third-party tools validate the token format.
 inline constexpr std::size_t hook_token_size = 32;
 inline constexpr std::size_t hook_id_size = 10;
 
@@ -24,16 +24,18 @@ inline constexpr const char* inactive_hook_text
     "permissions: create a new webhook";
 
 struct hook_row {
-  /// Only the id is stored. 1.0.0-rc.1 has stored all of it, and no `secret`.
+  /// Only the id part of the token is stored. Rows written by 1.0.0-rc.1
+  /// contain the full token and no `secret`.
   std::string token{};
   conv_id conv{};
   std::string name{}; // unique in its group
   user_id creator{};
   unix_ms created_ms = 0;
-  /// The creator has used the rights of a service or of a server's admin.
+  /// True if the creator acted as a service or a server admin.
   bool privileged = false;
   key_list provenance{};
-  /// When a post was last refused, and why. Tools rarely show the answer.
+  /// When and why a post was last rejected. Stored because the calling tools
+  /// rarely show the HTTP response.
   unix_ms refused_ms = 0;
   std::string refusal{};
   std::optional<stored_secret> secret{};
@@ -44,28 +46,32 @@ struct hook_row {
 
   [[nodiscard]] std::string id() const { return token.substr(0, hook_id_size); }
 
-  /// Whether the creator still has the role that the hook needs. Null: the
-  /// creator is not in the group.
+  /// Whether the creator still has the group role that the webhook requires.
+  /// `member` is null if the creator is not in the group.
   [[nodiscard]] bool is_backed_by(const member_row* member) const noexcept;
-  /// The same for the creator's account, which is in another shard.
+  /// Whether the creator's account, which is in another shard, is still enabled
+  /// and has the required server role.
   [[nodiscard]] bool is_backed_by(const user_row& account) const noexcept;
 };
 
 [[nodiscard]] bool valid_hook_token(std::string_view token) noexcept;
 
-/// That of the hook's group. The id is enough.
+/// The shard of the webhook's group. Accepts a full token or only the webhook
+/// id.
 [[nodiscard]] shard_id shard_of_hook(std::string_view token) noexcept;
 
-/// The `from` of a hook's messages: `hook~ID`. Nobody can register such a name.
+/// The author id for an incoming webhook's messages: `hook~ID`. Users cannot
+/// register such names.
 [[nodiscard]] user_id hook_author(const std::string& id);
 
-/// The reverse. Empty: `author` has another form.
+/// The inverse of `hook_author`. Empty if `author` is not an incoming webhook.
 [[nodiscard]] std::string hook_id_in(const user_id& author);
 
-/// Ends the `from` of imported messages of programs, such as `builds~bot`.
+/// The suffix of author ids in imported bot messages, such as `builds~bot`.
 inline constexpr std::string_view program_suffix = "~bot";
 
-/// Whether this is a hook or such a program. Nobody may log in as one.
+/// Whether `author` is an incoming webhook or an imported bot. These ids cannot
+/// log in.
 [[nodiscard]] bool is_program_author(const user_id& author);
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Webhooks: programs that get the event feed as HTTP requests, or check
+// Outgoing webhooks, which either receive the event feed over HTTP or moderate
 // messages.
 #pragma once
 
@@ -14,18 +14,20 @@
 
 namespace caucus {
 
-/// One webhook. A setting of the control group lists all of them, by name.
+/// A webhook definition. One control group setting holds all webhooks, by name.
 struct webhook {
   std::string name{};
   std::string url{};
-  std::vector<std::string> types{};     // names of events; empty: all
-  std::vector<conv_id> conversations{}; // empty: all, and events of users
-  /// Signs the requests: `whsec_...`. After a rotation, the old secrets follow,
-  /// each after a space.
+  std::vector<std::string> types{}; // event types; empty: all
+  // If empty, the webhook receives events for all conversations and users.
+  std::vector<conv_id> conversations{};
+  /// The request signing secret, `whsec_...`. After a rotation, the previous
+  /// secrets follow, separated by spaces.
   std::string secret{};
-  key_list provenance{};               // they made its `url` or its `secret`
-  std::optional<check_policy> check{}; // a check gets no events
-  bool is_encrypted = false;           // `secret`, with `token.key`
+  key_list provenance{}; // the API keys that set `url` or `secret`
+  // Set for moderation webhooks, which receive no feed events.
+  std::optional<check_policy> check{};
+  bool is_encrypted = false; // `secret` is encrypted with `token.key`
 
   static constexpr std::tuple added_fields{
     added_field{&webhook::is_encrypted, 3}};
@@ -37,11 +39,11 @@ inline constexpr const char* unreadable_secret_text
   = "the webhook's secret was encrypted with a different token.key; restore "
     "that file, or run `caucus admin webhook rotate`";
 
-/// How much of the feed a webhook has received. A setting of its own, because
-/// it changes often.
+/// A webhook's position in the event feed. Stored in a separate setting,
+/// because it changes often.
 struct webhook_progress {
   std::string cursor{};
-  unix_ms caught_up_ms = 0; // when it last had everything
+  unix_ms caught_up_ms = 0; // when the webhook last had no backlog
 
   bool operator==(const webhook_progress&) const = default;
 };
@@ -50,11 +52,11 @@ inline constexpr std::string_view setting_webhooks = "webhooks";
 /// The progress of a webhook is stored in the setting `webhook/NAME`.
 inline constexpr std::string_view setting_webhook_prefix = "webhook/";
 
-/// What an operator or a back end sees.
+/// A webhook's state, as reported to operators and backends.
 struct webhook_status {
   webhook definition;
   unix_ms caught_up_ms = 0;
-  std::string error{}; // of the last request; empty: it succeeded
+  std::string error{}; // the last request's error; empty on success
   std::uint32_t old_secrets = 0;
 
   static constexpr std::tuple added_fields{
@@ -63,12 +65,12 @@ struct webhook_status {
 
 enum class webhook_op : std::uint8_t {
   list = 0,
-  put = 1, // creates the webhook, or changes it
+  put = 1, // creates or updates the webhook
   remove = 2,
-  rewind = 3,      // sends all events since `to_ms` again
-  read_checks = 4, // for the checker: lists the checks, with their secrets
+  rewind = 3,      // redelivers all events since `to_ms`
+  read_checks = 4, // internal: lists moderation webhooks with secrets
   rotate = 5,      // adds a new secret
-  retire = 6,      // drops the old ones
+  retire = 6,      // deletes the previous secrets
   last = retire,
 };
 
@@ -77,14 +79,14 @@ constexpr auto added_values(webhook_op) {
                     added_value{webhook_op::retire, 3}};
 }
 
-/// A request of an operator or a back end.
+/// A webhook management request from an operator or a backend.
 struct webhook_call {
   webhook_op op = webhook_op::list;
   webhook definition{}; // only `put` needs more than the name
   unix_ms to_ms = 0;
 };
 
-/// All webhooks after the request. Only a new secret is shown.
+/// All webhooks after the request. Secrets are omitted unless newly generated.
 struct webhook_answer {
   std::vector<webhook_status> webhooks{};
 };

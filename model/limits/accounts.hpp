@@ -1,4 +1,4 @@
-// Limits of passwords, tokens and activation links.
+// Limits for passwords, tokens and activation links.
 #pragma once
 
 #include "support/version_marks.hpp"
@@ -11,75 +11,89 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-/// How long the token of an SSO login is valid, and at most that of a back end.
+/// The lifetime of SSO tokens, and the maximum lifetime of backend-issued
+/// tokens.
 inline constexpr auto token_lifetime = std::chrono::hours{24 * 7};
-/// The setting `session-lifetime`, for the tokens of password logins.
+/// Default and range of `session-lifetime`, the token lifetime for password
+/// logins.
 inline constexpr auto session_lifetime_default = std::chrono::days{30};
 inline constexpr auto session_lifetime_min = 1h;
 inline constexpr auto session_lifetime_max = std::chrono::days{365};
-/// How long after a login an admin may grant access or reconfigure the server.
-/// Beyond: `forbidden`, with the reason `login_too_old`.
+/// Admins must have logged in this recently to grant access or reconfigure the
+/// server. Otherwise they receive `forbidden` with the reason `login_too_old`.
 inline constexpr auto admin_login_age_max = 5min;
-/// Keys in `token.key`: one for each rotation. Beyond: `too_large`.
+/// Maximum signing keys in `token.key`; each rotation adds one. Exceeding the
+/// limit returns `too_large`.
 inline constexpr std::size_t token_keys_max = 1000;
-/// Old secrets that are valid beside the newest: of tokens, of one service, or
-/// of one webhook. Beyond: a rotation that keeps them gets `too_large`.
+/// Maximum previous secrets that stay valid after rotating the signing key, an
+/// API key or a webhook secret. A rotation that would keep more returns
+/// `too_large`.
 inline constexpr std::size_t old_secrets_max = 8;
-/// How long a new key of tokens may take to reach a node. Beyond: the operator
-/// is told that the node lacks it.
+/// How long a new signing key may take to reach a node before the operator is
+/// warned that the node lacks it.
 inline constexpr auto token_key_spread_time = 5s;
-/// Revocations that an I/O thread remembers, for a `hello` whose token was
-/// checked just before it was revoked. Beyond: the oldest is forgotten.
+/// Each I/O thread keeps this many recent revocations, to catch a `hello` whose
+/// token was verified just before being revoked. The oldest are evicted first.
 inline constexpr std::size_t revocations_kept_max = 1024;
-/// Tokens of one user that were revoked one by one. Beyond: all are revoked.
-/// Never change this once data exists: all replicas must count alike.
+/// Maximum individually revoked tokens per user. Above this limit, all of the
+/// user's tokens are revoked. Never change this value once data exists, or
+/// replicas will diverge.
 inline constexpr std::size_t ended_tokens_max = 64;
-/// Logins of one user. Beyond: an old one is ended, if possible one of the same
-/// program, and without a push device.
+/// Maximum sessions per user. Above this limit, an old session is revoked,
+/// preferably one with the same user agent and no push device.
 inline constexpr changed_limit logins_max{0, 3, 100};
-/// How long a token is valid if the disk had no room to list its login. Beyond:
-/// the client renews it, which lists the login if there is room by then.
+/// The token lifetime when a full disk prevents recording the session. The
+/// client then renews the token, which records the session if space is
+/// available.
 inline constexpr auto unlisted_token_lifetime = 15min;
-/// Bytes of a login's `User-Agent`. Beyond: the rest is cut off.
+/// A session's `User-Agent` is truncated to this length.
 inline constexpr std::size_t login_agent_bytes_max = 200;
-/// Users whom one step checks for expired logins, and the pause after a shard's
-/// last one.
+/// Users scanned for expired sessions per step, and the pause after each full
+/// scan of a shard.
 inline constexpr std::size_t login_step_users = 64;
 inline constexpr auto login_expiry_pause = 6h;
-/// Passwords of strangers, and of logged-in users, that wait to be hashed.
-/// Beyond: whoever has most of them gets `unavailable` for the newest one.
+/// The password hashing queue's capacity for unauthenticated clients, and for
+/// logged-in users. When it is full, the caller with the most queued requests
+/// receives `unavailable` for their newest request.
 inline constexpr std::size_t passwords_waiting_max = 256;
-/// How long a password waits at most. Beyond: `unavailable`.
+/// Maximum time in the password hashing queue. Exceeding the limit returns
+/// `unavailable`.
 inline constexpr auto password_turn_time = 15s;
-/// Bytes of a password as it was typed. The form that is hashed can be up to
-/// four times shorter. Beyond: the password is wrong, or refused.
+/// Maximum password size before normalisation, which can shrink it by a factor
+/// of four. Longer passwords are rejected or treated as incorrect.
 inline constexpr std::size_t password_typed_bytes_max = 1024;
-/// Wrong passwords for one user that a site may send without a pause. Each
-/// further one doubles the pause; a try during the pause is `rate_limited`.
+/// Failed logins allowed per user and IP prefix before back-off starts. Each
+/// further failure doubles the delay. Attempts during the delay return
+/// `rate_limited`.
 inline constexpr std::uint32_t wrong_passwords_free = 5;
 inline constexpr auto wrong_password_pause_min = 1s;
 inline constexpr auto wrong_password_pause_max = 60s;
-/// The same for all addresses together. Beyond: one for each address.
+/// Failed logins allowed per user across all IP addresses. Above this limit,
+/// each address gets only one attempt before back-off starts.
 inline constexpr std::uint32_t wrong_passwords_crowd = 50;
-/// Wrong passwords are forgotten this long after the last one.
+/// Failed login counts expire this long after the last failure.
 inline constexpr auto wrong_passwords_kept = 15min;
-/// Pairs of user and address that are counted. Beyond: some pair is forgotten.
+/// Maximum (user, IP address) pairs whose failed logins are tracked. Above this
+/// limit, an arbitrary pair is evicted.
 inline constexpr std::size_t wrong_passwords_max = 64 * 1024;
-/// Audit lines about unauthenticated failures of one client IP prefix. Beyond:
-/// they are only counted. All prefixes share `audit_buckets` such limits, which
-/// bounds the total. That number is prime, because prefixes end in zero bits.
+/// Rate limit on audit log lines for unauthenticated failures, per IP prefix.
+/// Further failures are only counted. Prefixes are hashed into `audit_buckets`
+/// limiters, which bounds the total. The bucket count is prime because prefixes
+/// end in zero bits.
 inline constexpr std::uint32_t audit_failures_per_minute = 20;
 inline constexpr std::size_t audit_buckets = 31;
-/// How long an activation link is valid: the default, and the longest time.
+/// Default and maximum lifetime of an activation link.
 inline constexpr auto activation_default = std::chrono::days{7};
 inline constexpr auto activation_max = std::chrono::days{365};
-/// How long a setup link and a reset link are valid. Beyond: `forbidden`.
+/// Lifetime of setup and password reset links. Expired links return
+/// `forbidden`.
 inline constexpr auto access_link_lifetime = 24h;
-/// Bytes of the code in such a link. Beyond: the link is not valid.
+/// Maximum size of the code in a setup or reset link. Longer codes are invalid.
 inline constexpr std::size_t access_code_bytes_max = 256;
-/// How long `hello` tells a user who has reset the password.
+/// How long after a password reset the `hello` response still reports the
+/// reset.
 inline constexpr auto reset_notice_time = std::chrono::days{30};
-/// External issuers, and the keys of each. Beyond: refused.
+/// Maximum external JWT issuers, and keys per issuer. More are rejected.
 inline constexpr std::size_t jwt_issuers_max = 16;
 inline constexpr std::size_t jwt_keys_max = 16;
 /// How far an external issuer's clock may be ahead of ours.

@@ -1,5 +1,5 @@
-// Limits of the queue that lets messages go before all other calls
-// (docs/internals/decisions/0050-back-pressure.md).
+// Limits for the admission queue, which prioritises messages over other
+// requests (docs/internals/decisions/0050-back-pressure.md).
 #pragma once
 
 #include <chrono>
@@ -7,11 +7,12 @@
 
 namespace caucus::limits {
 
-/// Users of one I/O thread with such calls under way. Beyond: those of further
-/// users wait in their connections, and go in the order of their arrival.
+/// Maximum users per I/O thread with non-message requests in flight. Requests
+/// from further users wait in their connections, and are admitted in FIFO
+/// order.
 inline constexpr std::size_t admitted_users_max = 128;
-/// After this, a user no longer counts. Otherwise calls that only wait, such as
-/// those to a hung leader, would hold up everybody.
+/// A user's admission slot expires after this time, so that stalled requests,
+/// such as those to a hung leader, cannot block other users.
 inline constexpr std::chrono::seconds admission_lease{1};
 
 } // namespace caucus::limits

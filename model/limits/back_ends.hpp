@@ -1,5 +1,4 @@
-// Limits of keys and of the commands for back ends, and what happens beyond
-// them.
+// Limits for API keys and backend commands.
 #pragma once
 
 #include <chrono>
@@ -8,70 +7,87 @@
 
 namespace caucus::limits {
 
-/// Service keys of a cluster. Beyond: `too_large`.
+/// Maximum API keys per cluster. Exceeding the limit returns `too_large`.
 inline constexpr std::size_t keys_max = 100;
-/// How long a key may be valid. Beyond: `bad_request`. Sessions of keys that
-/// never expire end after this time, too.
+/// Maximum expiry time of an API key. Exceeding the limit returns
+/// `bad_request`. Connections that use a non-expiring key are also closed after
+/// this time.
 inline constexpr std::chrono::days key_life_max{3650};
-/// Records of what keys have made in one account. Beyond: `too_large`.
+/// Maximum `key_grant` records per account. Exceeding the limit returns
+/// `too_large`.
 inline constexpr std::size_t key_grants_max = 64;
-/// For this long, one log entry covers all tokens that a key makes for a user.
+/// One `key_grant` record covers all tokens that an API key issues for a user
+/// within this period, which avoids a Raft write per token.
 inline constexpr std::chrono::days token_grant_time{7};
-/// Users that one page of a key's trace looks at. Beyond: the page has `next`.
+/// Maximum users scanned per page when listing an API key's grants. The page
+/// then ends with a `next` cursor.
 inline constexpr std::size_t key_trace_users_max = 2000;
-/// Bytes of an account's `origin`. Beyond: `bad_request`.
+/// Maximum size of an account's `origin`. Exceeding the limit returns
+/// `bad_request`.
 inline constexpr std::size_t origin_bytes_max = 64;
 
-/// What a password hash of `user.put` may cost each time it is checked: about
-/// four times as much as our own. Beyond: `bad_request`.
+/// Maximum Argon2 cost parameters for a password hash passed to `user.put`:
+/// about four times the server's own cost. Exceeding the limit returns
+/// `bad_request`.
 inline constexpr unsigned hash_memory_kib_max = 128 * 1024;
 inline constexpr unsigned hash_passes_max = 4;
 inline constexpr unsigned hash_lanes_max = 16;
-/// Bytes of such a hash. Beyond: `bad_request`.
+/// Maximum size of a password hash passed to `user.put`. Exceeding the limit
+/// returns `bad_request`.
 inline constexpr std::size_t hash_bytes_max = 127;
 
-/// How long `event.list`, and `sync` over HTTP, wait for changes at most.
+/// Maximum long-polling time for `event.list`, and for `sync` over HTTP.
 inline constexpr std::chrono::seconds http_wait_max{30};
 
-/// Bytes of the product's own `data` on a user or a conversation. Beyond:
-/// `too_large`.
+/// Maximum size of the custom `data` of a user or conversation. Exceeding the
+/// limit returns `too_large`.
 inline constexpr std::size_t data_bytes_max = 4 * 1024;
-/// Messages in one `msg.import`. Beyond: `bad_request`.
+/// Maximum messages per `msg.import`. Exceeding the limit returns
+/// `bad_request`.
 inline constexpr std::size_t import_messages_max = 64;
-/// The latest time of an imported message, in ms since 1970: in the year 2109.
-/// Beyond: `bad_request`.
+/// The latest allowed timestamp of an imported message, in Unix milliseconds
+/// (the year 2109). Exceeding the limit returns `bad_request`.
 inline constexpr std::uint64_t import_time_max = std::uint64_t{1} << 42;
 
-/// Bytes of a cursor of the event feed. Beyond: `bad_request`.
+/// Maximum size of an event feed or `sync` cursor. Exceeding the limit returns
+/// `bad_request`.
 inline constexpr std::size_t cursor_bytes_max = 2048;
-/// How long after `upgrade finish` unencrypted cursors of `sync` still work.
-/// Beyond: `cursor_expired`.
+/// How long unencrypted `sync` cursors stay valid after `upgrade finish`.
+/// Afterwards they return `cursor_expired`.
 inline constexpr auto plain_cursor_lifetime = std::chrono::hours{24 * 7};
-/// Names of events in one `event.list`. Beyond: `bad_request`.
+/// Maximum event types in an `event.list` filter. Exceeding the limit returns
+/// `bad_request`.
 inline constexpr std::size_t event_types_max = 32;
 
-/// Bytes of all answers to one `POST /api/v1/commands`. Beyond: `too_large` for
-/// each further page, but not for shorter answers, which may say what changed.
+/// Maximum total response size for one `POST /api/v1/commands`. Above this
+/// limit, further pages are replaced with `too_large`. Short responses are
+/// always returned, because they may acknowledge a write.
 inline constexpr std::size_t answers_bytes_max = 4 * 1024 * 1024;
 inline constexpr std::size_t short_answer_bytes_max = 16 * 1024;
 
-// -- incoming hooks -----------------------------------------------------------
+// -- incoming webhooks --------------------------------------------------------
 
-/// Beyond: `too_large`. Apply reads it, so another value needs a
+/// Maximum incoming webhooks per group. Exceeding the limit returns
+/// `too_large`. The state machine reads this value, so changing it requires a
 /// `changed_limit`.
 inline constexpr std::size_t hooks_per_group_max = 20;
-/// For each hook on each node, also all at once. Beyond: 429.
+/// Rate limit and burst size per incoming webhook, on each node. Exceeding the
+/// limit returns HTTP 429.
 inline constexpr std::uint32_t hook_posts_per_minute = 60;
-/// Messages that the text of one post may fill. Beyond: one more says that
-/// the rest is left out.
+/// Maximum messages that one post is split into. Any remaining text is replaced
+/// with one more message, which says that the post was truncated.
 inline constexpr std::size_t hook_messages_max = 8;
-/// The conversion reads a post once for each level. Beyond: 400.
+/// Maximum JSON nesting depth of a post, because converting it to a message
+/// takes one pass per level. Exceeding the limit returns HTTP 400.
 inline constexpr std::size_t hook_json_depth_max = 16;
-/// The conversion of this many bytes costs the hook's creator a unit.
+/// Converting this many payload bytes costs the webhook's creator one
+/// rate-limit unit.
 inline constexpr std::size_t hook_bytes_per_unit = 256;
-/// Posts that wait for their conversion. Beyond: 503 for the creator with most.
+/// Maximum posts queued for conversion to messages. Above this limit, the
+/// webhook creator with the most queued posts receives HTTP 503.
 inline constexpr std::size_t hook_posts_waiting_max = 256;
-/// Refusals of one hook that a node stores. Beyond: they are only logged.
+/// How often a node stores the latest error of an incoming webhook. Further
+/// errors are only logged.
 inline constexpr std::uint32_t hook_refusals_per_minute = 6;
 
 } // namespace caucus::limits

@@ -1,4 +1,4 @@
-// Limits of backups.
+// Limits for backups.
 #pragma once
 
 #include <chrono>
@@ -6,46 +6,56 @@
 
 namespace caucus::limits {
 
-/// The options of a node. Beyond: it does not start.
+/// Allowed ranges of the backup options. Other values prevent start-up.
 inline constexpr std::chrono::seconds backup_interval_min{1};
 inline constexpr std::chrono::days backup_interval_max{7};
 inline constexpr std::size_t backups_kept_max = 1000;
 
-/// The average chunk of rows. A new base sends the chunks that have changed.
+/// The average chunk size. A full backup uploads only the chunks that changed.
 inline constexpr std::size_t backup_chunk_bytes = 256 * 1024;
-/// Bytes of rows or log entries after which one read, or one chunk, ends.
+/// A read or chunk ends once it holds this many bytes of rows or Raft log
+/// entries.
 inline constexpr std::size_t backup_page_bytes = 1024 * 1024;
-/// Bytes of an uploaded file in one object.
+/// Uploaded files are split into backup objects of this size.
 inline constexpr std::size_t backup_piece_bytes = 4 * 1024 * 1024;
-/// Any object. Only a list can be larger, and then the backup fails.
+/// Maximum size of any backup object. Only list objects can exceed it, which
+/// fails the backup.
 inline constexpr std::size_t backup_object_bytes_max = 64 * 1024 * 1024;
-/// Objects with log entries behind a base. Beyond: the shard gets a new base.
+/// Maximum incremental log segments after a shard's full backup. Above this
+/// limit, a new full backup of the shard is taken.
 inline constexpr std::size_t backup_segments_max = 256;
-/// Files that a shard's index names itself. Beyond: they join its list.
+/// Maximum new files recorded inline in a shard's backup index. Above this
+/// limit, they are merged into the shard's separate file list.
 inline constexpr std::size_t backup_new_files_max = 64;
-/// One backup begins no file after it has spent this long on files, because
-/// purges and newer messages wait for it. The next backup copies the rest.
+/// A backup's time budget for copying uploaded files, because it delays purges
+/// and the backup of newer messages. The next backup copies the remaining
+/// files.
 inline constexpr std::chrono::minutes backup_files_time{5};
-/// A failed read counts for this much more, so a dead store delays little.
+/// Each failed file read deducts this much from `backup_files_time`, so that an
+/// unreachable file store does not delay the backup for long.
 inline constexpr std::chrono::minutes backup_file_failure_time{1};
-/// Bytes of older objects after which one backup stops reading them back.
+/// How much data from earlier backups each backup reads back for verification.
 inline constexpr std::size_t backup_read_back_bytes = 4 * 1024 * 1024;
 inline constexpr std::size_t backup_read_back_objects = 64;
 
-/// Time for another node to answer. Beyond: it is absent, or the backup fails.
+/// Timeout for a request to another node. On timeout, the node is treated as
+/// absent, or the backup fails.
 inline constexpr std::chrono::seconds backup_answer_time{15};
-/// Time for a change of leaders to end. Beyond: the backup is incomplete.
+/// How long a backup waits for a leader change before it is marked incomplete.
 inline constexpr std::chrono::seconds backup_leader_wait{5};
-/// Pause between two looks at the leaders during that time.
+/// The polling interval during `backup_leader_wait`.
 inline constexpr std::chrono::milliseconds backup_leader_pause{100};
-/// A node drops a frozen state that nobody has read for this long.
+/// A node releases a backup snapshot that has not been read for this long.
 inline constexpr std::chrono::hours backup_frozen_idle_max{1};
-/// After its start, a node waits this long for all shards to have a leader.
+/// After start-up, backups wait up to this long for all shards to have a
+/// leader.
 inline constexpr std::chrono::seconds backup_start_wait{30};
-/// Pause after a failed or incomplete backup. It doubles up to the interval.
+/// The initial retry delay after a failed or incomplete backup. It doubles up
+/// to the backup interval.
 inline constexpr std::chrono::seconds backup_retry{5};
-/// Other nodes leave a late backup to the last writer for this long, or for
-/// half of the interval if that is less.
+/// When a backup is overdue, other nodes wait this long for the node that wrote
+/// the previous backup before they take over. Capped at half the backup
+/// interval.
 inline constexpr std::chrono::minutes backup_grace{1};
 
 } // namespace caucus::limits

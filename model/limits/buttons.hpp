@@ -1,4 +1,4 @@
-// Limits of the buttons of one message. Beyond: `bad_request`.
+// Limits for message buttons. Exceeding any of them returns `bad_request`.
 #pragma once
 
 #include <cstddef>
@@ -8,7 +8,7 @@ namespace caucus::limits {
 inline constexpr std::size_t actions_max = 10;
 inline constexpr std::size_t action_id_bytes_max = 64;
 inline constexpr std::size_t action_label_characters_max = 80;
-/// People whom `for` names.
+/// Maximum users in the `for` field.
 inline constexpr std::size_t action_users_max = 50;
 
 } // namespace caucus::limits

@@ -1,4 +1,4 @@
-// Limits of the checks before a message is stored.
+// Limits for moderation webhooks ("checks").
 #pragma once
 
 #include "model/limits/fair_share.hpp"
@@ -9,23 +9,28 @@
 
 namespace caucus::limits {
 
-/// Time for a check to answer: by default, and at most. Beyond: `on_failure`.
+/// Default and maximum webhook timeout. On timeout, the webhook's `on_failure`
+/// action applies.
 inline constexpr std::uint32_t check_timeout_ms_default = 2000;
 inline constexpr std::uint32_t check_timeout_ms_max = 5000;
-/// Bytes of an answer. Beyond: `on_failure`.
+/// Maximum response size. Above this limit, the webhook's `on_failure` action
+/// applies.
 inline constexpr std::size_t check_answer_bytes_max = 128 * 1024;
-/// Bytes of a refusal's reason. Beyond: the sender gets a general text.
+/// Maximum size of a rejection reason. A longer reason is replaced with a
+/// generic message.
 inline constexpr std::size_t check_reason_bytes_max = 1024;
-/// Messages of one sender in one conversation that are checked at the same
-/// time. Beyond: they wait.
+/// Maximum messages moderated concurrently per sender and conversation. Further
+/// messages are queued.
 inline constexpr std::size_t check_window = 8;
-/// How long they wait for that. Beyond: `rate_limited`.
+/// Maximum time that a message is queued for moderation. Exceeding the limit
+/// returns `rate_limited`.
 inline constexpr std::chrono::seconds check_wait_max{8};
-/// Requests of one node to one check, of which a sender gets 29 at most.
-/// Beyond: `unavailable`, so a flood cannot get past the check.
+/// Concurrent requests per node and moderation webhook; at most 29 per sender.
+/// Further messages fail with `unavailable`, so a flood cannot bypass
+/// moderation.
 inline constexpr fair_share check_requests{256, 8};
-/// Time for the control group to list the checks. Beyond: the node uses the
-/// last list that it got.
+/// Timeout for fetching the moderation webhooks from the control group. On
+/// timeout, the node uses its cached list.
 inline constexpr std::chrono::milliseconds check_lookup_time{500};
 
 } // namespace caucus::limits

@@ -1,4 +1,4 @@
-// Limits of the shape of the cluster, placement and discovery.
+// Limits for cluster topology, shard placement and node discovery.
 #pragma once
 
 #include <chrono>
@@ -9,115 +9,128 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-// -- the shape of the cluster: never change once data exists -----------------
+// -- topology: never change these once data exists ----------------------------
 
-/// Shards: partitions of conversations and of users.
+/// The number of shards over which conversations and users are partitioned.
 inline constexpr std::uint16_t shard_count = 64;
-/// The shards and the control group.
+/// One Raft group per shard, plus the control group.
 inline constexpr std::uint16_t raft_group_count = shard_count + 1;
-/// Nodes that a Snowflake's 10 bits can tell apart.
+/// Limited by the 10-bit node number in Snowflake ids.
 inline constexpr std::uint16_t node_count_max = 1024;
 
-// -- placement: which nodes have a shard, and which one leads it --------------
+// -- placement of replicas and leaders ----------------------------------------
 
-/// Replicas of a shard, or fewer if the cluster has fewer nodes.
+/// The replication factor of shards. Lower if the cluster has fewer nodes.
 inline constexpr std::size_t replicas_wanted = 3;
-/// Replicas of the control group; more from `control_nodes_large` nodes on.
+/// The control group's replication factor. The larger value applies to clusters
+/// of at least `control_nodes_large` nodes.
 inline constexpr std::size_t control_replicas = 3;
 inline constexpr std::size_t control_replicas_large = 5;
 inline constexpr std::size_t control_nodes_large = 5;
-/// Nodes that an operator names for one shard. Beyond: `bad_request`.
+/// Maximum nodes in a manual placement of one shard. Exceeding the limit
+/// returns `bad_request`.
 inline constexpr std::size_t placement_nodes_max = 16;
-/// How often a controller checks whether there is work for it.
+/// The cluster controller's polling interval.
 inline constexpr auto control_tick = 250ms;
-/// How often the leading controller sends its map and plans, and nodes report.
+/// How often the leading controller broadcasts the cluster map and plans shard
+/// placement, and how often nodes report their status.
 inline constexpr auto control_interval = 2s;
-/// How long a node trusts its map without hearing the leading controller.
-/// Beyond: the settings may have changed, so it removes nothing by them, and
-/// answers registrations and sign-ons with `unavailable`. After a start, logins
-/// wait this long for the first map.
+/// How long a node's cluster map stays valid without contact to the leading
+/// controller. Afterwards its settings may be stale, so the node deletes no
+/// data based on them, and rejects registrations and SSO logins with
+/// `unavailable`. After start-up, logins wait up to this long for the first
+/// map.
 inline constexpr auto map_lease = 3 * control_interval;
-/// How often a rebalancer checks the groups that its node leads.
+/// How often the rebalancer checks the Raft groups that its node leads.
 inline constexpr auto rebalancer_tick = 250ms;
-/// Shards whose replicas one node's rebalancer moves at a time.
+/// Maximum concurrent shard moves per node.
 inline constexpr std::size_t moves_at_a_time = 2;
-/// A shard whose log never had more entries has hardly anything to copy, and
-/// moves without waiting for the others. So a new cluster forms at once.
+/// Shards whose Raft log never exceeded this many entries are exempt from
+/// `moves_at_a_time`. They have little to copy, and a new cluster forms faster.
 inline constexpr std::uint64_t small_move_entries_max = 16;
-/// After a new map or a lost link, a controller reports and plans with every
-/// tick for this long.
+/// For this long after a new cluster map or a lost cluster link, the controller
+/// reports and plans on every `control_tick`.
 inline constexpr auto quick_reports_time = 4s;
-/// After this long without progress, a move lets another shard go first.
+/// A shard move that makes no progress for this long yields to another shard.
 inline constexpr auto move_patience = 30s;
-/// Waits after a step that failed (doubled, with jitter).
+/// The back-off range after a failed move step (exponential, with jitter).
 inline constexpr auto move_retry_min = 250ms;
 inline constexpr auto move_retry_max = 5s;
-/// How often a rebalancer looks for replicas that their group has removed, and
-/// whether a standby that it waits for still exists.
+/// How often the rebalancer looks for replicas that were removed from their
+/// Raft group, and checks that a standby replica it is waiting for still
+/// exists.
 inline constexpr auto orphan_interval = 10s;
-/// Groups that one node hands over at a time. It leads the others until then.
+/// Maximum concurrent leadership transfers per node. The node keeps leading its
+/// other Raft groups meanwhile.
 inline constexpr std::size_t leadership_transfers_max = 4;
-/// Time for the successor to be elected, and how often the node checks it.
+/// The timeout and polling interval for a leadership transfer.
 inline constexpr auto leadership_transfer_timeout = 2s;
 inline constexpr auto leadership_transfer_poll = 20ms;
-/// The wait before a node that has returned gets leaders, and before a second
-/// try to hand over. Above `link_retry_max`, so that the node has all its
-/// links.
+/// The delay before transferring leadership to a node that has rejoined, or
+/// retrying a transfer. Exceeds `link_retry_max`, so that the node has
+/// re-established all cluster links.
 inline constexpr auto leader_settle = 5s;
-/// How long a stopping node waits for other nodes to lead its groups.
+/// How long a node waits for its leadership transfers during shutdown.
 inline constexpr auto quiesce_time = 3s;
-/// A draining node sends its clients away within this time, a few at a time.
-/// Clients that stay beyond the second time do not hold up the drain.
+/// A draining node disconnects its clients gradually over `drain_spread`. After
+/// `drain_patience`, the drain proceeds even if clients remain.
 inline constexpr auto drain_spread = 10s;
 inline constexpr auto drain_patience = 30s;
 
-// -- healing: the replicas of a node that stays away are made again -----------
+// -- self-healing: re-replicating the shards of an unreachable node -----------
 
-/// The setting `replace-after`.
+/// Default and maximum of the `replace-after` setting.
 inline constexpr std::chrono::seconds replace_after_default = 10min;
 inline constexpr std::chrono::seconds replace_after_max = 30 * 24h;
-/// A node is back when it has answered for this long, or for `replace-after` if
-/// that is less. A shorter visit only interrupts the count of its absence.
+/// A node counts as recovered once it has been reachable for this long, or for
+/// `replace-after` if that is shorter. A briefer return pauses its downtime
+/// counter without resetting it.
 inline constexpr std::chrono::seconds node_return_time = 10s;
-/// Groups of the cluster that copy to a new replica. Beyond: healing waits.
+/// Self-healing waits while this many Raft groups in the cluster are copying
+/// data to a new replica.
 inline constexpr std::size_t heals_at_a_time = 8;
-/// The name of a zone, as long as a label of Kubernetes. Beyond: no start.
+/// Maximum size of a zone name, matching Kubernetes labels. A longer name
+/// prevents start-up.
 inline constexpr std::size_t zone_bytes_max = 63;
 
-// -- discovery: beyond a limit, the values that came last are ignored ---------
+// -- discovery: values that exceed a limit are ignored ------------------------
 
 inline constexpr std::size_t cluster_name_bytes_max = 64;
-/// HOST:PORT of a node, or the URL of its clients.
+/// Maximum size of a node's HOST:PORT or client URL.
 inline constexpr std::size_t address_bytes_max = 256;
 inline constexpr std::size_t discovery_addresses_max = 256;
 inline constexpr std::size_t discovery_datagram_bytes_max = 512;
-/// Addresses from multicast at which no node has answered yet.
+/// Maximum unverified addresses learned from multicast.
 inline constexpr std::size_t discovery_rumours_max = 32;
-/// How often a waiting node asks by multicast, and asks the name server.
+/// How often a node without a cluster queries multicast and DNS.
 inline constexpr auto discovery_ask_interval = 1s;
-/// How often a member does that, and greets the nodes that it has no link to.
+/// How often a cluster member queries multicast and DNS, and probes discovered
+/// nodes to which it has no cluster link.
 inline constexpr auto discovery_watch_interval = 5s;
-/// How often a node looks for changes of its machine's addresses.
+/// How often a node checks for changes to its host's IP addresses.
 inline constexpr auto discovery_interface_interval = 2s;
-/// How long a node remembers an address, or another cluster of its name.
+/// How long a node caches a discovered address, or the discovery of another
+/// cluster with the same name.
 inline constexpr auto discovery_memory = 3 * discovery_watch_interval;
-/// Shortest time between two answers. Each one goes to all nodes that ask.
+/// Minimum interval between multicast responses. Each response reaches all
+/// querying nodes.
 inline constexpr auto discovery_answer_interval = 200ms;
-/// How long a node that may start a cluster looks for an existing one first.
+/// How long a node searches for an existing cluster before bootstrapping one.
 inline constexpr auto discovery_listen_time = 1500ms;
-/// How often a node that waits for a cluster says so in its log.
+/// How often a node logs that it is still waiting for a cluster.
 inline constexpr auto discovery_say_interval = 10s;
-/// Addresses without an answer that a waiting node names.
+/// Maximum unresponsive addresses reported by a node that is waiting to join.
 inline constexpr std::size_t discovery_problems_shown = 3;
 
-// -- founding -----------------------------------------------------------------
+// -- bootstrap ----------------------------------------------------------------
 
-/// The highest `--bootstrap-expect`. Further nodes simply join.
+/// The maximum `--bootstrap-expect`. Additional nodes join after the bootstrap.
 inline constexpr std::uint16_t bootstrap_expected_max = 32;
-/// Mean pause between two rounds of greetings.
+/// The mean interval between rounds of bootstrap messages.
 inline constexpr auto bootstrap_round_pause = 200ms;
-/// How long a node that has fallen silent holds up a founding: an empty one,
-/// and one that may be a member of a cluster.
+/// How long an unresponsive node blocks the bootstrap. The first timeout
+/// applies to an empty node, the second to a node that may belong to an
+/// existing cluster.
 inline constexpr auto bootstrap_voter_timeout = 5s;
 inline constexpr auto bootstrap_member_timeout = 60s;
 

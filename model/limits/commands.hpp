@@ -1,4 +1,4 @@
-// Limits of what one command may contain and return.
+// Size limits for commands and responses.
 #pragma once
 
 #include "support/version_marks.hpp"
@@ -11,10 +11,10 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-// -- strings and lists from clients. Beyond: `bad_request`, or as stated ------
+// -- input sizes: exceeding one returns `bad_request` unless noted ------------
 
 inline constexpr std::size_t user_bytes_max = 64;
-inline constexpr std::size_t name_bytes_max = 256; // 64 characters of any size
+inline constexpr std::size_t name_bytes_max = 256; // 64 characters of 4 bytes
 inline constexpr std::size_t password_bytes_min = 8;
 inline constexpr std::size_t password_bytes_max = 256;
 inline constexpr std::size_t conv_bytes_max = 160;
@@ -24,69 +24,77 @@ inline constexpr std::size_t device_bytes_max = 64;
 inline constexpr std::size_t agent_bytes_max = 128;
 inline constexpr std::size_t token_bytes_max = 4096;
 inline constexpr std::size_t mentions_max = 50;
-/// Enough for every emoji: the longest one, two people who kiss, has 35.
+/// Fits any emoji: the longest sequence (a kissing couple) takes 35 bytes.
 inline constexpr std::size_t reaction_bytes_max = 48;
-/// People whom one command adds to a group, removes, or gives a role.
+/// Maximum users that one command adds to a group, removes, or assigns a role.
 inline constexpr std::size_t people_change_max = 100;
-/// Contacts of one user. Beyond: `too_large`.
+/// Maximum contacts per user. Exceeding the limit returns `too_large`.
 inline constexpr std::size_t contacts_max = 1000;
-/// Users and groups whose presence a session watches. Beyond: `too_large`.
+/// Maximum presence subscriptions to users and to groups, per connection.
+/// Exceeding the limit returns `too_large`.
 inline constexpr std::size_t watches_max = 100;
 inline constexpr std::size_t group_watches_max = 20;
-/// Bytes of a message's body. Beyond: `too_large`.
+/// Maximum size of a message body. Exceeding the limit returns `too_large`.
 inline constexpr std::size_t body_bytes_max = 16 * 1024;
-/// Different reactions on a message, and people who react. Beyond: `too_large`.
+/// Maximum distinct reactions to a message, and reacting users. Exceeding the
+/// limit returns `too_large`.
 inline constexpr std::size_t reactions_max = 20;
 inline constexpr std::size_t reaction_users_max = 500;
-/// Pinned messages of one conversation. Beyond: `too_large`.
+/// Maximum pinned messages per conversation. Exceeding the limit returns
+/// `too_large`.
 inline constexpr std::size_t pins_max = 50;
-/// People in one group. Beyond: `too_many_members`.
+/// Maximum members per group. Exceeding the limit returns `too_many_members`.
 inline constexpr changed_limit members_max{5000, 3, 100'000};
-/// People whom one command or query lists. Beyond: `too_many_members`.
+/// Maximum users listed in one command or query. Exceeding the limit returns
+/// `too_many_members`.
 inline constexpr std::size_t people_list_max = 5000;
-/// Members whom a frame names. Beyond: apply gives the group a channel.
+/// Maximum group size at which events are addressed to individual members.
+/// Larger groups get their own pub/sub channel.
 inline constexpr changed_limit named_members_max{0, 3, 100};
-/// Above this a group is large: no read receipts, and no notices of joins.
+/// Groups above this size are "large": they have no read receipts and no system
+/// messages for joins.
 inline constexpr std::size_t small_group_members_max = named_members_max.after;
-/// Large groups that a new session subscribes to. Only a back end can add a
-/// user to so many. Beyond: the session gets the others' entries only by
-/// `sync`.
+/// Maximum large groups that a new connection subscribes to. Entries from
+/// further groups arrive only through `sync`. Only a backend can add a user to
+/// this many groups.
 inline constexpr std::size_t subscribed_groups_max = 20'000;
-/// Users whose membership a relay checks with one read. Beyond: another read.
+/// The batch size for a relay's group membership lookups.
 inline constexpr std::size_t roster_read_max = 512;
-/// Conversations in the `since` of one `sync`.
+/// Maximum conversations in the `since` field of `sync`.
 inline constexpr std::size_t since_max = 1000;
 
-// -- pages: a larger `limit` is lowered to these values -----------------------
+// -- pagination: a larger `limit` is clamped to these values ------------------
 
 inline constexpr std::size_t history_page_max = 100;
 inline constexpr std::size_t history_page_default = 50;
 inline constexpr std::size_t list_page_max = 100;
-/// Bytes of the rows of one page, as JSON. Beyond: the page ends early, but it
-/// has at least one row.
+/// Maximum JSON size of a page. The page ends early at this size, but always
+/// contains at least one row.
 inline constexpr std::size_t page_bytes_max = 256 * 1024;
-/// Edits, deletions, reactions, pins and clicks that one read catches up over.
-/// Beyond: the page ends early.
+/// A catch-up page ends early after this many edits, deletions, reactions, pins
+/// and button clicks.
 inline constexpr std::size_t page_changes_max = 1000;
 inline constexpr std::size_t sync_messages_max = 500;
 inline constexpr std::size_t sync_bytes_max = 512 * 1024;
-/// Conversations that one `sync` looks at. Beyond: the page ends, even if it is
-/// empty. Only back ends can put a user into so many.
+/// A `sync` page ends after scanning this many conversations, even if it is
+/// empty. Only a backend can add a user to this many conversations.
 inline constexpr std::size_t sync_conversations_max = 10'000;
-/// Rows of the user's list that are read at once, if few of them will be in the
-/// answer. A page of `sync` also ends when it has so many in `gone`.
+/// The batch size for scanning a user's conversation list when few rows are
+/// expected to match. A `sync` page also ends once `gone` reaches this size.
 inline constexpr std::size_t sync_step_rows = 500;
-/// Slots of a shard's `change_filter`. Conversations that share one cause each
-/// other needless reads.
+/// The hash table size of a shard's `change_filter`. Collisions between
+/// conversations cause unnecessary reads.
 inline constexpr std::size_t change_filter_slots = 2048;
-/// Messages that `sync` sends of a conversation that is not in `since`.
+/// Maximum messages that `sync` returns for a conversation that is not in
+/// `since`.
 inline constexpr std::size_t sync_unknown_messages_max = 50;
-/// Pages that wait for one reader. Beyond: `unavailable` for the busiest user.
+/// Maximum queued page reads per reader. Above this limit, the user with the
+/// most queued reads receives `unavailable`.
 inline constexpr std::size_t reads_waiting_max = 4096;
-/// How long a page waits for its turn. Beyond: `unavailable`, and no read.
+/// A read that is queued for longer is skipped, and returns `unavailable`.
 inline constexpr auto read_wait_max = 5s;
-/// After `unavailable` a client returns after a random time between these two,
-/// so that clients that were refused together do not return together.
+/// The range of the random retry delay after `unavailable`. The jitter prevents
+/// rejected clients from all retrying at once.
 inline constexpr auto unavailable_wait_min = 500ms;
 inline constexpr auto unavailable_wait_max = 1500ms;
 

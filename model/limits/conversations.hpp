@@ -1,4 +1,4 @@
-// Limits of conversations, the sequencer and the outbox.
+// Limits for conversations, message id allocation and the outbox.
 #pragma once
 
 #include "support/version_marks.hpp"
@@ -11,73 +11,81 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-// -- one conversation --------------------------------------------------------
+// -- per conversation ---------------------------------------------------------
 
-/// Commands that wait for a commit. Beyond: `unavailable`, retry.
+/// Maximum commands awaiting a Raft commit. Exceeding the limit returns
+/// `unavailable`.
 inline constexpr std::size_t conversation_pending_max = 4096;
-/// A former member who cannot write may come back once in this time.
-/// Beyond: `forbidden`.
+/// A former member who cannot post in a group may rejoin it only once in this
+/// many hours. Further attempts return `forbidden`.
 inline constexpr changed_limit read_only_return_hours{0, 3, 24};
-/// Idle time after which a conversation leaves memory.
+/// An idle conversation is evicted from memory after this time.
 inline constexpr auto conversation_idle_timeout = 60s;
-/// Age at which a `cid` may be used again, by the clock of the shard's log.
-/// That clock is never faster than real time, and slower if little is written.
+/// How long an idempotency key (`cid`) deduplicates retries. Measured by the
+/// shard's log clock, which never runs faster than real time, and runs slower
+/// if there are few writes.
 inline constexpr auto dedupe_age_max = std::chrono::hours{24 * 7};
-/// Age at which a `cid` may leave the disk. Far above `dedupe_age_max`, so that
-/// replicas that drop it at different times still agree.
+/// The age at which an idempotency key may be deleted from disk. Far above
+/// `dedupe_age_max`, so that replicas agree even if they delete it at different
+/// times.
 inline constexpr auto dedupe_disk_age_max = std::chrono::hours{24 * 30};
-/// One entry advances the clock of a log by at most this much, so that a system
-/// clock that jumps by days does not make every `cid` old.
+/// The most that one Raft log entry can advance the shard's log clock, so that
+/// a jump in the system clock cannot expire all idempotency keys.
 inline constexpr auto log_step_max = std::chrono::minutes{1};
 
-// -- marks --------------------------------------------------------------------
+// -- read and delivery receipts -----------------------------------------------
 
-/// After a conversation has proposed marks, further ones gather for this long
-/// for each member beyond two, and at most for `mark_pause_max`.
+/// After a conversation proposes receipts to Raft, it batches further receipts
+/// for this long per member beyond the first two, up to `mark_pause_max`.
 inline constexpr auto mark_pause_per_member = 5ms;
 inline constexpr auto mark_pause_max = 1500ms;
-/// Marks in one command of the log. So many do not wait for the pause to end.
+/// Maximum receipts per Raft command. A full batch is proposed immediately.
 inline constexpr std::size_t mark_batch_max = 512;
-/// Marks of a conversation without an outcome. The rest of its room is for
-/// other commands. Beyond: `unavailable`, retry.
+/// Maximum pending receipts per conversation, which reserves half of its queue
+/// for other commands. Exceeding the limit returns `unavailable`.
 inline constexpr std::size_t marks_pending_max = conversation_pending_max / 2;
 
 // -- streamed messages --------------------------------------------------------
 
-/// Bytes of the whole body, as JSON. Beyond: `too_large`, and it stays open.
+/// Maximum JSON size of a streamed message's body. An append that would exceed
+/// it returns `too_large`, and the stream stays open.
 inline constexpr std::size_t stream_body_bytes_max = 64 * 1024;
-/// Open messages in one conversation, and those of one author who is no
-/// service: a dozen authors leave some. Beyond: `too_large`.
+/// Maximum open streams per conversation, and per author other than a service.
+/// Twelve authors cannot exhaust the total. Exceeding the limit returns
+/// `too_large`.
 inline constexpr std::size_t open_streams_max = 64;
 inline constexpr changed_limit open_streams_per_author_max{8, 3, 5};
-/// Text in one row of an open message. On disk: never change it.
+/// The bytes of text per row of an open stream. Part of the storage format:
+/// never change it.
 inline constexpr std::size_t stream_chunk_bytes = 512;
-/// Appends that one command of the log joins. Beyond: the next command.
+/// Maximum size of the appends batched into one Raft command.
 inline constexpr std::size_t append_batch_bytes_max = 32 * 1024;
-/// Time without an append (`--stream-silence`). Beyond: the message fails.
+/// Default and maximum of `--stream-silence`. A stream without an append for
+/// this long is closed as `failed`.
 inline constexpr std::chrono::seconds stream_silence = 60s;
 inline constexpr std::chrono::seconds stream_silence_max = 1h;
-/// How often in that time a node looks for silent writers.
+/// The number of checks for idle streams per `--stream-silence` period.
 inline constexpr int silence_checks = 12;
-/// Open messages of one shard that a node watches at once. Beyond: they take
-/// turns, so a silent one is closed later.
+/// Maximum open streams per shard that are monitored for idleness at once. More
+/// are monitored round-robin, so an idle stream takes longer to close.
 inline constexpr std::size_t watched_streams_max = 1024;
 
 // -- the sequencer and the outbox worker --------------------------------------
 
-/// Ids in one lease.
+/// Maximum message ids that a conversation leases from the sequencer at once.
 inline constexpr std::uint32_t lease_ids_max = 64;
-/// Age at which unused ids of a lease are dropped, so that `ts` stays true.
-/// Tests that compare the timestamps of two commands pause for 10 ms between
-/// them, so raise those pauses together with this limit.
+/// Unused leased ids are discarded after this time, which keeps their
+/// timestamps accurate. Tests that compare the timestamps of two commands pause
+/// for 10 ms between them, so raise those pauses together with this limit.
 inline constexpr auto lease_age_max = 5ms;
-/// How far the durable limit of ids is ahead of the clock. A restart waits at
-/// most this long, so that its ids do not lie in the future.
+/// How far the persisted high-water mark for message ids is ahead of the clock.
+/// A restarted node waits up to this long, so that new ids are not in the
+/// future.
 inline constexpr auto sequencer_horizon = 1s;
-/// Outbox rows of one shard that the outbox worker works on at a time.
+/// Maximum outbox rows in flight per shard.
 inline constexpr std::size_t outbox_worker_window = 512;
-/// The same for all shards together. Each busy shard may have at least
-/// `outbox_worker_window_min`, even beyond this.
+/// Maximum outbox rows in flight across all shards. Each busy shard is still
+/// guaranteed `outbox_worker_window_min` rows.
 inline constexpr std::size_t outbox_worker_rows_max = 1024;
 inline constexpr std::size_t outbox_worker_window_min = 32;
 inline constexpr auto outbox_worker_retry_min = 50ms;

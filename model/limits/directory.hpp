@@ -1,4 +1,4 @@
-// Limits of profiles, of the directory, and of all lists across shards.
+// Limits for profiles, the directory, and cross-shard list queries.
 #pragma once
 
 #include "support/version_marks.hpp"
@@ -7,48 +7,51 @@
 
 namespace caucus::limits {
 
-/// Characters (code points) of a display name, and of the line about oneself.
-/// Beyond: `bad_request`. Names from imports and providers are cut.
+/// Maximum code points in a display name and a bio. Exceeding the limit returns
+/// `bad_request`. Names from imports and identity providers are truncated
+/// instead.
 inline constexpr std::size_t name_characters_max = 64;
 inline constexpr std::size_t about_characters_max = 200;
-/// The same for a group's topic.
+/// Maximum code points in a group topic. Exceeding the limit returns
+/// `bad_request`.
 inline constexpr std::size_t topic_characters_max = 250;
-/// Groups in the setting `default-groups`. Beyond: refused.
+/// Maximum groups in the `default-groups` setting. More are rejected.
 inline constexpr std::size_t default_groups_max = 10;
 
-/// Words by which the directory finds a name or a title. Beyond: a search
-/// cannot start at the later ones.
+/// Maximum words of a name or title that the directory indexes. A search cannot
+/// start at a later word.
 inline constexpr std::size_t directory_words_max = 8;
-/// Further places from cluster version 3 on, such as each Han letter, and
-/// capitals inside of words. Beyond: the same.
+/// Maximum additional index terms that start inside a word, such as at each Han
+/// character or inner capital letter. Indexed since cluster version 3.
 inline constexpr changed_limit directory_inner_terms_max{0, 3, 32};
 inline constexpr changed_limit directory_word_parts_max{0, 3, 3};
-/// Bytes of a folded text that the directory compares. Beyond: ignored.
+/// The directory compares only this many bytes of a case-folded string.
 inline constexpr std::size_t directory_term_bytes_max = 64;
-/// Users or groups that one step of the job `directory` adds to the index.
+/// Users or groups indexed per step of the `directory` job.
 inline constexpr std::size_t directory_step_rows = 200;
-/// People in an answer to `user.search` without a `limit`.
+/// The default page size of `user.search`.
 inline constexpr std::size_t search_page_default = 20;
-/// The sender's conversations that `--directory shared` looks into. Beyond:
-/// people in further ones are not found.
+/// With `--directory shared`, a user search scans at most this many of the
+/// caller's conversations, and misses users who are only in the others.
 inline constexpr std::size_t shared_conversations_max = 2000;
-/// Members of these conversations that one node reads. Beyond: members of
-/// further ones are not found.
+/// With `--directory shared`, each node reads at most this many members per
+/// search, and skips the remaining conversations.
 inline constexpr std::size_t shared_members_max = 16'000;
-/// Pages of matching users among whom a search looks for the members of a group
-/// with more than limits::people_list_max. Beyond: they need a longer text.
+/// Searching a group larger than limits::people_list_max filters at most this
+/// many pages of matching users. Other members need a more specific query.
 inline constexpr std::size_t member_search_pages_max = 10;
-/// Without the right `find`, `profile.get` looks into the conversations that
-/// the connection has used last, and then into pages of
-/// `shared_conversations_max`. Beyond: people in further ones have no profile
-/// until one of those is used.
+/// Without the `find` permission, `profile.get` returns only co-members. It
+/// checks the connection's most recently used conversations, and then a few
+/// pages of `shared_conversations_max` conversations. Profiles from other
+/// conversations are omitted until the connection uses one of them.
 inline constexpr std::size_t recent_conversations_max = 16;
 inline constexpr std::size_t co_member_pages_max = 5;
 
-/// Keys that one node looks at for a page of a list. Beyond: the page ends,
-/// even if it is empty.
+/// Maximum keys that a node scans per list page. The page then ends, even if it
+/// is empty.
 inline constexpr std::size_t list_keys_max = 1000;
-/// The `after` of such a list. Beyond: `bad_request`.
+/// Maximum size of a list's pagination cursor. Exceeding the limit returns
+/// `bad_request`.
 inline constexpr std::size_t list_cursor_bytes_max = 512;
 
 } // namespace caucus::limits

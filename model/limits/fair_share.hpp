@@ -1,17 +1,18 @@
-// How much of a shared pool one caller may hold.
+// Per-caller quotas for shared resource pools.
 #pragma once
 
 #include <cstddef>
 
 namespace caucus {
 
-/// A pool with `size` places. A caller may hold at most 1/`divisor` of the
-/// places that are still free. So a lone caller gets many, and a newcomer finds
-/// one until many callers have taken their share. This is the dynamic threshold
-/// of Choudhury and Hahne, IEEE/ACM Transactions on Networking 6(2), 1998.
+/// A pool of `size` slots, in which a caller may hold at most 1/`divisor` times
+/// the number of free slots. A single caller can use many slots, yet a new
+/// caller finds a free slot unless many callers are at their quota. This is the
+/// dynamic threshold scheme of Choudhury and Hahne, IEEE/ACM Transactions on
+/// Networking 6(2), 1998.
 struct fair_share {
-  /// Does not compile if a dozen callers can use the pool up together. They get
-  /// most if each takes its whole share before the next one comes.
+  /// Fails to compile if 12 callers could use more than 95% of the pool. In the
+  /// worst case, each caller takes its full quota before the next one arrives.
   consteval fair_share(std::size_t size, std::size_t divisor)
     : size(size), divisor(divisor) {
     auto free = size;
@@ -25,7 +26,8 @@ struct fair_share {
   std::size_t size;
   std::size_t divisor;
 
-  /// Whether a caller who has `held` of the `used` places may take another.
+  /// Whether a caller that holds `held` of the `used` slots may acquire
+  /// another.
   [[nodiscard]] constexpr bool allows(std::size_t held,
                                       std::size_t used) const noexcept {
     return used < size && held * divisor < size - used;

@@ -1,4 +1,4 @@
-// Limits of the folder or bucket that keeps uploaded files.
+// Limits for the file store: the directory or S3 bucket for uploaded files.
 #pragma once
 
 #include <chrono>
@@ -6,25 +6,29 @@
 
 namespace caucus::limits {
 
-/// A request to a bucket fails if no byte moves for this long.
+/// An S3 request fails if it transfers no data for this long.
 inline constexpr std::chrono::seconds store_stall_max{20};
-/// It also fails if it takes this long in all.
+/// The overall timeout for an S3 request.
 inline constexpr std::chrono::minutes store_call_max{30};
 
-/// How often a node checks the store.
+/// The interval between file store health checks.
 inline constexpr std::chrono::seconds store_check_interval{5};
-/// The same during a problem or a move.
+/// The health check interval during a failure or a migration.
 inline constexpr std::chrono::milliseconds store_check_retry{500};
-/// A call waits this long for the first check of a store. Then it fails.
+/// How long a request waits for a store's first health check before failing.
 inline constexpr std::chrono::seconds store_check_wait{3};
-/// An operator waits this long for a move to begin. Beyond: `timeout`.
+/// How long an operator's request waits for a file migration to start before
+/// returning `timeout`.
 inline constexpr std::chrono::seconds store_answer_time{90};
-/// Files that a move lists at once, and how long it works between two checks.
+/// The number of files that a migration lists at once, and how long it runs
+/// between health checks.
 inline constexpr std::size_t store_move_batch = 1000;
 inline constexpr std::chrono::seconds store_move_slice{1};
-/// The current store, and those that files still leave. Beyond: `conflict`.
+/// Maximum file stores: the current store plus those still being migrated.
+/// Exceeding the limit returns `conflict`.
 inline constexpr std::size_t stores_max = 4;
-/// Bytes of a store's address, and of each part of its key. Beyond: refused.
+/// Maximum size of a store's URL, access key id and secret. Longer values are
+/// rejected.
 inline constexpr std::size_t store_url_bytes_max = 1024;
 
 } // namespace caucus::limits

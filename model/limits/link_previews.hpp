@@ -1,4 +1,4 @@
-// Limits of link previews.
+// Limits for link previews.
 #pragma once
 
 #include "model/limits/fair_share.hpp"
@@ -9,26 +9,27 @@
 
 namespace caucus::limits {
 
-/// A link, and the signed code of its card. Beyond: `bad_request`.
+/// Maximum size of a URL, and of a signed preview. Exceeding the limit returns
+/// `bad_request`.
 inline constexpr std::size_t link_url_bytes_max = 2048;
 inline constexpr std::size_t card_code_bytes_max = 8192;
-/// Characters of a card's title and description. Beyond: they are cut.
+/// A preview's title and description are truncated to this many characters.
 inline constexpr std::size_t link_title_characters_max = 150;
 inline constexpr std::size_t link_description_characters_max = 300;
 
-/// Bytes of a page, and the CPU time for parsing it. Beyond: the card has what
-/// was found until then.
+/// Maximum size of a fetched page, and CPU time for parsing it. At either
+/// limit, the preview uses the metadata found so far.
 inline constexpr std::size_t link_page_bytes_max = 1 << 20;
 inline constexpr std::chrono::milliseconds link_parse_time{50};
-/// Bytes of a card's picture. Beyond: no picture.
+/// Larger preview images are omitted.
 inline constexpr std::size_t link_picture_bytes_max = 1 << 20;
-/// Redirects of a page or a picture, and the time for all requests of a card.
-/// Beyond: no card, or no picture.
+/// Maximum redirects per page or image, and the total timeout for fetching a
+/// preview. If exceeded, the preview or its image is omitted.
 inline constexpr int link_redirects_max = 5;
 inline constexpr std::chrono::seconds link_fetch_time{6};
 
-/// Cards that a node fetches at the same time, of which a user gets 8 at most,
-/// and those of one user in a minute. Beyond: `rate_limited`.
+/// Concurrent preview fetches per node (at most 8 per user), and the per-user
+/// rate limit. Exceeding either returns `rate_limited`.
 inline constexpr fair_share link_fetches{64, 8};
 inline constexpr std::uint32_t link_fetches_per_minute = 60;
 

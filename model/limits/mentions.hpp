@@ -1,16 +1,18 @@
-// Limits of the mentions that apply finds and keeps.
+// Limits for the mentions that the state machine extracts and stores.
 #pragma once
 
 #include "support/version_marks.hpp"
 
 namespace caucus::limits {
 
-/// Names that a message has after its text was read. Beyond: they stay text.
+/// Maximum mentions per message after parsing its text. Further @names remain
+/// plain text.
 inline constexpr changed_limit text_mentions_max{0, 3, 50};
-/// With so many listed mentions of all members, a new one displaces a `@here`.
+/// Once a conversation tracks this many `@here` and `@everyone` mentions, a new
+/// one evicts a `@here` first.
 inline constexpr changed_limit listed_wide_mentions_max{0, 3, 4};
-/// When an unread mention is deleted, apply looks among so many for an earlier
-/// one by its author. Beyond: only `mention.list` has that one.
+/// When an unread mention is deleted, this many mentions are searched for an
+/// earlier one by the same author. Older ones appear only in `mention.list`.
 inline constexpr changed_limit mention_search_max{0, 3, 8};
 
 } // namespace caucus::limits

@@ -8,16 +8,17 @@ namespace caucus::limits {
 
 /// Consecutive failures of an external service that cause a status warning.
 inline constexpr unsigned failures_until_warning = 3;
-/// Failing services that one actor tracks. Beyond: failures are only logged.
+/// Maximum failing services tracked per actor. Further failures are only
+/// logged.
 inline constexpr std::size_t failing_services_max = 32;
-/// Bytes of a failure's cause. Beyond: it is truncated.
+/// Failure descriptions are truncated to this size.
 inline constexpr std::size_t failure_cause_bytes_max = 300;
-/// A warning about pushes or moderation checks ends this long after the last
-/// failure, because the node may never send another request to that service.
+/// A warning about a push service or moderation webhook expires this long after
+/// the last failure, because the node may never call that service again.
 inline constexpr std::chrono::minutes failure_lifetime{15};
 /// How often a node checks whether a warning still applies.
 inline constexpr std::chrono::seconds failure_recheck{5};
-/// How long `push.test` waits for push services. Beyond: `refused`.
+/// How long `push.test` waits for push services before returning `refused`.
 inline constexpr std::chrono::seconds push_test_timeout{5};
 /// How long a node caches the IP addresses of the host in `--client-url`.
 inline constexpr std::chrono::minutes own_address_cache_time{1};

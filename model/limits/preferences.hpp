@@ -1,29 +1,32 @@
-// Limits of blocks, notification levels, drafts and unread messages.
+// Limits for blocks, notification levels, drafts and unread state.
 #pragma once
 
 #include <cstddef>
 
 namespace caucus::limits {
 
-/// Bytes of a draft, so that `conv.info` stays short. Beyond: `too_large`.
+/// Maximum size of a draft, which keeps `conv.info` responses small. Exceeding
+/// the limit returns `too_large`.
 inline constexpr std::size_t draft_bytes_max = 8 * 1024;
-/// The name of a time zone. Beyond: `bad_request`.
+/// Maximum size of a time zone name. Exceeding the limit returns `bad_request`.
 inline constexpr std::size_t time_zone_bytes_max = 64;
-/// People whom one user blocks. Beyond: `too_large`.
+/// Maximum users that one user can block. Exceeding the limit returns
+/// `too_large`.
 inline constexpr std::size_t blocks_max = 1000;
-/// People who block a user, and whom the user's presence events skip. Beyond:
-/// the others get these events. The user never sees any of them.
+/// A user's presence events are withheld from at most this many users who have
+/// blocked that user. Further blockers receive the events, but their own
+/// presence is always hidden from the blocked user.
 inline constexpr std::size_t skipped_blockers_max = 1000;
-/// Authors in an `author_list`. Beyond: the oldest is forgotten.
+/// Maximum authors in an `author_list`. The oldest is evicted first.
 inline constexpr std::size_t listed_authors_max = 4;
-/// People who take part in a thread. Beyond: whoever was silent longest no
-/// longer does.
+/// Maximum participants per thread. The least recently active is evicted first.
 inline constexpr std::size_t participants_max = 100;
-/// A member's unread replies in one conversation. Beyond: one is forgotten, if
-/// possible one whose thread has a later one.
+/// Maximum unread thread replies tracked per member. Eviction prefers a reply
+/// whose thread has a later unread reply.
 inline constexpr std::size_t unread_replies_max = 50;
-/// Own messages after a member's read mark whose places are known. Beyond: the
-/// oldest are only counted, and a mark among them leaves the rest as unread.
+/// Maximum seqs tracked for a member's own messages after the read position.
+/// Older ones are merged into a count, so if the read position then falls among
+/// them, the remainder count as unread.
 inline constexpr std::size_t sent_ahead_max = 16;
 
 } // namespace caucus::limits

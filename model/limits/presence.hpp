@@ -1,4 +1,4 @@
-// Limits of presence and typing.
+// Limits for presence and typing indicators.
 #pragma once
 
 #include <chrono>
@@ -9,41 +9,45 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-/// Time from a user's last session to `offline`: enough to reload a page.
+/// The delay before a user goes `offline` after their last connection closes.
+/// Long enough to cover a page reload.
 inline constexpr auto presence_linger = 1s;
-/// A user counts as active for this time after its last active session. So a
-/// glance at another window costs nothing, and no client causes more changes.
+/// A user stays active for this long after their last connection becomes
+/// inactive. This ignores brief window switches, and limits the rate of
+/// changes.
 inline constexpr auto away_delay = 5s;
-/// People who are told about one user's presence. Sessions that watch the user
-/// with `presence.watch` do not count. Beyond: the others are not told.
-/// The watchers of at least as many groups are told.
+/// Maximum users notified of one user's presence change, not counting
+/// `presence.watch` subscribers. Further users are not notified. Subscribers of
+/// at least this many of the user's groups are also notified.
 inline constexpr std::size_t presence_peers_max = 2000;
-/// The watchers of a group get one event with all changes of this time.
+/// Presence changes in a group are batched into one event per interval.
 inline constexpr auto presence_batch_time = 1s;
-/// Members in one such event. Beyond: the rest is in the next one.
+/// Maximum members per `presence.batch` event. The rest go into the next event.
 inline constexpr std::size_t presence_batch_max = 500;
-/// Events and rows that all watchers of a group on one I/O thread get in a
-/// second. Beyond: batches get smaller, then rarer, and changes arrive late.
+/// Rate limits on presence events and rows, summed over a group's subscribers
+/// on one I/O thread. At the limit, batches become smaller and then less
+/// frequent, which delays updates.
 inline constexpr std::size_t presence_batches_per_second = 1000;
 inline constexpr std::size_t presence_rows_per_second = 50'000;
-/// How long a new leader waits for the sessions of all nodes.
+/// How long a new shard leader waits for all nodes to report their connections.
 inline constexpr auto presence_recovery = 5s;
-/// A new leader repeats the changes of presence in this much of its log, unless
-/// they are older than the second value.
+/// A new leader republishes the presence changes from this final span of the
+/// Raft log, unless they are older than `presence_repeat_age_max`.
 inline constexpr auto presence_repeat_span = 5s;
 inline constexpr auto presence_repeat_age_max = 30s;
-/// Users that a new leader sets to offline per `shard_tick`: each is a command.
-/// It repeats the presence of as many.
+/// Maximum users that a new leader marks offline per `shard_tick`, at one Raft
+/// command each. The same limit applies to republishing presence.
 inline constexpr std::size_t presence_gone_per_tick = 100;
-/// Names in one page of the users who were online under the last leader.
+/// The page size for reading which users were online under the previous leader.
 inline constexpr std::size_t online_page_max = 1000;
 
-/// Clients show typing for this time after the last `on`.
+/// Clients show a typing indicator for this long after the last `on` event.
 inline constexpr auto typing_lease = 7s;
-/// A large group hears of one `on` in this time. Beyond: it is dropped.
+/// A large group forwards one typing-started event per interval, and drops the
+/// rest.
 inline constexpr auto large_typing_interval = 1s;
-/// Conversations in which typing ends at once when its session does. Beyond: in
-/// the oldest, it ends with its lease.
+/// Maximum typing indicators that are cleared immediately when a connection
+/// closes. Older indicators expire after `typing_lease`.
 inline constexpr std::size_t session_typing_max = 8;
 
 } // namespace caucus::limits

@@ -1,4 +1,4 @@
-// Limits of the subscriptions that say which nodes get a frame.
+// Limits for the pub/sub subscriptions that route events between nodes.
 #pragma once
 
 #include <chrono>
@@ -8,23 +8,24 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-/// Channels of one shard whose subscribers a node remembers. Beyond: it forgets
-/// them all, and asks again for those that it needs.
+/// Maximum channels per shard in a node's subscriber cache. Above this limit,
+/// the cache is cleared and refilled on demand.
 inline constexpr std::size_t cached_channels_max = 16 * 1024;
-/// A node cleans one shard's cache at this interval. So it forgets a channel
-/// one to two minutes after its last frame.
+/// A node prunes one shard's subscriber cache per interval, so a channel is
+/// evicted one to two minutes after its last event.
 inline constexpr auto channel_sweep_interval = 1s;
-/// Channels in one list or lookup. Beyond: a further message.
+/// Maximum channels per subscription list or lookup message. More are split
+/// across several messages.
 inline constexpr std::size_t channels_per_mail_max = 1024;
-/// How long a frame waits for a registry's answer, and how many frames wait.
-/// Beyond: they go to all nodes.
+/// The timeout for a subscriber lookup, and the maximum frames waiting for
+/// lookups. If either is exceeded, the frames are broadcast to all nodes.
 inline constexpr auto lookup_timeout = 500ms;
 inline constexpr std::size_t held_frames_max = 4096;
-/// A registry forgets a node that it has not reached for this long. By then
-/// the node has long stopped relying on it.
+/// A subscription registry drops a node that has been unreachable for this
+/// long. By then, the node no longer relies on those subscriptions.
 inline constexpr auto registry_forget_time = 60s;
-/// A node stays subscribed to the feed for one to two times this after its
-/// last waiting reader.
+/// A node stays subscribed to the event feed for one to two such intervals
+/// after its last long-polling request.
 inline constexpr auto feed_linger = 5s;
 
 } // namespace caucus::limits

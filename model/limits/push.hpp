@@ -1,4 +1,4 @@
-// Limits of push notifications.
+// Limits for push notifications.
 #pragma once
 
 #include "support/version_marks.hpp"
@@ -11,67 +11,76 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-/// Devices of one user. Beyond: `too_large`.
+/// Maximum push devices per user. Exceeding the limit returns `too_large`.
 inline constexpr std::size_t push_devices_max = 20;
-/// Bytes of a device's address and a webhook's secret. Beyond: `bad_request`.
+/// Size limits for a device's URL or token, and for a push webhook's secret.
+/// Violations return `bad_request`.
 inline constexpr std::size_t push_target_bytes_max = 2048;
 inline constexpr std::size_t push_secret_bytes_max = 128;
 inline constexpr std::size_t push_secret_bytes_min = 16;
-/// Bytes of an outbound request's answer, with all headers and framing, beyond
-/// twice the limit of its body. Beyond: the request fails.
+/// An outbound request fails if the raw response, including headers and
+/// framing, exceeds twice the body limit plus this allowance.
 inline constexpr std::size_t answer_framing_bytes_max = 256 << 10;
-/// Bytes of a device's `notification_body`. Beyond: `bad_request`.
+/// Maximum size of a device's `notification_body`. Exceeding the limit returns
+/// `bad_request`.
 inline constexpr std::size_t push_body_bytes_max = 200;
-/// Time from a message to the check for whom it is meant. Messages in a row
-/// become one push.
+/// The delay before a message's push recipients are determined, so that
+/// consecutive messages are combined into one notification.
 inline constexpr auto push_delay = 1s;
-/// A conversation pauses this long for each member that it told of a message:
-/// each costs a log entry, and thousands of a busy group may be away.
+/// After queueing pushes, a conversation waits this long per recipient before
+/// it queues more. Each recipient costs a Raft write, and a busy group can have
+/// thousands of offline members.
 inline constexpr auto push_member_rest = 20ms;
 inline constexpr std::chrono::milliseconds push_rest_max = 100s;
-/// The pause between two pages of one conversation's members.
+/// The pause between batches of members when queueing a conversation's pushes.
 inline constexpr auto push_page_pause = 50ms;
-/// The pusher's longest timer.
+/// The longest time that the push worker sleeps.
 inline constexpr auto push_recheck = 5s;
-/// How often it compares a pause with the wall clock, which may jump.
+/// How often paused notifications are rechecked, in case the wall clock jumps.
 inline constexpr auto push_pause_recheck = 60s;
-/// A user's first device gets no push for older messages. Clocks differ.
+/// Messages sent before a user's first device was registered trigger no push.
+/// This margin allows for clock skew.
 inline constexpr auto push_backdate = 60s;
-/// Entries that the search for an unread message steps over, such as those of
-/// blocked people. Beyond: it finds only mentions and replies in threads.
+/// Maximum entries, such as messages from blocked users, skipped when searching
+/// for an unread message to push. Beyond that, the search finds only mentions
+/// and thread replies.
 inline constexpr std::size_t alert_search_max = 256;
-/// Closes of streamed messages that a conversation remembers for pushes.
-/// Beyond: the oldest is forgotten.
+/// Maximum recently closed streamed messages that a conversation tracks for
+/// pushes. The oldest is evicted first.
 inline constexpr changed_limit listed_closes_max{0, 3, 8};
-/// Bytes of a message's text in a push. Beyond: it is cut.
+/// Message text in a push is truncated to this size.
 inline constexpr std::size_t push_text_bytes_max = 300;
-/// Rows read from a shard, and members of a conversation told, at a time.
+/// The batch size for reading pending pushes and for queueing pushes to
+/// members.
 inline constexpr std::size_t push_page = 64;
-/// Pushes that a node works on or will try again. Beyond: they wait on disk.
+/// Maximum pushes in progress or awaiting retry per node. More stay on disk.
 inline constexpr std::size_t push_jobs_max = 4096;
-/// How many of them may wait for another try, so that a failing service does
-/// not hold up the others. Beyond: a push that fails is given up at once.
+/// Maximum pushes awaiting retry, so that a failing push service cannot block
+/// the others. Above this limit, failed pushes are not retried.
 inline constexpr std::size_t push_waiting_max = push_jobs_max / 2;
-/// Requests under way. Each uses a socket or two. Beyond: they wait.
+/// Maximum in-flight push requests, each using one or two sockets. More are
+/// queued.
 inline constexpr std::size_t push_requests_max = 64;
-/// Requests that wait or are under way: more than a dozen users can have.
-/// Beyond: further pushes wait on disk.
+/// Maximum queued and in-flight push requests, sized so that 12 users cannot
+/// exhaust it. Further pushes stay on disk.
 inline constexpr std::size_t push_backlog_max = 512;
-/// Requests for one user, whose devices may all be dead. One push to many
-/// devices may exceed this. Beyond: the user's other conversations wait.
+/// Maximum push requests per user, whose devices may all be unreachable. A
+/// single push to many devices may exceed this. Pushes for the user's other
+/// conversations wait.
 inline constexpr std::size_t push_user_requests_max = 8;
-/// Pauses between tries, and tries. Beyond: given up until the next message.
+/// The retry back-off range and the maximum attempts. After the last attempt,
+/// the push is abandoned until the next message.
 inline constexpr auto push_retry_min = 2s;
 inline constexpr auto push_retry_max = 30min;
 inline constexpr std::uint32_t push_tries_max = 16;
-/// Time for one request, and the bytes that are read of its answer.
+/// The timeout for a push request, and the maximum response bytes read.
 inline constexpr auto push_timeout = 15s;
 inline constexpr std::size_t push_answer_bytes_max = 16 * 1024;
-/// Given-up pushes that an operator can still see. Beyond: the oldest goes.
+/// The number of most recent failed pushes that operators can inspect.
 inline constexpr std::size_t push_dead_max = 100;
-/// Given-up pushes that are stored for each user. Beyond: the oldest goes.
+/// The number of most recent failed pushes stored per user.
 inline constexpr std::size_t push_failures_max = 20;
-/// The stored reason of each. Beyond: it is cut.
+/// The stored reason for a failed push is truncated to this size.
 inline constexpr std::size_t push_reason_bytes_max = 120;
 
 } // namespace caucus::limits

@@ -1,4 +1,5 @@
-// Limits of the work that follows the removal of a person.
+// Limits for account deletion. A "sweep" scans one shard for the data of
+// deleted users.
 #pragma once
 
 #include <chrono>
@@ -6,18 +7,21 @@
 
 namespace caucus::limits {
 
-/// How long after a login people may remove themselves. Beyond: `forbidden`.
+/// Users must have logged in this recently to delete their own account.
+/// Otherwise they receive `forbidden`.
 inline constexpr std::chrono::minutes removal_login_age_max{2};
-/// How long sessions outlive `account.remove`, so that its answer arrives. A
-/// sweep waits as long before it begins.
+/// How long connections stay open after `account.remove`, so that the response
+/// is delivered. Data deletion starts after the same delay.
 inline constexpr std::chrono::milliseconds removal_grace{500};
-/// People who share one sweep of a shard. Beyond: they wait for the next one.
+/// Maximum deleted users handled in one scan of a shard. Further users wait for
+/// the next scan.
 inline constexpr std::size_t sweep_people_max = 100;
-/// A step of a sweep ends once it has read this many rows, or found this many
-/// commands to send.
+/// Maximum rows read and commands produced per step of an account deletion
+/// scan.
 inline constexpr std::size_t sweep_step_rows = 500;
 inline constexpr std::size_t sweep_step_commands = 16;
-/// Bytes of messages in one read. Each `sweep_row_bytes` count as another row.
+/// Maximum message bytes per read. Every `sweep_row_bytes` count as one more
+/// row towards `sweep_step_rows`.
 inline constexpr std::size_t sweep_read_bytes = 256 * 1024;
 inline constexpr std::size_t sweep_row_bytes = 1024;
 

@@ -1,4 +1,4 @@
-// Limits of shards, snapshots and Raft.
+// Limits for shards, snapshots and Raft.
 #pragma once
 
 #include <chrono>
@@ -9,99 +9,109 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-// -- one shard ----------------------------------------------------------------
+// -- per shard ----------------------------------------------------------------
 
-/// How often a shard looks for idle conversations and users without a session.
+/// How often a shard checks for idle conversations and disconnected users.
 inline constexpr auto shard_tick = 1s;
-/// Commands in one Raft entry, and their bytes.
+/// Maximum commands and bytes per Raft log entry.
 inline constexpr std::size_t batch_commands_max = 256;
 inline constexpr std::size_t batch_bytes_max = 256 * 1024;
-/// Commands that wait for a batch. Beyond: `unavailable`, retry.
+/// Maximum commands waiting to be batched. Exceeding the limit returns
+/// `unavailable`.
 inline constexpr std::size_t shard_pending_max = 16 * 1024;
-/// Log entries that stay after a snapshot, for followers that were away, and
-/// their bytes. A follower that needs older ones gets a whole snapshot.
+/// Raft log entries and bytes retained after a snapshot, for lagging followers.
+/// A follower that needs older entries receives a snapshot.
 inline constexpr std::uint64_t log_trailing_entries = 16 * 1024;
 inline constexpr std::uint64_t log_trailing_bytes = 64 * 1024 * 1024;
-/// The same without followers. A short log makes a single node start faster.
+/// Entries retained when there are no followers. A short log speeds up the
+/// start of a single node.
 inline constexpr std::uint64_t log_trailing_entries_alone = 1024;
-/// How long even more of the log stays for a follower that is catching up.
+/// How long additional log entries are retained for a follower that is catching
+/// up.
 inline constexpr auto log_keep_time = 10min;
 /// A follower whose log has not grown for this long is not catching up.
 inline constexpr auto log_keep_patience = 30s;
 /// A snapshot is due after this many entries, or after this many bytes.
 inline constexpr std::uint64_t snapshot_every_entries = 8192;
 inline constexpr std::uint64_t snapshot_every_bytes = 32 * 1024 * 1024;
-/// Bytes that one read of the log returns, for recovery and for a follower.
+/// Maximum bytes per Raft log read, during recovery and for follower catch-up.
 inline constexpr std::size_t log_read_bytes_max = 4 * 1024 * 1024;
 inline constexpr std::size_t follower_read_bytes_max = 1024 * 1024;
-/// Such reads kept for followers. Beyond: the least recently used one goes.
+/// The size of the LRU cache of log reads for followers.
 inline constexpr std::size_t follower_reads_max = 4;
-/// They are dropped when no follower has asked for them for this long.
+/// Cached log reads are evicted when no follower has used them for this long.
 inline constexpr auto follower_reads_idle = 5s;
 /// Bytes of applied entries that stay in memory for followers.
 inline constexpr std::size_t log_window_bytes_max = 512 * 1024;
 /// A replica checks its log at least this often, even if it is idle.
 inline constexpr auto replica_tick_max = 5s;
-/// Decoded rows that apply keeps. Beyond: the least recently used ones go.
+/// The sizes of the state machine's LRU caches of decoded rows.
 inline constexpr std::size_t apply_conversations_max = 32 * 1024;
 inline constexpr std::size_t apply_members_max = 64 * 1024;
-/// A new leader tells clients the heads of conversations in this many entries
-/// at the end of its log. Beyond this many conversations: everybody resyncs.
+/// After a failover, the new leader scans this many entries at the end of the
+/// Raft log, and sends clients the latest seq of each affected conversation.
+/// With more than `takeover_heads_max` conversations, all clients resync.
 inline constexpr std::uint64_t takeover_entries = 128;
 inline constexpr std::size_t takeover_heads_max = 1000;
-/// It reads on until the entries span this time, because the last leader may
-/// have held their frames for a lookup. But it reads at most so many.
+/// The failover scan continues until it spans this much time, up to
+/// `takeover_entries_max`, because the previous leader may have held events
+/// back for a subscriber lookup.
 inline constexpr auto takeover_time = 1s;
 inline constexpr std::uint64_t takeover_entries_max = 4096;
 
 // -- snapshots (docs/reference/storage_format.md) -----------------------------
 
-/// Bytes of rows after which a chunk ends. Its last row may exceed them.
+/// The target size of a snapshot chunk. The last row may exceed it.
 inline constexpr std::size_t snapshot_chunk_bytes = 1024 * 1024;
-/// A larger chunk is refused. This leaves room for the largest last row.
+/// Larger chunks are rejected. The margin fits the largest possible last row.
 inline constexpr std::size_t snapshot_chunk_bytes_max = 4 * 1024 * 1024;
-/// Speed at which a node fetches snapshots, so that clients are not held up.
+/// The bandwidth limit for fetching snapshots, so that clients are not delayed.
 inline constexpr std::size_t snapshot_bytes_per_second = 32 * 1024 * 1024;
-/// Frozen states that a node keeps for others. Beyond: others ask again later.
+/// Maximum snapshots that a node holds open for peers. Further peers retry
+/// later.
 inline constexpr std::size_t snapshot_frozen_max = 8;
-/// A frozen state keeps deleted rows on disk, so the node drops it when it has
+/// An open snapshot pins deleted rows on disk, so it is released when it has
 /// been unread for `snapshot_idle_max` or is older than `snapshot_age_max`.
 inline constexpr auto snapshot_idle_max = 30s;
 inline constexpr auto snapshot_age_max = std::chrono::minutes{10};
-/// Time to answer a request for a chunk, and to give up without a new chunk.
+/// The timeout per chunk request, and the time without progress after which a
+/// snapshot transfer is aborted.
 inline constexpr auto snapshot_chunk_timeout = 5s;
 inline constexpr auto snapshot_stall_max = 30s;
-/// Pause before a chunk is asked for again.
+/// The delay before retrying a chunk request.
 inline constexpr auto snapshot_retry = 500ms;
-/// How often a node looks for states to drop and tables to delete.
+/// How often a node checks for expired snapshots and obsolete tables.
 inline constexpr auto snapshot_tick = 1s;
 
 // -- Raft (docs/internals/raft_engine.md) -------------------------------------
 
 inline constexpr auto raft_heartbeat = 200ms;
-/// The engine waits up to twice as long. A dead leader is replaced within 3 s.
+/// The election timeout, randomised up to twice this value. A failed leader is
+/// replaced within 3 s.
 inline constexpr auto raft_election = 1000ms;
-/// From a closed link to the leader until the election. The other followers
-/// must have noticed it by then, or they refuse their votes.
+/// The election delay after the connection to the leader closes. The other
+/// followers must have noticed the failure by then, or they deny their votes.
 inline constexpr auto raft_early_election = 40ms;
 inline constexpr auto raft_tick = 10ms;
-/// A leader sends a snapshot again if it hears nothing of it for this long.
+/// A leader resends a snapshot if it receives no response for this long.
 inline constexpr auto raft_install_timeout = 2s;
-/// A server's timer never fires sooner than this after its last step.
+/// The minimum delay between a Raft server's last step and its next timer.
 inline constexpr auto raft_timer_min = 5ms;
-/// Entries submitted and not committed yet. Beyond: refused.
+/// Maximum uncommitted entries. Further proposals are rejected.
 inline constexpr std::uint64_t raft_uncommitted_max = 64;
-/// Entries on their way to one follower. Beyond: they wait for an answer.
+/// Maximum unacknowledged entries in flight per follower.
 inline constexpr unsigned raft_inflight_entries_max = 64;
-/// Bytes of entries in one message. Beyond: the rest goes in the next one.
+/// Maximum bytes of entries per Raft message. The rest follow in later
+/// messages.
 inline constexpr std::size_t raft_message_bytes_max = 1024 * 1024;
-/// Entries that a standby may lack when it becomes a voter. Beyond: refused.
+/// A standby that lags by more entries cannot be promoted to voter.
 inline constexpr std::uint64_t raft_promotion_lag_max = 64;
 
-/// Process starts that a data folder remembers. A rollback may stay undetected
-/// if the node starts more often before it meets a node that knows better.
+/// The number of process starts recorded in the data directory, to detect a
+/// disk rollback. A rollback may go undetected if the node restarts more often
+/// than this before it contacts a peer that saw the newer state.
 inline constexpr std::size_t disk_runs_max = 64;
-/// How often a node stores how far its peers have synced, if that has changed.
+/// How often a node persists changes to its peers' disk sync positions.
 inline constexpr auto disk_report_interval = 100ms;
 
 } // namespace caucus::limits

@@ -1,5 +1,5 @@
-// Limits of reports. Apply reads the counts, so another value needs a
-// `changed_limit`.
+// Limits for message reports. The state machine reads the counts, so changing
+// one requires a `changed_limit`.
 #pragma once
 
 #include <chrono>
@@ -7,18 +7,21 @@
 
 namespace caucus::limits {
 
-/// Bytes of a report's reason. Beyond: `bad_request`.
+/// Maximum size of a report's reason. Exceeding the limit returns
+/// `bad_request`.
 inline constexpr std::size_t report_reason_bytes_max = 1024;
-/// Open reports of one person in one shard. Beyond: `too_large`.
+/// Maximum open reports per reporter and shard. Exceeding the limit returns
+/// `too_large`.
 inline constexpr std::size_t reports_per_reporter_max = 20;
-/// Reports of one message. Further ones succeed, but are not stored.
+/// Maximum reports stored per message. Further reports succeed, but are
+/// dropped.
 inline constexpr std::size_t reports_per_message_max = 10;
-/// Reports that `report.count` counts. Beyond: its answer has `more`.
+/// `report.count` stops counting at this number, and sets `more`.
 inline constexpr std::size_t counted_reports_max = 9;
-/// The reports of a message close when the newest one is this old.
+/// A message's reports are closed when the latest report reaches this age.
 inline constexpr std::chrono::days report_lifetime{90};
-/// Reported messages of a shard whose age its leader checks at one
-/// `upload_expiry_poll`. Beyond: the next poll goes on.
+/// Reported messages per shard that are checked for expiry in each
+/// `upload_expiry_poll`. The next poll continues the scan.
 inline constexpr std::size_t report_scan_max = 20;
 
 } // namespace caucus::limits

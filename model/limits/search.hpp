@@ -1,4 +1,4 @@
-// Limits of `msg.search` and of its index.
+// Limits for `msg.search` and the search index.
 #pragma once
 
 #include <chrono>
@@ -7,45 +7,52 @@
 
 namespace caucus::limits {
 
-/// Bytes of the `text` of a search. Beyond: `bad_request`.
+/// Maximum size of a search query. Exceeding the limit returns `bad_request`.
 inline constexpr std::size_t search_text_bytes_max = 256;
-/// Messages in an answer without a `limit`.
+/// The default number of search results per page.
 inline constexpr std::uint32_t match_page_default = 20;
-/// Places that an answer names in one message. Beyond: left out.
+/// Maximum match positions returned per message.
 inline constexpr std::size_t match_places_max = 32;
-/// Conversations that a search looks into. Beyond: `incomplete`.
+/// Maximum conversations searched. Above this limit, the result is flagged
+/// `incomplete`.
 inline constexpr std::size_t search_conversations_max = 12'000;
-/// Words of a search that the index looks up, and the bytes that it keeps of a
-/// word. Beyond: the rest is compared with the stored message.
+/// Maximum query words looked up in the index, and bytes indexed per word. The
+/// rest of the query is matched against the stored message.
 inline constexpr std::size_t search_terms_max = 4;
 inline constexpr std::size_t search_term_bytes_max = 24;
 
-/// Units that a node spends on a page, from the cursor on. Beyond: the page
-/// ends, even if it is empty.
+/// A node's work budget per result page, in rate-limit units, counted from the
+/// cursor position. The page then ends, even if it is empty.
 inline constexpr std::uint32_t search_page_units = 4000;
-/// The same, with the work of getting back to the cursor. Beyond: `incomplete`.
+/// The work budget including seeking to the cursor position. Above this limit,
+/// the result is flagged `incomplete`.
 inline constexpr std::uint32_t search_units_max = 20'000;
-/// Pages of an index that the lookup in one block reads. Beyond: `incomplete`.
+/// Maximum index pages read per lookup in one block of messages. Above this
+/// limit, the result is flagged `incomplete`.
 inline constexpr std::size_t search_lookup_pages_max = 4000;
 
-/// How long changes gather before they are indexed, unless a search needs them.
+/// How long changes are batched before indexing, unless a search needs them.
 inline constexpr std::chrono::milliseconds index_interval{5000};
-/// Short messages in one transaction of an index. A search may wait for one.
+/// The size of one index transaction, in short messages. A search may have to
+/// wait for one transaction.
 inline constexpr std::size_t index_step_messages = 1000;
-/// Short messages that a search indexes first. Beyond: `incomplete`.
+/// The largest backlog, in short messages, that a search indexes before it
+/// runs. Above this limit, the result is flagged `incomplete`.
 inline constexpr std::size_t search_catch_up_messages = 5000;
-/// Changed conversations that a shard remembers for its index. Beyond: the
-/// index checks all of the shard's conversations.
+/// Maximum changed conversations tracked per shard for indexing. Above this
+/// limit, the indexer rescans all of the shard's conversations.
 inline constexpr std::size_t changed_conversations_max = 4096;
-/// Rounds that an index rests after it has failed twice in a row.
+/// Indexing rounds skipped after two consecutive failures.
 inline constexpr unsigned index_retry_rounds = 12;
-/// Messages in a part of an index, which a purge rebuilds as a whole. Beyond:
-/// new blocks go to another part, and the blocks of this one still grow.
+/// The target number of messages per index partition, which is the unit that a
+/// purge rebuilds. New blocks then go to another partition, but existing blocks
+/// keep growing.
 inline constexpr std::int64_t index_part_messages = 8192;
-/// Statements that an index keeps prepared: up to two for each part in use.
-/// Beyond: it is closed and opened again, which frees the memory of its parts.
+/// Maximum prepared statements per index; each partition in use needs up to
+/// two. Above this limit, the index is reopened, which frees its partitions'
+/// memory.
 inline constexpr std::size_t index_statements_max = 128;
-/// Memory for the pages of each open index.
+/// The page cache size of each open index.
 inline constexpr std::size_t index_cache_kib = 256;
 
 } // namespace caucus::limits

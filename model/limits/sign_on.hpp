@@ -1,4 +1,4 @@
-// Limits of single sign-on (`--oidc`).
+// Limits for SSO with OpenID Connect (`--oidc`).
 #pragma once
 
 #include <chrono>
@@ -8,25 +8,28 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-/// Logins that one node works on at the same time. Beyond: `unavailable`.
+/// Maximum concurrent SSO logins per node. Exceeding the limit returns
+/// `unavailable`.
 inline constexpr std::size_t sign_ons_max = 256;
-/// Pages of the directory that a first login searches for the person's account.
-/// Beyond: the person needs an activation link.
+/// Maximum directory pages searched for an existing account on a user's first
+/// SSO login. Above this limit, the user needs an activation link.
 inline constexpr std::size_t sign_on_search_pages_max = 100;
-/// Time for one request to the provider. Beyond: `unavailable`.
+/// A request to the identity provider fails with `unavailable` after this time.
 inline constexpr auto oidc_timeout = 5s;
-/// Bytes of one answer of the provider. Beyond: the login fails.
+/// Maximum size of an identity provider response. A larger one fails the login.
 inline constexpr std::size_t oidc_answer_bytes_max = 128 * 1024;
-/// Levels of JSON in such an answer. Beyond: deeper values are ignored.
+/// More deeply nested JSON values in a provider response are ignored.
 inline constexpr int oidc_depth_max = 16;
-/// The provider's keys that a node keeps. Beyond: the others are ignored.
+/// Maximum cached signing keys of the provider. Further keys are ignored.
 inline constexpr std::size_t oidc_keys_max = 64;
-/// Age of the provider's endpoints and keys. Beyond: the next login fetches
-/// them again.
+/// How long the provider's endpoints and keys are cached. The next login then
+/// refetches them.
 inline constexpr auto oidc_keys_age_max = 10min;
-/// Pause between two such fetches. A login that needs one earlier waits.
+/// Minimum interval between fetches of the provider's endpoints and keys. A
+/// login that needs an earlier refresh waits.
 inline constexpr auto oidc_fetch_pause = 1s;
-/// Bytes of `code`, `state` and `redirect_uri`. Beyond: `bad_request`.
+/// Maximum size of `code`, `state` and `redirect_uri`. Exceeding the limit
+/// returns `bad_request`.
 inline constexpr std::size_t oidc_field_bytes_max = 4096;
 
 } // namespace caucus::limits

@@ -1,4 +1,4 @@
-// Limits of uploads and downloads.
+// Limits for uploads and downloads.
 #pragma once
 
 #include "model/limits/fair_share.hpp"
@@ -10,46 +10,49 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-/// How long the signed address of a file is valid at most. Beyond: 403.
+/// Maximum lifetime of a signed download URL. Expired URLs return HTTP 403.
 inline constexpr auto file_address_lifetime = 1h;
 
-/// Uploads and downloads of a node that are under way, and further slots for
-/// each site's first few. Beyond: 503.
+/// Concurrent uploads and downloads per node, plus extra slots reserved for
+/// each IP prefix's first few transfers. Exceeding the limit returns HTTP 503.
 inline constexpr fair_share transfer_share{768, 4};
 inline constexpr std::size_t reserved_transfers = 512;
-/// Bytes of a file that one request has in memory. It takes the next piece only
-/// when this one is written. An upload may exceed it by one read.
+/// Chunk sizes. A transfer holds one chunk in memory, and reads the next only
+/// after writing it. An upload may exceed the size by one socket read.
 inline constexpr std::size_t upload_piece_bytes = 192 * 1024;
 inline constexpr std::size_t download_piece_bytes = 512 * 1024;
-/// Replaces both sizes while the client's IP prefix exceeds its buffer quota.
+/// The chunk size while the client's IP prefix exceeds its buffer quota.
 inline constexpr std::size_t throttled_piece_bytes = 32 * 1024;
-/// Unsent bytes of a response that the kernel holds. Beyond: the write waits.
+/// Maximum unsent response bytes in the kernel's socket buffer. Further writes
+/// wait.
 inline constexpr int transfer_unsent_bytes_max = 128 * 1024;
-/// After this time the next bytes end an upload's piece, however small it is.
-/// So a slow client loses little with its connection.
+/// After this time, the next data received flushes an upload chunk, however
+/// small. A slow client therefore loses little if its connection drops.
 inline constexpr auto upload_piece_time = 1s;
-/// How long a request waits for the file store. Beyond: the socket is closed.
-/// The node goes on storing the file.
+/// How long a request waits for the file store before the socket is closed. The
+/// node still finishes storing the file.
 inline constexpr auto transfer_wait_max = 10min;
 
-/// Threads that write pieces, put files into the store, and read from it.
-/// Beyond: callers take turns.
+/// Thread counts for writing upload chunks, writing to the file store, and
+/// reading from it. Waiting callers are served round-robin.
 inline constexpr std::size_t part_writers_max = 2;
 inline constexpr std::size_t store_puts_max = 4;
 inline constexpr std::size_t store_reads_max = 8;
-/// Pieces on their way to one other node, which Raft messages may wait behind.
-/// Beyond: users take turns.
+/// Maximum upload chunks in flight to one peer, because they can delay Raft
+/// messages. Waiting users are served round-robin.
 inline constexpr std::size_t forwarded_pieces_max = 2;
-/// Jobs that wait for one of these. Beyond: 503 for the caller with the most.
+/// Maximum jobs in each file transfer queue. Above this limit, the caller with
+/// the most queued jobs receives HTTP 503.
 inline constexpr std::size_t transfer_jobs_max = 1024;
 
-/// Unfinished uploads on a node's disk, and the share of one user. Beyond: the
-/// user's oldest idle part is deleted, or else 503.
+/// Maximum partial uploads on a node's disk, with a per-user quota. At the
+/// limit, the user's oldest idle upload is deleted. If there is none, the
+/// request returns HTTP 503.
 inline constexpr fair_share part_share{4096, 63};
-/// A part that gets no bytes for this long is deleted, and its upload begins
-/// again at offset 0.
+/// A partial upload that receives no data for this long is deleted, and must
+/// restart at offset 0.
 inline constexpr auto part_idle_max = 24h;
-/// How often a node asks whether the uploads of its parts still exist.
+/// How often a node checks its partial uploads for deleted file rows.
 inline constexpr auto part_check_interval = 10s;
 
 } // namespace caucus::limits

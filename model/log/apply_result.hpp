@@ -1,5 +1,5 @@
-// What applying a command of the log returns. Each command's comment in
-// command.hpp names its result, if it has one.
+// The results of applying Raft commands. Each command's comment names its
+// result type, if it has one.
 #pragma once
 
 #include "model/conversations/entry.hpp"
@@ -9,29 +9,30 @@
 
 namespace caucus {
 
-/// The command was refused, changed nothing, or has nothing more to say.
+/// The command was rejected, changed nothing, or has no result data.
 struct no_result {
   static constexpr unsigned wire_id = 0;
 
   bool operator==(const no_result&) const = default;
 };
 
-/// The rows of a conversation that a command wrote, as they are now. The
-/// conversation's actor copies them into its cache.
+/// The new values of the conversation rows that a command wrote. The
+/// conversation actor uses them to update its cache.
 struct written_rows {
   static constexpr unsigned wire_id = 1;
 
-  /// Absent after marks and ordinary messages, which are too frequent to copy
-  /// it. An entry's own `seq` and `id` say where the head is.
+  /// Omitted for receipts and ordinary messages, to avoid a copy on the hot
+  /// path. The entry itself provides the conversation's latest seq and id.
   std::optional<conversation_row> row{};
-  /// New or changed, in name order. All, if a large group has become small.
+  /// New or changed members, sorted by id. Contains all members if a large
+  /// group has become small.
   std::vector<member_row> members{};
-  std::vector<user_id> removed{}; // in name order
+  std::vector<user_id> removed{}; // sorted by id
 
   bool operator==(const written_rows&) const = default;
 };
 
-/// The command added this entry. Its event is made from it.
+/// The entry that the command added, from which the client event is built.
 struct entry_result {
   static constexpr unsigned wire_id = 2;
 
@@ -41,8 +42,8 @@ struct entry_result {
   bool operator==(const entry_result&) const = default;
 };
 
-/// The `cid` is known: this is the entry of the first command that had it.
-/// `seq` 0: that command changed nothing.
+/// The command was a retry with a known `cid`. Identifies the original
+/// command's entry; `seq` is 0 if the original changed nothing.
 struct duplicate_result {
   static constexpr unsigned wire_id = 3;
 
@@ -56,13 +57,13 @@ struct duplicate_result {
 struct import_result {
   static constexpr unsigned wire_id = 4;
 
-  std::uint32_t added = 0; // messages that were new
-  written_rows changes{};  // always with the row
+  std::uint32_t added = 0; // messages added, excluding duplicates
+  written_rows changes{};  // `changes.row` is always set
 
   bool operator==(const import_result&) const = default;
 };
 
-/// The user's list keeps its row, which has this version.
+/// A membership update was ignored, because the stored row is at least as new.
 struct kept_result {
   static constexpr unsigned wire_id = 5;
 
@@ -81,7 +82,7 @@ struct new_user_result {
 struct grant_result {
   static constexpr unsigned wire_id = 7;
 
-  std::uint64_t epoch = 0; // of the user's tokens
+  std::uint64_t epoch = 0; // the user's token epoch
 
   bool operator==(const grant_result&) const = default;
 };
@@ -90,8 +91,8 @@ struct login_result {
   static constexpr unsigned wire_id = 197;
   static constexpr version_number added_in = 3;
 
-  std::uint64_t serial = 0;  // for the login's tokens
-  bool is_list_full = false; // so another login may have ended
+  std::uint64_t serial = 0;  // the serial number for the session's tokens
+  bool is_list_full = false; // if true, another session may have been evicted
 
   bool operator==(const login_result&) const = default;
 };
@@ -107,7 +108,7 @@ struct block_result {
 struct purge_result {
   static constexpr unsigned wire_id = 8;
 
-  log_index index{}; // of the command itself
+  log_index index{}; // the Raft log index of the `start_purge` command
 
   bool operator==(const purge_result&) const = default;
 };
@@ -149,7 +150,7 @@ struct otp_result {
   static constexpr version_number added_in = 3;
 
   bool is_accepted = false;
-  std::uint32_t wait_ms = 0; // not 0: the code came during a pause
+  std::uint32_t wait_ms = 0; // non-zero if the attempt was throttled
 
   bool operator==(const otp_result&) const = default;
 };
@@ -164,21 +165,21 @@ extern template class large_variant<result_content::types>;
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {
   errc error = errc::none;
-  /// Whether this command changed something (false: a duplicate).
+  /// Whether the command changed any state. False for a duplicate.
   bool fresh = false;
-  /// New rows with work for the outbox worker or the pusher.
+  /// The number of new rows for the outbox worker or the push worker.
   std::uint32_t outbox_rows = 0;
-  bool feed_only = false; // the event feed has an event that no client hears of
-  /// Explains `error` to the client. If empty, the client gets the standard
-  /// text of `error`.
+  // The command added a feed event that is not delivered to any client.
+  bool feed_only = false;
+  /// The error message for the client. If empty, the default for `error` is
+  /// used.
   std::string reason{};
-  /// Work that the command's own price cannot know, in the units of
-  /// `quota_cost`: large rows, and what the outbox worker and the pusher do
-  /// later.
+  /// Additional rate-limit cost that cannot be computed in advance, in
+  /// `quota_cost` units: large rows, and later outbox and push work.
   std::uint32_t units = 0;
   result_content content{};
 
-  /// Null: the result is of another kind.
+  /// Returns null if the result is of a different kind.
   template <class Kind>
   [[nodiscard]] const Kind* as() const noexcept {
     return get_if<Kind>(&content);

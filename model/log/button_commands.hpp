@@ -1,5 +1,5 @@
-// The command of the log for a click. `append_message` stores the buttons. The
-// rules at the top of command.hpp hold here too.
+// The Raft command for button clicks. `append_message` stores the buttons. See
+// command.hpp for the compatibility rules.
 #pragma once
 
 #include "model/conversations/buttons.hpp"
@@ -7,9 +7,9 @@
 
 namespace caucus {
 
-/// Decides a message, or sets a member's vote in its poll. Result:
-/// `entry_result` with a `click_entry`, unless the vote stays as it is. A known
-/// `cid` gives `duplicate_result`.
+/// Decides an approval, or sets a member's vote in a poll. Result:
+/// `entry_result` with a `click_entry`, unless the vote is unchanged, or
+/// `duplicate_result` for a known `cid`.
 struct click_button {
   static constexpr unsigned wire_id = 180;
   static constexpr version_number added_in = 3;
@@ -17,13 +17,14 @@ struct click_button {
   conv_id conv{};
   user_id from{};
   message_seq target{};
-  std::string action{};  // empty: takes the vote back
-  unix_ms edited_ms = 0; // of the message that `from` saw; 0: not edited
-  std::string cid{};     // empty: from a sweep, or the disk is full
+  std::string action{}; // an empty string retracts the vote
+  // The edit timestamp of the message version that `from` saw; 0 if unedited.
+  unix_ms edited_ms = 0;
+  std::string cid{}; // empty during account deletion, or on a full disk
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
   // As in `button_decision`.
   std::optional<credential_kind> credential{};
   user_id key{};

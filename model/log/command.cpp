@@ -1,4 +1,4 @@
-// Converts commands to bytes and back.
+// Serialisation of Raft commands.
 #include "model/log/command.hpp"
 
 #include "support/codec.hpp"
@@ -7,8 +7,8 @@ namespace caucus {
 
 namespace {
 
-/// Refuses fields that only a newer program knows. A replica that ignored them
-/// would end up with different tables than the others.
+/// Rejects unknown fields from a newer version. A replica that ignored them
+/// would diverge from the other replicas.
 template <class T>
 std::optional<T> read(std::string_view bytes) {
   T result;
@@ -27,7 +27,7 @@ std::string encode_command(const command& command) {
 
 std::string encode_command(const command& command, version_number& needed) {
   std::string bytes;
-  bytes.reserve(256); // enough for the command of a short message
+  bytes.reserve(256); // fits the Raft command for a short message
   encoder to{bytes};
   to.put(command);
   needed = to.version();

@@ -1,10 +1,11 @@
-// Commands: what an entry of the replicated log tells every replica to do.
-// Commands are deterministic: the proposer has chosen their times and ids. Only
-// `seq` is assigned when a command is applied.
+// Raft commands, which every replica applies to its state machine. Commands are
+// deterministic: the proposer chooses all timestamps and ids. Only `seq` is
+// assigned when a command is applied.
 //
-// They are on disk. So new fields go at the end and have a default, and no
-// field is ever removed, reordered or given another meaning
-// (support/codec.hpp).
+// Commands are stored on disk. New fields must be appended and have a default.
+// Never remove, reorder or repurpose a field (support/codec.hpp).
+//
+// In the comments below, `fresh` refers to `apply_result::fresh`.
 #pragma once
 
 #include "model/cluster/cluster.hpp"
@@ -32,8 +33,8 @@
 
 namespace caucus {
 
-/// Creates an account in the user's shard. `user_exists`: there is one, and the
-/// command cannot claim it.
+/// Creates an account in the user's shard. Fails with `user_exists` if the
+/// account exists and the command cannot claim it.
 struct create_user {
   static constexpr unsigned wire_id = 0;
 
@@ -41,24 +42,27 @@ struct create_user {
   std::string name{};
   std::string password_hash{}; // argon2id, libsodium's string form
   unix_ms now_ms = 0;
-  std::uint64_t issuer = 0; // who makes the user's tokens, as in token_rule
+  std::uint64_t issuer = 0; // the user's token issuer; see token_rule
   user_role role = user_role::member;
-  /// An identity provider or an activation link vouches for the user, who may
-  /// then have an unclaimed account.
+  /// True if an identity provider or an activation link has verified the user,
+  /// who may then take over an existing unclaimed account.
   bool claims = false;
-  unix_ms invited_ms = 0; // when the activation link was made; 0: there is none
-  /// The setup link makes this user an operator. Never together with `claims`.
+  unix_ms invited_ms = 0; // creation time of the activation link, or 0
+  /// True if the user registers through the setup link, and so becomes an
+  /// operator. Mutually exclusive with `claims`.
   bool uses_setup = false;
-  key_list provenance{};   // behind the invite link that lets the user in
+  key_list provenance{};   // the API keys behind the invite that was used
   bool restricted = false; // only for a new account
 };
 
-/// Creates a user, or changes the fields that are set, in the user's shard.
-/// `fresh` is false if nothing changes. A user who becomes `disabled`, or gets
-/// another password or none, loses all tokens and devices. `conflict`: a person
-/// cannot become a `service`, nor a service a person; or the user has another
-/// `origin`. `forbidden`: the user belongs to a key, or has a token issuer and
-/// so no password. Result: `new_user_result`, if the user is new.
+/// Creates a user, or updates the fields that are set, in the user's shard.
+/// Disabling the user, or changing or removing the password, revokes all tokens
+/// and push devices. Result: `new_user_result` if the user is new. `fresh` is
+/// false if nothing changes. Errors:
+/// - `conflict`: the role would change to or from `service`, or the user has a
+///   different `origin`.
+/// - `forbidden`: the user belongs to an API key, or has an external token
+///   issuer and so cannot have a password.
 struct put_user {
   static constexpr unsigned wire_id = 28;
 
@@ -69,21 +73,23 @@ struct put_user {
   std::optional<bool> disabled{};
   unix_ms now_ms = 0;
   std::optional<std::string> password_hash{}; // empty: no password
-  /// With an origin, only a new user or an unclaimed member gets the password.
+  /// If set, `password_hash` applies only to a new user, or to an unclaimed
+  /// account with the role `member`.
   std::string origin{};
   key_list provenance{};
   std::optional<bool> is_operator{};
-  /// Only then may the command make an operator, or change one's access.
+  /// Required to make a user an operator, or to change an operator's access.
   bool by_operator = false;
   std::optional<bool> restricted{};
   std::optional<right_patch> rights{};
-  /// Then a new person without an `origin` is restricted by default.
+  /// If true, a new non-service user without an `origin` is restricted by
+  /// default.
   bool by_service = false;
 };
 
-/// Moves `last_seen_ms` forward, in the user's shard, or back by more than a
-/// minute if a clock was wrong. `status` only says `offline`, `away` or
-/// neither.
+/// Updates the last-seen time in the user's shard. The time moves backwards
+/// only by more than a minute, to correct a wrong clock. `status` distinguishes
+/// only `offline`, `away` and any other status.
 struct set_last_seen {
   static constexpr unsigned wire_id = 1;
 
@@ -96,8 +102,8 @@ struct set_last_seen {
     added_field{&set_last_seen::is_active, 3}};
 };
 
-/// Changes the user's own list, in the user's shard. Comes from the outbox.
-/// Result: `kept_result`, if the row there is at least as new.
+/// Updates the user's conversation list, in the user's shard. Proposed by the
+/// outbox worker. Result: `kept_result` if the stored row is at least as new.
 struct put_membership {
   static constexpr unsigned wire_id = 2;
 
@@ -105,11 +111,13 @@ struct put_membership {
   membership_row membership{};
 };
 
-/// Creates a conversation, in its own shard, with one outbox row per member. If
-/// it exists, `fresh` is false and the other fields are ignored. A direct
-/// conversation starts with its creator only. The other user joins with the
-/// first message, or by creating it too (then `fresh` is true again).
-/// Result: `written_rows`, which have the row only if it is new.
+/// Creates a conversation in its shard, and writes one outbox row per member.
+/// If it already exists, `fresh` is false and the other fields are ignored.
+///
+/// A direct conversation starts with only its creator. The other user joins
+/// with the first message, or by also creating it, in which case `fresh` is
+/// true. Result: `written_rows`, whose `row` is set only for a new
+/// conversation.
 struct create_conversation {
   static constexpr unsigned wire_id = 3;
 
@@ -117,13 +125,14 @@ struct create_conversation {
   conv_kind kind = conv_kind::group;
   user_id creator{};
   std::string title{};
-  /// Sorted, without duplicates, with the creator. Direct: only the creator.
+  /// Sorted and unique, including the creator. For a direct conversation, only
+  /// the creator.
   std::vector<user_id> members{};
   unix_ms now_ms = 0;
   bool open = false;
   std::string data{};
-  /// A back end creates a group: `creator` is a member only if `members` says
-  /// so, and there is no owner.
+  /// True if a backend creates the group. The group then has no owner, and
+  /// `creator` is a member only if listed in `members`.
   bool privileged = false;
   user_id adder{}; // as in membership_row
   bool is_public = false;
@@ -134,16 +143,19 @@ struct create_conversation {
     added_field{&create_conversation::topic, 3}};
 };
 
-/// Names a message before it has a `seq`.
+/// Identifies a message that has no `seq` yet.
 struct message_key {
   user_id from{};
   std::string cid{};
 };
 
-/// Stores a message in the conversation's shard and gives it a `seq`. Result:
-/// `entry_result`. A known `cid` gives `duplicate_result` or `conflict`. The
-/// sender's marks pass no other entry. The first direct message makes both
-/// users members. `conv_not_found`: also if the sender is not in it.
+/// Stores a message in the conversation's shard and assigns its `seq`. The
+/// sender's read and delivery positions never skip over another entry. The
+/// first direct message makes both users members.
+///
+/// Result: `entry_result`. A known `cid` gives `duplicate_result` or
+/// `conflict`. Fails with `conv_not_found` if the conversation does not exist
+/// or the sender is not a member.
 struct append_message {
   static constexpr unsigned wire_id = 4;
 
@@ -153,26 +165,28 @@ struct append_message {
   std::string body{};
   std::vector<user_id> mentions{};
   message_id id{};
-  unix_ms ts = 0; // wall clock; 0: the id's time (`snowflake::display_time`)
+  unix_ms ts = 0; // if 0, the timestamp in `id` applies
   bool privileged = false;
-  /// The connection sent this message before, and had no answer yet. If it is
-  /// not stored, the result is `unavailable`: no message overtakes a retry.
+  /// The connection's previous message, if it was still in flight. Unless that
+  /// message is stored, this command fails with `unavailable`, which preserves
+  /// message order across retries.
   std::optional<message_key> follows{};
-  /// 0: none. `message_not_found` unless it is a message, even a deleted one.
+  /// The message replied to, which may be deleted, or 0. Any other seq fails
+  /// with `message_not_found`.
   message_seq reply_to{};
   std::vector<file_ref> files{};
   std::optional<check_mark> checked{};
-  /// Not empty: `from` is a `hook_author`, and this is the name to show.
+  /// The display name of the incoming webhook, if `from` is a `hook_author`.
   std::string hook{};
   std::optional<stream_start> stream{};
   bool is_thread_only = false; // only with `reply_to`
   std::optional<mention_scope> mentions_all{};
   text_mentions from_text{};
   std::optional<button_set> buttons{};
-  /// Apply leaves it out if the text lacks its link, and its picture if that is
-  /// no unused upload of `from`.
+  /// The link preview. It is dropped if the text lacks its URL. Its image is
+  /// dropped unless it is an unattached upload by `from`.
   std::optional<link_card> card{};
-  message_id reply_to_id{}; // 0: not checked
+  message_id reply_to_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&append_message::card, 3},
@@ -183,8 +197,8 @@ struct append_message {
     added_field{&append_message::reply_to_id, 4}};
 };
 
-/// Moves a member's marks, as `advance_marks` says. Result: `written_rows` with
-/// this member, if anything has changed.
+/// Applies a read or delivery receipt: see `advance_marks`. Result:
+/// `written_rows` with this member, if anything changed.
 struct advance_mark {
   static constexpr unsigned wire_id = 5;
 
@@ -192,13 +206,14 @@ struct advance_mark {
   user_id user{};
   message_seq delivered{};
   message_seq read{};
-  /// The user is invisible: others keep seeing the old marks.
+  /// True if the user is invisible. Other members keep seeing the old
+  /// positions.
   bool hidden = false;
   bool clears_unread = false; // removes the member's `unread_mark`
 };
 
-/// Applies marks of one conversation in their order, and skips those of people
-/// who have left. Result: `written_rows`, if anything has changed.
+/// Applies a batch of receipts for one conversation in order, skipping users
+/// who have left. Result: `written_rows` if anything changed.
 struct advance_mark_batch {
   static constexpr unsigned wire_id = 128;
   static constexpr version_number added_in = 3;
@@ -206,24 +221,27 @@ struct advance_mark_batch {
   std::vector<advance_mark> marks{};
 };
 
-/// Deletes outbox rows of any shard, because their work is done.
+/// Deletes completed outbox rows. Valid in any shard.
 struct finish_outbox {
   static constexpr unsigned wire_id = 6;
 
   std::vector<std::uint64_t> rows{};
 };
 
-// -- more entries of a conversation's log. Each gets a `seq`, and has an `id`
-// as a message does. Result: `entry_result`, unless nothing changes.
-// `conv_not_found`: also if `from` is not in it. `forbidden`: the
-// member's role does not allow it. `message_not_found`: there is no `target`,
-// or its id is not `target_id`.
-// `privileged`, here and in `append_message`: a service or an admin does it,
-// who may do what an owner may do, and need not be a member.
+// -- other commands that add a conversation entry -----------------------------
+// Each entry has a `seq` and an `id`, like a message. The result is
+// `entry_result` unless nothing changes. Common errors:
+// - `conv_not_found`: no such conversation, or `from` is not a member.
+// - `forbidden`: the member's role is insufficient.
+// - `message_not_found`: `target` does not exist, or its id is not `target_id`.
+//
+// Here and in `append_message`, `privileged` means that the sender is a service
+// or server admin, who has owner permissions and need not be a member.
 
-/// The author gives a message another body. `message_not_found`: also if it is
-/// deleted. A known `cid`, here and in reactions, changes nothing and gives
-/// `duplicate_result`, or `conflict` if it was for something else.
+/// Replaces a message's body on behalf of its author. Fails with
+/// `message_not_found` if the message was deleted. For edits and reactions, a
+/// known `cid` changes nothing and gives `duplicate_result`, or `conflict` if
+/// it was used for a different request.
 struct edit_message {
   static constexpr unsigned wire_id = 12;
 
@@ -232,14 +250,15 @@ struct edit_message {
   message_seq target{};
   std::string body{};
   message_id id{};
-  std::string cid{}; // empty: none
+  std::string cid{}; // optional idempotency key
   unix_ms ts = 0;
   bool privileged = false;
   std::optional<check_mark> checked{};
-  std::optional<std::vector<user_id>> mentions{}; // present: replaces both
+  // If set, replaces the message's `mentions` and `mentions_all`.
+  std::optional<std::vector<user_id>> mentions{};
   std::optional<mention_scope> mentions_all{};
   text_mentions from_text{};
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&edit_message::from_text, 3},
@@ -248,7 +267,7 @@ struct edit_message {
     added_field{&edit_message::target_id, 4}};
 };
 
-/// The author or an admin turns a message into a tombstone.
+/// Replaces a message with a tombstone. Allowed for the author and admins.
 struct delete_message {
   static constexpr unsigned wire_id = 44;
 
@@ -258,13 +277,13 @@ struct delete_message {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&delete_message::target_id, 4}};
 };
 
-/// Adds or removes a reaction. `too_large`: the message has too many.
+/// Adds or removes a reaction. Fails with `too_large` at the reaction limit.
 struct react_message {
   static constexpr unsigned wire_id = 13;
 
@@ -274,17 +293,17 @@ struct react_message {
   std::string text{};
   bool on = true;
   message_id id{};
-  std::string cid{}; // empty: none
+  std::string cid{}; // optional idempotency key
   unix_ms ts = 0;
   bool privileged = false;
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&react_message::target_id, 4}};
 };
 
-/// Pins a message or takes the pin off. In a group that is not open, only
-/// admins may. `too_large`: the conversation has too many pins.
+/// Pins or unpins a message. In a private group, this requires the admin role.
+/// Fails with `too_large` at the pin limit.
 struct pin_message {
   static constexpr unsigned wire_id = 27;
 
@@ -295,15 +314,15 @@ struct pin_message {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&pin_message::target_id, 4}};
 };
 
-/// Adds users to a group. `users` is sorted, without duplicates. Anybody may
-/// join an open group. Admins may add others, in an open group every member
-/// may.
+/// Adds users to a group. `users` must be sorted and unique. In a public group,
+/// any user may join and any member may add users. Otherwise only admins may
+/// add users.
 struct add_people {
   static constexpr unsigned wire_id = 14;
 
@@ -313,11 +332,12 @@ struct add_people {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
-  /// `from` joins with the invite link that has this code. Empty: with none.
+  /// The code of the invite that `from` uses to join, if any.
   std::string invite{};
-  std::optional<user_rights> rights{}; // of `from`
-  /// `from` joins a default group, unless they were in it or muted there
-  /// before, or would become its owner.
+  std::optional<user_rights> rights{}; // the permissions of `from`
+  /// True for the automatic join of a default group. The user is not added if
+  /// they were previously a member or timed out there, or would become the
+  /// owner.
   bool is_automatic = false;
 
   static constexpr std::tuple added_fields{
@@ -325,14 +345,15 @@ struct add_people {
     added_field{&add_people::is_automatic, 3}};
 };
 
-/// Whose share of the new members' lists the command takes.
+/// The user whose quota for adding others to groups is charged. Empty for
+/// services and admins.
 [[nodiscard]] inline user_id adder_of(const add_people& command) {
   return command.privileged ? user_id{} : command.from;
 }
 
-/// Removes users from a group. `users` is sorted, without duplicates. Anybody
-/// may leave. Admins may remove members, only owners may remove admins.
-/// `conflict`: no owner would be left.
+/// Removes users from a group. `users` must be sorted and unique. Any member
+/// may leave, admins may remove regular members, and only owners may remove
+/// admins. Fails with `conflict` if no owner would remain.
 struct remove_people {
   static constexpr unsigned wire_id = 38;
 
@@ -344,8 +365,8 @@ struct remove_people {
   bool privileged = false;
 };
 
-/// An owner gives members a role. `not_member`: one of `users` is not in the
-/// group. `conflict`: no owner would be left.
+/// Assigns a role to members; only owners may do so. Fails with `not_member` if
+/// a user is not in the group, or with `conflict` if no owner would remain.
 struct set_roles {
   static constexpr unsigned wire_id = 15;
 
@@ -358,7 +379,8 @@ struct set_roles {
   bool privileged = false;
 };
 
-/// An admin changes the title or who may join. Absent fields stay as they are.
+/// Updates a group's settings; only admins may do so. Absent fields are
+/// unchanged.
 struct update_conversation {
   static constexpr unsigned wire_id = 16;
 
@@ -371,7 +393,7 @@ struct update_conversation {
   bool privileged = false;
   std::optional<std::string> data{};
   std::optional<std::uint32_t> keep_messages_s{};
-  std::optional<file_id> avatar{}; // an empty id removes it
+  std::optional<file_id> avatar{}; // an empty id removes the avatar
   std::optional<policy_patch> policy{};
   std::optional<std::string> topic{};
 
@@ -379,23 +401,25 @@ struct update_conversation {
     added_field{&update_conversation::topic, 3}};
 };
 
-/// Removes a conversation's entries before `first_seq`. The proposer has found
-/// them too old, and names limits::retention_step_entries at most.
+/// Deletes a conversation's entries before `first_seq`. The proposer has
+/// verified that they have expired, and includes at most
+/// limits::retention_step_entries.
 struct expire_entries {
   static constexpr unsigned wire_id = 79;
 
   conv_id conv{};
   message_seq first_seq{};
   unix_ms now_ms = 0;
-  /// Set if the group's own time applies: its admins may not close reports.
+  /// True if the group's own retention period caused the expiry. Reports are
+  /// then kept, so that group admins cannot use retention to close them.
   bool keeps_reports = false;
 };
 
-/// Deletes a conversation with all its messages, and takes it off its members'
-/// lists. A job deletes the entries of a large one, but nobody can read them
-/// any more. The deletion takes a `seq`. If the same id is created again,
-/// its entries continue after it. `conv_not_found`: there is none. `forbidden`:
-/// not privileged.
+/// Deletes a conversation and its messages, and removes it from its members'
+/// lists. Entries become unreadable immediately; if there are many, a
+/// background job deletes them. The deletion consumes a `seq`, after which
+/// numbering continues if the id is reused. Fails with `conv_not_found`, or
+/// with `forbidden` unless `privileged`.
 struct delete_conversation {
   static constexpr unsigned wire_id = 29;
 
@@ -405,9 +429,9 @@ struct delete_conversation {
   unix_ms now_ms = 0;
 };
 
-/// Stores imported messages, in this order. Each one has a new `id` and its
-/// original `ts`. Skips messages whose `cid` is known. Result:
-/// `import_result`. `forbidden`: not privileged.
+/// Stores imported messages in order, each with a new `id` and its original
+/// `ts`. Skips messages with a known `cid`. Result: `import_result`. Fails with
+/// `forbidden` unless `privileged`.
 struct import_messages {
   static constexpr unsigned wire_id = 31;
 
@@ -416,12 +440,12 @@ struct import_messages {
   bool privileged = false;
 };
 
-// -- contacts
+// -- contacts -----------------------------------------------------------------
 
-/// Adds a contact to the user's list, in the user's shard. `fresh` is false if
-/// nothing changes. Writes one outbox row for the contact's shard.
-/// `user_not_found`: there is no such `user`. The proposer must check that
-/// `contact` exists. `too_large`: the user has too many contacts.
+/// Adds a contact in the user's shard, and writes an outbox row for the
+/// contact's shard. The proposer must check that `contact` exists. `fresh` is
+/// false if nothing changes. Fails with `user_not_found` if `user` does not
+/// exist, or with `too_large` at the contact limit.
 struct add_contact {
   static constexpr unsigned wire_id = 17;
 
@@ -437,8 +461,8 @@ struct remove_contact {
   user_id contact{};
 };
 
-/// Records who watches `user`, in that user's shard. Comes from the outbox.
-/// `fresh` is false if the row there is at least as new.
+/// Records a presence subscriber in the shard of `user`. Proposed by the outbox
+/// worker. `fresh` is false if the stored row is at least as new.
 struct note_watcher {
   static constexpr unsigned wire_id = 18;
 
@@ -448,9 +472,9 @@ struct note_watcher {
 
 // -- tokens and passwords -----------------------------------------------------
 
-/// Revokes a token in the user's shard. Its `hash` is kept until `expires_ms`.
-/// If too many are kept, this acts as `end_all_tokens`. `user_not_found`: there
-/// is no such user.
+/// Revokes a token in the user's shard, and keeps its `hash` until
+/// `expires_ms`. If the revocation list is full, this acts as `end_all_tokens`.
+/// Fails with `user_not_found` for an unknown user.
 struct end_token {
   static constexpr unsigned wire_id = 19;
 
@@ -460,8 +484,8 @@ struct end_token {
   unix_ms now_ms = 0;
 };
 
-/// Revokes all tokens made so far and removes the user's devices, in the user's
-/// shard. `user_not_found`: there is no such user.
+/// Revokes all existing tokens and removes all push devices, in the user's
+/// shard. Fails with `user_not_found` for an unknown user.
 struct end_all_tokens {
   static constexpr unsigned wire_id = 40;
 
@@ -469,9 +493,10 @@ struct end_all_tokens {
   unix_ms now_ms = 0;
 };
 
-/// Changes the password in the user's shard, and revokes all tokens made so
-/// far. `epoch`: the token epoch in which this was allowed; `conflict` if it is
-/// over. `forbidden`: the user belongs to a token issuer.
+/// Changes the password and revokes all existing tokens, in the user's shard.
+/// `epoch` is the token epoch in which the change was authorised. Fails with
+/// `conflict` if the epoch has changed, or with `forbidden` if the user belongs
+/// to an external token issuer.
 struct set_password {
   static constexpr unsigned wire_id = 20;
 
@@ -481,9 +506,9 @@ struct set_password {
   unix_ms now_ms = 0;
 };
 
-/// Lets a back end make tokens for the user, in the user's shard, and claims
-/// the account. Result: `grant_result`. `forbidden`: the user logs in in
-/// another way, or is disabled.
+/// Authorises a backend to issue tokens for the user, and marks the account as
+/// claimed, in the user's shard. Result: `grant_result`. Fails with `forbidden`
+/// if the user is disabled or uses a different login method.
 struct grant_tokens {
   static constexpr unsigned wire_id = 32;
 
@@ -492,44 +517,45 @@ struct grant_tokens {
   unix_ms now_ms = 0;
 };
 
-// -- single sign-on. An `identity` names one person at one provider.
+// -- SSO: an `identity` identifies one user at one identity provider ----------
 
-/// Lets a person into the account that has this identity, in the user's shard.
-/// `fresh` is true if it has created the account, or else changed the role.
-/// `user_exists`: the account is somebody else's. `forbidden`: it is disabled.
+/// Performs an SSO login, in the user's shard. `fresh` is true if the account
+/// was created or its role changed. Fails with `user_exists` if the account
+/// belongs to a different user, or with `forbidden` if it is disabled.
 struct sign_on {
   static constexpr unsigned wire_id = 65;
 
   user_id user{};
   std::string identity{};
   std::string name{}; // only for a new account
-  /// Only for an account that has the identity already. Absent: it stays.
+  /// If set, updates the role of an account already linked to the identity.
   std::optional<user_role> role{};
-  bool creates = false; // the account, if there is none
+  bool creates = false; // create the account if it does not exist
   bool claims = false;  // as in `create_user`
   unix_ms now_ms = 0;
   bool restricted = false; // only for a new account
-  key_list provenance{};   // of the invite link that admits a new account
+  key_list provenance{};   // the API keys behind the invite that was used
 
   static constexpr std::tuple added_fields{
     added_field{&sign_on::provenance, 3}};
 };
 
-/// Records the account of an identity, unless it has one. An empty `user` only
-/// asks. Result: `identity_result`, if the identity has an account now.
+/// Links an SSO identity to an account, unless it is already linked. With an
+/// empty `user`, only looks up the account. Result: `identity_result` if the
+/// identity is now linked.
 struct bind_identity {
   static constexpr unsigned wire_id = 66;
 
   std::string identity{};
   user_id user{};
-  user_id replaces{}; // a removed account, which does not count
+  user_id replaces{}; // a deleted account whose link may be overwritten
 
   static constexpr std::tuple added_fields{
     added_field{&bind_identity::replaces, 3}};
 };
 
-/// Replaces the hash `before` by another one of the same password, so all
-/// tokens stay valid. Does nothing if the user has another hash by now.
+/// Replaces the hash `before` with a new hash of the same password. Tokens stay
+/// valid. Does nothing if the stored hash has changed in the meantime.
 struct rehash_password {
   static constexpr unsigned wire_id = 110;
   static constexpr version_number added_in = 3;
@@ -539,8 +565,8 @@ struct rehash_password {
   std::string after{};
 };
 
-/// Keeps strangers from registering these names of one shard. A name still gets
-/// an account if a back end, a provider or an operator vouches for it.
+/// Blocks self-registration of these usernames, which must all be in one shard.
+/// A backend, identity provider or operator can still create the accounts.
 struct reserve_names {
   static constexpr unsigned wire_id = 111;
   static constexpr version_number added_in = 3;
@@ -548,13 +574,14 @@ struct reserve_names {
   std::vector<user_id> users{};
 };
 
-/// Identities are spread over the shards as users are.
+/// SSO identities are sharded with the same hash as user ids.
 [[nodiscard]] inline shard_id shard_of_identity(const std::string& identity) {
   return shard_of(user_id{identity});
 }
 
-/// `end_all_tokens` for somebody else. `forbidden`: the user belongs to a key,
-/// or is an operator and the sender is not.
+/// Like `end_all_tokens`, but requested by another user. Fails with `forbidden`
+/// if the target belongs to an API key, or is an operator while the sender is
+/// not.
 struct log_out_user {
   static constexpr unsigned wire_id = 45;
 
@@ -563,8 +590,8 @@ struct log_out_user {
   unix_ms now_ms = 0;
 };
 
-/// Stores a reset link in the user's shard, in place of an earlier one.
-/// `forbidden`: see `refusal_of_reset`.
+/// Stores a password reset link in the user's shard, replacing any earlier
+/// link. See `refusal_of_reset` for when this fails with `forbidden`.
 struct start_reset {
   static constexpr unsigned wire_id = 46;
 
@@ -573,22 +600,22 @@ struct start_reset {
   unix_ms now_ms = 0;
 };
 
-/// Uses the link up: sets the password, and revokes all tokens. `fresh` is
-/// false for a retry. `forbidden`: the account no longer has this link, or its
-/// maker could not make it now.
+/// Consumes a reset link: sets the password and revokes all tokens. `fresh` is
+/// false for a retry. Fails with `forbidden` if the link is no longer current,
+/// or its creator is no longer permitted to create it.
 struct finish_reset {
   static constexpr unsigned wire_id = 47;
 
   reset_link link{};
   std::string password_hash{};
-  bool by_operator = false; // the link's maker is one now
+  bool by_operator = false; // the link's creator is currently an operator
   unix_ms now_ms = 0;
 };
 
-// -- after the theft of a key -------------------------------------------------
+// -- revoking a stolen API key ------------------------------------------------
 
-/// From now on, the shard refuses a command (`forbidden`) if its `provenance`
-/// has a key with this name that was created up to `until_ms`.
+/// Makes the shard reject, with `forbidden`, all later commands whose
+/// `provenance` includes an API key with this name created up to `until_ms`.
 struct fence_key {
   static constexpr unsigned wire_id = 33;
 
@@ -596,8 +623,8 @@ struct fence_key {
   unix_ms until_ms = 0;
 };
 
-/// Takes back what keys with this name have made in the account, in the user's
-/// shard. `fresh` is false if there is nothing.
+/// Revokes all access that API keys with this name granted to the account, in
+/// the user's shard. `fresh` is false if nothing changes.
 struct revoke_grants {
   static constexpr unsigned wire_id = 34;
 
@@ -606,12 +633,12 @@ struct revoke_grants {
   unix_ms now_ms = 0;
 };
 
-// -- push notifications: which users have devices, and which messages they have
-// not received yet
+// -- push notifications: devices and pending pushes ---------------------------
 
-/// Registers a device under its name, in the user's shard. `fresh` is false if
-/// nothing changes. The first device writes an outbox row. `user_not_found`;
-/// `too_large`: too many devices; `forbidden`: `by` was revoked.
+/// Registers a push device in the user's shard. The user's first device also
+/// writes an outbox row. `fresh` is false if nothing changes. Fails with
+/// `user_not_found`, with `too_large` at the device limit, or with `forbidden`
+/// if the token `by` was revoked.
 struct register_device {
   static constexpr unsigned wire_id = 21;
 
@@ -619,25 +646,27 @@ struct register_device {
   push_device device{};
   key_list provenance{};
   unix_ms now_ms = 0;
-  /// The user's own token. The device then ends with that token's login.
+  /// The user's token. If set, the device is removed when that token's session
+  /// is revoked.
   std::optional<token_facts> by{};
 
   static constexpr std::tuple added_fields{
     added_field{&register_device::by, 3}};
 };
 
-/// The opposite of `register_device`. The last device writes an outbox row.
+/// Removes a push device. Removing the user's last device writes an outbox row.
 struct unregister_device {
   static constexpr unsigned wire_id = 41;
 
   user_id user{};
   std::string device{};
-  /// Only if the device still has this target.
+  /// If set, the device is removed only if it still has this target.
   std::optional<std::string> target{};
 };
 
-/// Records in the conversation's shard whether a member has a device. From the
-/// outbox. `fresh` is false if this is out of date or the user is not a member.
+/// Records in the conversation's shard whether a member has a push device.
+/// Proposed by the outbox worker. `fresh` is false if the update is stale or
+/// the user is not a member.
 struct note_reach {
   static constexpr unsigned wire_id = 22;
 
@@ -647,8 +676,9 @@ struct note_reach {
   bool on = false;
 };
 
-/// Makes the pusher check a conversation for a user, who may lack the entries
-/// up to `seq`. 0: nothing is new. `fresh` is false if the user has no device.
+/// Schedules a push notification check for a user who may have missed entries
+/// up to `seq`, which is 0 if there are no new entries. `fresh` is false if the
+/// user has no device.
 struct queue_push {
   static constexpr unsigned wire_id = 23;
 
@@ -656,12 +686,14 @@ struct queue_push {
   conv_id conv{};
   message_seq seq{};
   unix_ms now_ms = 0;
-  /// There is no push if the user blocks all of them. Empty: they are unknown.
+  /// The message authors, if known. No push is sent if the user has blocked all
+  /// of them.
   std::vector<user_id> authors{};
 };
 
-/// The conversation has told its members' shards of the messages up to `seq`.
-/// Deletes its row, unless that names a newer message.
+/// Records that pushes for messages up to `seq` were queued in the members'
+/// shards. Deletes the conversation's pending row, unless it has a newer
+/// message.
 struct finish_unpushed {
   static constexpr unsigned wire_id = 42;
 
@@ -669,8 +701,8 @@ struct finish_unpushed {
   message_seq seq{};
 };
 
-/// The user's push for the messages up to `seq` is done. Deletes its row,
-/// unless that has changed since.
+/// Completes the user's push for messages up to `seq`. Deletes the pending push
+/// row, unless the row has changed in the meantime.
 struct finish_push {
   static constexpr unsigned wire_id = 24;
 
@@ -678,8 +710,8 @@ struct finish_push {
   conv_id conv{};
   message_seq seq{};
   std::vector<failed_push> given_up{}; // at most one for each device
-  std::uint64_t round = 0;             // of the row
-  /// Not 0: all of the user's conversations need a check at this time.
+  std::uint64_t round = 0;             // the expected `push_row::round`
+  /// If non-zero, all of the user's conversations are rechecked at this time.
   unix_ms paused_until_ms = 0;
   std::optional<pushed_row> pushed{};
 
@@ -698,11 +730,11 @@ struct note_notification {
   user_id user{};
 };
 
-// -- how much a user may write ------------------------------------------------
+// -- daily write quota --------------------------------------------------------
 
-/// Adds `bytes` to what the user has written on `day` (days since 1970, UTC),
-/// in the user's shard. A new day starts at 0. The bytes always count.
-/// `quota_exceeded`: the sum has reached `limit`.
+/// Adds `bytes` to the user's usage for `day` (days since 1970, UTC), in the
+/// user's shard. Usage resets each day. Returns `quota_exceeded` once the total
+/// reaches `limit`, but still counts the bytes.
 struct count_bytes {
   static constexpr unsigned wire_id = 25;
 
@@ -712,22 +744,21 @@ struct count_bytes {
   std::uint64_t limit = 0;
 };
 
-/// Deletes the rows of the shard's event feed before `begin`. Starts the feed
-/// again if it was stopped.
+/// Deletes the shard's event feed rows before `begin`. Restarts a stopped feed.
 struct trim_feed {
   static constexpr unsigned wire_id = 30;
 
   feed_position begin = 0;
 };
 
-/// Deletes all rows of the shard's event feed. The shard writes no more until
-/// the next `trim_feed`.
+/// Deletes all of the shard's event feed rows, and disables the feed until the
+/// next `trim_feed`.
 struct stop_feed {
   static constexpr unsigned wire_id = 43;
 };
 
-/// Sets the status that the user wants to show, in the user's shard. `fresh` is
-/// false if nothing changes. `user_not_found`: there is no such user.
+/// Sets the user's chosen presence status, in the user's shard. `fresh` is
+/// false if nothing changes. Fails with `user_not_found` for an unknown user.
 struct choose_status {
   static constexpr unsigned wire_id = 26;
 
@@ -736,29 +767,30 @@ struct choose_status {
   unix_ms now_ms = 0;
 };
 
-// -- long jobs (model/log/job.hpp) --------------------------------------------
+// -- background jobs (model/log/job.hpp) --------------------------------------
 
-/// Takes one step of the shard's oldest job. `fresh` is false if there is none.
+/// Runs one step of the shard's oldest job. `fresh` is false if there is no
+/// job.
 struct advance_job {
   static constexpr unsigned wire_id = 35;
 };
 
-/// Starts a purge of the text that was removed so far, and of the text that the
-/// shard's jobs will remove. `fresh` is false if no new purge is needed.
-/// Result: `purge_result`.
+/// Starts purging deleted text from disk, including text that the shard's
+/// queued jobs will delete. `fresh` is false if no new purge is needed. Result:
+/// `purge_result`.
 struct start_purge {
   static constexpr unsigned wire_id = 36;
 
   unix_ms now_ms = 0;
 };
 
-// -- commands of the control group. It takes no others, and no other shard
-// takes these.
+// -- control group commands ---------------------------------------------------
+// The control group accepts only these commands, and data shards reject them.
 
-/// Gives a new node its number: `wanted`, or else the lowest unused one, or
-/// else that of the node that was forgotten first. Takes a forgotten node back.
-/// `node_taken`: `wanted` was used before, or no number is left.
-/// Result: `admission_result`.
+/// Assigns a number to a joining node: `wanted` if set, otherwise the lowest
+/// unused number, otherwise that of the node dropped earliest by `forget_node`.
+/// Also readmits a dropped node. Result: `admission_result`. Fails with
+/// `node_taken` if `wanted` was already used, or no number is left.
 struct admit_node {
   static constexpr unsigned wire_id = 7;
 
@@ -766,16 +798,17 @@ struct admit_node {
   std::string client_url{};
   std::optional<node_id> wanted{};
   unix_ms now_ms = 0;
-  /// Random, not 0. A second try with the same value gets the same number, so a
-  /// lost answer leaves no unused node behind. 0: always a new number.
+  /// A random idempotency key. A retry with the same value gets the same node
+  /// number, so a lost response leaves no orphaned node. 0 disables this.
   std::uint64_t attempt = 0;
   std::string zone{};
 
   static constexpr std::tuple added_fields{added_field{&admit_node::zone, 3}};
 };
 
-/// Takes a node out of the map, until it asks to join again. `unavailable`: the
-/// map has changed since `map_version`. `node_not_found`.
+/// Drops a node from the cluster map until it rejoins. Fails with
+/// `node_not_found`, or with `unavailable` if the map has changed since
+/// `map_version`.
 struct forget_node {
   static constexpr unsigned wire_id = 141;
   static constexpr version_number added_in = 3;
@@ -784,7 +817,7 @@ struct forget_node {
   std::uint64_t map_version = 0;
 };
 
-/// `node_not_found`: there is no such node, or it was removed for good.
+/// Fails with `node_not_found` if the node is unknown or permanently removed.
 struct set_node_state {
   static constexpr unsigned wire_id = 8;
 
@@ -792,7 +825,8 @@ struct set_node_state {
   node_state state = node_state::active;
 };
 
-/// Stores where a node says that it is. `node_not_found` as above.
+/// Stores a node's advertised addresses and zone. Fails with `node_not_found`
+/// if the node is unknown or permanently removed.
 struct set_node_address {
   static constexpr unsigned wire_id = 9;
 
@@ -805,30 +839,33 @@ struct set_node_address {
     added_field{&set_node_address::zone, 3}};
 };
 
-/// Sets which nodes should have these shards, for all rows or none.
-/// `bad_request`: no nodes, a node twice, or no such shard. `node_not_found`.
+/// Atomically sets the target placement of these shards. Fails with
+/// `node_not_found`, or with `bad_request` for an empty node list, a duplicate
+/// node or an unknown shard.
 struct place_shards {
   static constexpr unsigned wire_id = 10;
 
   std::vector<placement_row> rows{};
 };
 
-/// An empty value removes the setting. `conflict`: the cluster already has
-/// another id, or the setting does not have the value `before`. `too_large`:
-/// there are too many keys.
+/// Writes a setting; an empty value deletes it. Fails with `conflict` if
+/// `before` does not match or the cluster id would change, or with `too_large`
+/// at the API key limit.
 struct set_setting {
   static constexpr unsigned wire_id = 11;
 
   std::string name{};
   std::string value{};
-  /// Only if the setting has this value now. Empty: only if it does not exist.
+  /// The expected current value, for compare-and-set. An empty string means
+  /// that the setting must not exist.
   std::optional<std::string> before{};
 };
 
-/// Raises the cluster version. The first one also records the number of shards.
-/// `fresh` is false if the version is that high already. `conflict`: another
-/// number of shards. `unavailable`: the map has changed since `map_version`, so
-/// it may have a node that nobody has checked.
+/// Raises the cluster version. The first such command also records the shard
+/// count. `fresh` is false if the version is already reached. Errors:
+/// - `conflict`: the shard count differs.
+/// - `unavailable`: the cluster map has changed since `map_version`, and so may
+///   contain a node whose version was not checked.
 struct raise_version {
   static constexpr unsigned wire_id = 37;
 
@@ -838,7 +875,8 @@ struct raise_version {
 
 // -- profiles and the directory -----------------------------------------------
 
-/// Changes the fields that are set. `user_not_found`.
+/// Updates the profile fields that are set. Fails with `user_not_found` for an
+/// unknown user.
 struct set_profile {
   static constexpr unsigned wire_id = 57;
 
@@ -846,7 +884,7 @@ struct set_profile {
   std::optional<std::string> name{};
   std::optional<std::string> about{};
   unix_ms now_ms = 0;
-  std::optional<file_id> avatar{}; // an empty id removes it
+  std::optional<file_id> avatar{}; // an empty id removes the avatar
 };
 
 /// Starts a `directory_job`, unless the shard has its index already.
@@ -855,8 +893,8 @@ struct start_directory {
 };
 
 // -- all commands, by subject -------------------------------------------------
-// storage/apply/apply_X.cpp applies the `commands_of_X`. A subject with a
-// header of its own has its list there.
+// storage/apply/apply_X.cpp applies `commands_of_X`. Subjects with their own
+// header define their list in that header.
 
 using commands_of_accounts
   = type_list<create_user, put_user, grant_tokens, end_all_tokens, end_token,
@@ -891,33 +929,35 @@ using command = large_variant<joined_lists<
   commands_of_users>>;
 extern template class large_variant<command::types>;
 
-/// Whether a replica takes the command although its disk is nearly full. These
-/// take access or data away, or replace a small row.
+/// Whether a replica accepts the command when its disk is nearly full. Such
+/// commands revoke access, delete data, or overwrite a small row.
 [[nodiscard]] bool works_on_full_disk(const command& command);
 
-// -- the bytes of commands. The payload of a log entry is one batch: the
-// cluster version in which every replica applies it (one byte), and then a list
-// of commands as support/codec.hpp writes it.
+// -- serialisation ------------------------------------------------------------
+// The payload of a Raft log entry is a batch: one byte with the cluster version
+// under which replicas apply it, followed by a list of commands in the format
+// of support/codec.hpp.
 
-/// One command's bytes, without the batch around it.
+/// Encodes one command, without the batch header.
 [[nodiscard]] std::string encode_command(const command& command);
-/// Also tells the lowest cluster version that has the command and its fields.
+/// Also sets `needed` to the lowest cluster version that supports the command.
 [[nodiscard]] std::string encode_command(const command& command,
                                          version_number& needed);
 
-/// Reads one command; empty if the bytes are not exactly one command.
+/// Returns nullopt unless `bytes` contain exactly one valid command.
 [[nodiscard]] std::optional<command> decode_command(std::string_view bytes);
 
-/// Puts encoded commands into one entry's payload.
+/// Combines encoded commands into the payload of one Raft log entry.
 [[nodiscard]] std::string encode_batch(std::span<const std::string> commands,
                                        version_number version
                                        = this_program().highest);
 
-/// The cluster version of an entry's payload. 0: it is empty.
+/// The cluster version of a Raft log entry's payload, or 0 for an empty
+/// payload.
 [[nodiscard]] version_number version_of_batch(std::string_view payload);
 
-/// Reads an entry's payload; empty if it is malformed, or of a version that
-/// this program does not know.
+/// Decodes a Raft log entry's payload. Returns nullopt if it is malformed, or
+/// if this binary does not support its version.
 [[nodiscard]] std::optional<std::vector<command>>
 decode_batch(std::string_view payload);
 

@@ -1,5 +1,5 @@
-// The log's commands about files. The rules at the top of command.hpp hold here
-// too. Each may be repeated.
+// Raft commands for uploaded files. All are idempotent. See command.hpp for the
+// compatibility rules.
 #pragma once
 
 #include "model/files/file.hpp"
@@ -9,12 +9,13 @@
 
 namespace caucus {
 
-// -- in the file's shard. `message_not_found`: it is unknown or released.
+// -- in the file's shard ------------------------------------------------------
+// An unknown or released file gives `message_not_found`.
 
-/// Stores a new row, unless a file that is not released has its owner, `conv`
-/// and `cid`. Returns `file_result`. `conflict`: that file has another size,
-/// name or type. `conv_not_found`, `forbidden`: the owner may not write in
-/// `conv`.
+/// Creates a file row, unless an unreleased file has the same owner, `conv` and
+/// `cid`. Result: `file_result`. Errors:
+/// - `conflict`: the existing file has a different size, name or type.
+/// - `conv_not_found` or `forbidden`: the owner may not write in `conv`.
 struct begin_file {
   static constexpr unsigned wire_id = 70;
 
@@ -23,8 +24,8 @@ struct begin_file {
   std::optional<user_rights> rights{};
 };
 
-/// Must be committed before each put, so that no object lacks its row.
-/// `conflict`: an earlier put had another hash.
+/// Must be committed before each write to the file store, so that no object is
+/// orphaned. Fails with `conflict` if an earlier write had a different hash.
 struct start_storing {
   static constexpr unsigned wire_id = 71;
 
@@ -33,7 +34,7 @@ struct start_storing {
   unix_ms now_ms = 0;
 };
 
-/// The object is durable.
+/// Records that the file was durably written to the file store.
 struct finish_storing {
   static constexpr unsigned wire_id = 72;
 
@@ -41,16 +42,17 @@ struct finish_storing {
   unix_ms now_ms = 0;
 };
 
-/// Releases the file, if `from` has one with this id. `conflict`: it is
-/// attached, and `from` can delete its message or avatar, or lacks the right
-/// `delete`, or it is reported.
+/// Releases a file owned by `from` for deletion. For an attached file, fails
+/// with `conflict` if `from` could delete the message or avatar instead, if
+/// `from` lacks the `delete` permission, or if the message is reported.
 struct cancel_file {
   static constexpr unsigned wire_id = 73;
 
   file_id id{};
   user_id from{};
   unix_ms now_ms = 0;
-  std::optional<user_rights> rights{}; // absent: an attached file always stays
+  // If absent, an attached file is never released.
+  std::optional<user_rights> rights{};
 
   static constexpr std::tuple added_fields{
     added_field{&cancel_file::rights, 3}};
@@ -63,8 +65,8 @@ struct expire_files {
   unix_ms now_ms = 0;
 };
 
-/// The collector has removed the object, and refunded the owner. Does nothing
-/// if the file was released again in the meantime.
+/// Records that garbage collection has deleted the object and refunded the
+/// owner's quota. Does nothing if the file was released again in the meantime.
 struct forget_file {
   static constexpr unsigned wire_id = 75;
 
@@ -72,9 +74,10 @@ struct forget_file {
   log_index released_by{};
 };
 
-// -- in the owner's shard
+// -- in the owner's shard -----------------------------------------------------
 
-/// `quota_exceeded`: the user's files would have more than `quota` bytes.
+/// Charges a file to the user's storage quota. Fails with `quota_exceeded` if
+/// the total would exceed `quota` bytes.
 struct charge_file {
   static constexpr unsigned wire_id = 76;
 

@@ -1,5 +1,5 @@
-// Says for each command of the log whether it works on a nearly full disk. A
-// command without a line here does not compile.
+// Defines which Raft commands are allowed on a nearly full disk. Every command
+// needs an overload here, or compilation fails.
 #include "model/log/command.hpp"
 
 namespace caucus {
@@ -9,10 +9,11 @@ namespace {
 template <class T, class... Commands>
 concept one_of = (std::is_same_v<T, Commands> || ...);
 
-/// Nobody may be able to fill the rest of the disk. So a command that adds a
-/// row passes only if it undoes something, which it can do only once.
+/// No client must be able to fill the remaining space. A command that adds a
+/// row is therefore allowed only if it undoes something, which cannot be
+/// repeated.
 struct full_disk_rules {
-  // These add data.
+  // These commands add data.
   bool operator()(
     const one_of<create_conversation, create_invite, reserve_invite,
                  report_message, append_message, import_messages, edit_message,
@@ -21,12 +22,12 @@ struct full_disk_rules {
     return false;
   }
 
-  /// One without news comes from the outbox, which must not get stuck.
+  /// With `seq` 0, the command comes from the outbox, which must not stall.
   bool operator()(const queue_push& command) const {
     return command.seq == message_seq{};
   }
 
-  // These delete rows, or replace a small one.
+  // These commands delete rows or overwrite a small row.
   bool operator()(
     const one_of<delete_conversation, revoke_invite, settle_invite,
                  hide_invite_code, hide_hook_token, close_reports,
@@ -39,7 +40,7 @@ struct full_disk_rules {
     return true;
   }
 
-  // These replace or delete the row of a file.
+  // These commands overwrite or delete a file's row.
   bool
   operator()(const one_of<start_storing, finish_storing, cancel_file,
                           expire_files, forget_file, refund_file> auto&) const {
@@ -52,27 +53,28 @@ struct full_disk_rules {
   bool operator()(const note_hook_refusal&) const { return true; }
   bool operator()(const revoke_hook&) const { return true; }
 
-  // These remove a person, which works only once.
+  // Account deletion writes a bounded amount, because it cannot be repeated.
   bool operator()(const one_of<remove_user, start_sweep, blank_reaction,
                                note_sweep, finish_sweep> auto&) const {
     return true;
   }
 
-  // These take an account back from an intruder, and add no row.
+  // These commands recover a compromised account, and add no rows.
   bool operator()(
     const one_of<log_out_user, start_reset, finish_reset> auto&) const {
     return true;
   }
 
-  // The control group is tiny, and operators need it to revoke keys and to add
-  // nodes with more room.
+  // The control group is tiny, and operators need it to revoke API keys and to
+  // add nodes with more disk space.
   bool operator()(
     const one_of<admit_node, set_node_state, set_node_address, place_shards,
                  set_setting, raise_version, forget_node> auto&) const {
     return true;
   }
 
-  // A key that replaces a revoked one needs a user. Only operators make keys.
+  // Replacing a revoked API key requires a user for the new key. Only operators
+  // can create keys.
   bool operator()(const create_user& command) const {
     return command.role != user_role::member;
   }
@@ -80,13 +82,13 @@ struct full_disk_rules {
   bool operator()(const rehash_password&) const { return true; }
   bool operator()(const reserve_names&) const { return false; }
 
-  // These replace a small row. A login may need the first two.
+  // The 2FA commands overwrite a small row, and logins may need the first two.
   bool operator()(const one_of<try_code, set_second_factor,
                                remove_second_factor> auto&) const {
     return true;
   }
 
-  // People who have an account can still log in. Each has one bounded list.
+  // Existing users can still log in. Each user's session list is bounded.
   bool
   operator()(const one_of<record_login, end_login, expire_logins> auto&) const {
     return true;
@@ -96,18 +98,19 @@ struct full_disk_rules {
     return command.user.value().empty();
   }
 
-  // A close only moves the text, and works once for each message.
+  // Closing a stream only moves its text, and happens once per message.
   bool operator()(const close_message&) const { return true; }
   bool operator()(const append_texts&) const { return false; }
 
-  // Marks would fill the Raft log while a client only reads.
+  // Receipts would fill the Raft log even if clients only read.
   bool operator()(const advance_mark&) const { return false; }
   bool operator()(const advance_mark_batch&) const { return false; }
   bool operator()(const set_unread&) const { return false; }
   bool operator()(const mark_replies&) const { return false; }
   bool operator()(const set_notify&) const { return true; }
 
-  // While no block can end, limits::blocks_max bounds the new rows.
+  // Unblocking is rejected, so limits::blocks_max bounds the number of new
+  // rows.
   bool operator()(const one_of<set_block, note_block> auto& command) const {
     return command.on;
   }
@@ -116,7 +119,7 @@ struct full_disk_rules {
     return !command.on;
   }
   bool operator()(const react_message& command) const {
-    return !command.on && command.cid.empty(); // each `cid` is a row
+    return !command.on && command.cid.empty(); // each `cid` adds a row
   }
   bool operator()(const click_button& command) const {
     return command.action.empty() && command.cid.empty();
@@ -147,7 +150,8 @@ struct full_disk_rules {
            && command.data.value_or("").empty() && command.open != true;
   }
   bool operator()(const put_user& command) const {
-    // A back end that copies its users sends their roles with their profiles.
+    // A backend that syncs its users sends roles along with profiles, so a role
+    // counts as a demotion only if no profile fields are set.
     const bool has_profile = command.name || command.data;
     const bool takes_rights
       = command.restricted == true

@@ -1,5 +1,5 @@
-// The log's commands about incoming hooks, in the shard of their group. The
-// rules at the top of command.hpp hold here too.
+// Raft commands for incoming webhooks, applied in the group's shard. See
+// command.hpp for the compatibility rules.
 #pragma once
 
 #include "model/integrations/hook.hpp"
@@ -8,8 +8,9 @@
 
 namespace caucus {
 
-/// Changes nothing if the creator has a working hook of this name in the group.
-/// `conflict`: another hook has the name. `too_large`: the group has too many.
+/// Creates an incoming webhook, unless the creator already has an active one
+/// with this name in the group. Fails with `conflict` if another webhook has
+/// the name, or with `too_large` at the group's limit.
 struct create_hook {
   static constexpr unsigned wire_id = 100;
 
@@ -17,7 +18,8 @@ struct create_hook {
   std::optional<user_rights> rights{};
 };
 
-/// Deletes the hook, if the group has it. `from` must be one of its admins.
+/// Deletes the webhook if it belongs to the group. `from` must be a group
+/// admin.
 struct revoke_hook {
   static constexpr unsigned wire_id = 101;
 
@@ -25,13 +27,14 @@ struct revoke_hook {
   std::string hook_id{};
   user_id from{};
   bool privileged = false;
-  unix_ms now_ms = 0; // to see whether `from` is muted. 0: no mute counts
+  // Used to check whether `from` is timed out. 0 skips the check.
+  unix_ms now_ms = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&revoke_hook::now_ms, 3}};
 };
 
-/// Replaces the last refusal of the hook, if the hook still exists.
+/// Records the webhook's most recent error, if the webhook still exists.
 struct note_hook_refusal {
   static constexpr unsigned wire_id = 107;
   static constexpr version_number added_in = 3;
@@ -41,7 +44,7 @@ struct note_hook_refusal {
   unix_ms now_ms = 0;
 };
 
-/// Replaces the token that 1.0.0-rc.1 has stored in the clear.
+/// Replaces a plaintext token stored by 1.0.0-rc.1 with a `stored_secret`.
 struct hide_hook_token {
   static constexpr unsigned wire_id = 125;
   static constexpr version_number added_in = 3;

@@ -1,5 +1,4 @@
-// The log's commands about invite links. The rules at the top of
-// command.hpp hold here too.
+// Raft commands for invite links. See command.hpp for the compatibility rules.
 #pragma once
 
 #include "model/accounts/invite.hpp"
@@ -8,12 +7,14 @@
 
 namespace caucus {
 
-// -- in the shard of the link's code. People join with `add_people`.
-// A `code` is that of the row. The proposer has checked the secret.
+// -- in the invite's shard ----------------------------------------------------
+// Users join through `add_people`. Each `code` field matches
+// `invite_row::code`; the proposer has already verified the secret.
 
-/// Stores a link, unless its code exists. The creator must have the right to
-/// add people to the group. `too_large`: the creator has too many links.
-/// `conflict`: another link has the same id.
+/// Stores an invite, unless its code already exists. The creator must have
+/// permission to add members to the group. Fails with `too_large` at the
+/// creator's invite limit, or with `conflict` if another invite has the same
+/// id.
 struct create_invite {
   static constexpr unsigned wire_id = 50;
 
@@ -21,21 +22,24 @@ struct create_invite {
   std::optional<user_rights> rights{};
 };
 
-/// `forbidden`: `from` is neither the creator nor an admin of the group.
+/// Fails with `forbidden` unless `from` is the invite's creator or a group
+/// admin.
 struct revoke_invite {
   static constexpr unsigned wire_id = 51;
 
   std::string invite_id{};
   user_id from{};
   bool privileged = false;
-  unix_ms now_ms = 0; // to see whether `from` is muted. 0: no mute counts
+  // Used to check whether `from` is timed out. 0 skips the check.
+  unix_ms now_ms = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&revoke_invite::now_ms, 3}};
 };
 
-/// Counts a use for an account that is about to be created, once for each name.
-/// `forbidden`: the link does not work. `too_many_members`: its group is full.
+/// Reserves one use of the invite for a pending registration, once per
+/// username. Fails with `forbidden` if the invite is inactive, or with
+/// `too_many_members` if its group is full.
 struct reserve_invite {
   static constexpr unsigned wire_id = 52;
 
@@ -44,7 +48,7 @@ struct reserve_invite {
   unix_ms now_ms = 0;
 };
 
-/// Ends a reservation. Unless the account `was_created`, the use is free again.
+/// Ends a reservation. If the account was not created, the use is refunded.
 struct settle_invite {
   static constexpr unsigned wire_id = 53;
 
@@ -53,7 +57,7 @@ struct settle_invite {
   bool was_created = false;
 };
 
-/// Replaces the code that 1.0.0-rc.1 has stored in the clear.
+/// Replaces a plaintext code stored by 1.0.0-rc.1 with a `stored_secret`.
 struct hide_invite_code {
   static constexpr unsigned wire_id = 126;
   static constexpr version_number added_in = 3;

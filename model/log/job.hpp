@@ -1,9 +1,9 @@
-// Long jobs: work of a shard that is too large for one command. A job is a row
-// of the shard's tables, and each of its steps is a command of the shard's log
+// Background jobs, for work that is too large for one Raft command. A job is
+// stored as a row in its shard, and each step is a separate Raft command
 // (docs/internals/decisions/0034-long-jobs.md).
 //
-// The structs are on disk. So new fields go at the end and have a default
-// (support/codec.hpp).
+// These structs are stored on disk, so new fields must be appended and have a
+// default (support/codec.hpp).
 #pragma once
 
 #include "model/ids.hpp"
@@ -16,11 +16,10 @@
 
 namespace caucus {
 
-// -- the kinds of jobs. Each has a function `step` in
-// storage/apply/apply_jobs.cpp.
+// -- job kinds: each has a `step` function in storage/apply/apply_jobs.cpp ----
 
-/// Deletes the entries of a deleted conversation. They follow `after`, and
-/// the job's `total` says how many there are.
+/// Deletes the entries of a deleted conversation: `job_row::total` entries,
+/// starting after the seq `after`.
 struct delete_entries_job {
   static constexpr unsigned wire_id = 0;
   static constexpr std::string_view name = "conv.delete";
@@ -31,8 +30,8 @@ struct delete_entries_job {
   bool operator==(const delete_entries_job&) const = default;
 };
 
-/// Waits for the jobs before it. Then it tells every replica to take the text
-/// that was removed so far out of its files.
+/// Once all earlier jobs have finished, makes every replica purge deleted text
+/// from its files on disk.
 struct purge_job {
   static constexpr unsigned wire_id = 1;
   static constexpr std::string_view name = "purge";
@@ -40,33 +39,35 @@ struct purge_job {
   bool operator==(const purge_job&) const = default;
 };
 
-/// Adds the inner terms of users and groups, which rc.1 did not index.
-/// The job's `done` counts the `listed_ranges` that are finished.
+/// Adds directory index terms that start inside a word, which rc.1 did not
+/// index. `job_row::done` counts the completed `listed_ranges`.
 struct directory_job {
   static constexpr unsigned wire_id = 4;
   static constexpr std::string_view name = "directory";
 
-  std::string after{}; // the last id that was added
+  std::string after{}; // the last id that was indexed
 
   bool operator==(const directory_job&) const = default;
 };
 
-/// Releases the files of a deleted conversation, or the avatar and the unsent
-/// uploads of a removed person. The job's `total` grows while it finds more.
+/// Releases a deleted conversation's files, or a deleted user's avatar and
+/// unattached uploads. `job_row::total` grows as more files are found.
 struct release_files_job {
   static constexpr unsigned wire_id = 7;
   static constexpr std::string_view name = "files.release";
 
-  std::string holder{}; // the id of the conversation or the person
-  message_seq end{};    // files from here on belong to a new conversation
-  log_index cause{};    // a purge after this entry waits for the files
+  std::string holder{}; // the conversation id or user id
+  // Files at or after this seq belong to a new conversation with the same id.
+  message_seq end{};
+  // A purge that starts after this Raft log index waits for the files'
+  // deletion.
+  log_index cause{};
 
   bool operator==(const release_files_job&) const = default;
 };
 
-/// Takes the text out of the reactions to the messages in [begin, end), which
-/// were deleted or have expired, and deletes their votes. The job's `total`
-/// grows while it finds more.
+/// Erases the reaction text and poll votes of the deleted or expired messages
+/// in [begin, end). `job_row::total` grows as more are found.
 struct blank_reactions_job {
   static constexpr unsigned wire_id = 8;
   static constexpr version_number added_in = 3;
@@ -79,14 +80,15 @@ struct blank_reactions_job {
   bool operator==(const blank_reactions_job&) const = default;
 };
 
-/// Deletes the members of a deleted conversation, and takes it off their lists.
+/// Deletes a deleted conversation's member rows, and removes the conversation
+/// from each member's conversation list.
 struct delete_members_job {
   static constexpr unsigned wire_id = 9;
   static constexpr version_number added_in = 3;
   static constexpr std::string_view name = "members.delete";
 
   conv_id conv{};
-  message_seq version{}; // for the lists
+  message_seq version{}; // the `membership_row::version` to write
   std::string after{};   // the last member who was deleted
 
   bool operator==(const delete_members_job&) const = default;
@@ -97,7 +99,8 @@ struct job_row {
                blank_reactions_job, delete_members_job>
     work{};
   unix_ms started_ms = 0;
-  /// The job ends when `done` reaches `total`. Its kind chooses the unit.
+  /// The job ends when `done` reaches `total`. The unit depends on the job
+  /// kind.
   std::uint64_t total = 1;
   std::uint64_t done = 0;
 
@@ -107,17 +110,17 @@ struct job_row {
   bool operator==(const job_row&) const = default;
 };
 
-/// The jobs of a shard, and what its purges must remove. Jobs have the numbers
-/// 1, 2, 3, ... and run in this order.
+/// A shard's job queue and purge state. Jobs are numbered from 1, and run in
+/// order.
 struct job_queue {
   std::uint64_t finished = 0; // the last job that has ended
   std::uint64_t last = 0;     // the newest job
   std::uint64_t last_purge = 0;
-  /// The newest log entry that removed text.
+  /// The latest Raft log entry that deleted user text.
   log_index removed{};
-  /// Replicas must purge the text that entries up to this one have removed.
+  /// Replicas must purge all text that was deleted up to this Raft log index.
   log_index purge_through{};
-  /// When the first entry after `purge_through` removed text.
+  /// The time of the first deletion after `purge_through`.
   unix_ms removed_ms = 0;
 
   [[nodiscard]] std::uint64_t size() const noexcept { return last - finished; }
@@ -125,11 +128,13 @@ struct job_queue {
     return last_purge > finished;
   }
 
-  /// Whether the leader should start a purge. Purges start at every multiple of
-  /// half the `interval`. So a node purges all of its shards together, a
-  /// restart delays nothing, and the other half is left for the work.
-  /// `started_ms`: when this leader last started one, or 0. Otherwise each
-  /// removal by a clock that lags, as that of retention may, would start one.
+  /// Whether the leader should start a purge. Purges start at multiples of half
+  /// the `interval`, so that a node purges all its shards together, restarts
+  /// cause no delay, and half the interval remains for the purge itself.
+  ///
+  /// `started_ms` is when this leader last started a purge, or 0. Without it,
+  /// every deletion timestamped by a lagging clock, such as the retention
+  /// clock, would trigger a purge.
   [[nodiscard]] bool needs_purge(unix_ms now,
                                  std::chrono::milliseconds interval,
                                  unix_ms started_ms = 0) const {

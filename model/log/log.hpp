@@ -6,19 +6,20 @@
 
 namespace caucus {
 
-/// What an entry is for. Numbers are on disk: never renumber.
+/// The type of a Raft log entry. The values are stored on disk, so never
+/// renumber them.
 enum class entry_kind : std::uint8_t {
   /// A batch of commands (`model/log/command.hpp`).
   command = 1,
-  /// Empty: a new leader's first entry, or a marker for linearizable reads.
+  /// A no-op: a new leader's first entry, or a marker for linearizable reads.
   barrier = 2,
-  /// An encoded configuration: who votes.
+  /// A Raft membership change, with the encoded configuration.
   change = 3,
   first = command,
   last = change,
 };
 
-/// One entry of a shard's log.
+/// An entry in a shard's Raft log.
 struct log_entry {
   log_index index{};
   log_term term{};
@@ -31,7 +32,7 @@ struct log_entry {
           std::make_shared<const std::string>()};
 }
 
-/// What a Raft server must not forget: its term and its vote (0: none).
+/// Raft's persistent state: the current term and vote (0 if none).
 struct hard_state {
   log_term term{};
   replica_id voted_for{};
@@ -50,34 +51,35 @@ struct snapshot_meta {
   bool operator==(const snapshot_meta&) const = default;
 };
 
-/// What one shard writes to disk in one step. The order is truncate, append,
-/// then the rest; the last three fields say when they come.
+/// One batch of disk writes for a shard. The order is truncate, append, then
+/// the other fields, except as noted for `drop`, `create` and `install`.
 struct log_write {
   shard_id shard{};
   std::optional<hard_state> state{};
-  /// Deletes the entries from here on, before the append.
+  /// Deletes the entries from this index onwards, before the append.
   std::optional<log_index> truncate_from{};
   std::vector<log_entry> entries{};
   std::optional<snapshot_meta> snapshot{};
-  /// Entries up to here, inclusive, may be deleted.
+  /// Entries up to and including this index may be deleted.
   std::optional<log_index> compact_to{};
-  /// First of all: deletes everything of the shard, also its tables. Only
-  /// allowed while the applier has no work for the shard.
+  /// Runs first: deletes all of the shard's data, including its tables. Allowed
+  /// only while the applier has no work for the shard.
   bool drop = false;
-  /// Before the rest: creates an empty replica. The shard must have none yet.
+  /// Runs before the other writes: creates an empty replica, which must not
+  /// already exist.
   std::optional<replica_id> create{};
-  /// Last of all: the staged tables of this snapshot replace the old ones. It
-  /// becomes `snapshot`, and the log is then empty.
+  /// Runs last: replaces the shard's tables with this snapshot's staged tables,
+  /// makes it the current snapshot, and empties the log.
   std::optional<snapshot_meta> install{};
 };
 
-/// What a shard finds on disk when it starts.
+/// A shard's Raft state, as loaded from disk at start-up.
 struct shard_log {
   replica_id replica{}; // 0: this shard was never started on this node
   hard_state state{};
   std::optional<snapshot_meta> snapshot{};
-  /// Rising and contiguous; payloads are loaded for `change` entries only,
-  /// others have an empty (not null) payload.
+  /// Contiguous, in index order. Payloads are loaded only for `change` entries;
+  /// all other payloads are empty, but not null.
   std::vector<log_entry> entries{};
   log_index applied{};
 };

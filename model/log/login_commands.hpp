@@ -1,5 +1,5 @@
-// The commands that keep the list of a user's logins, in the user's shard. Each
-// answers `user_not_found` if there is no such user.
+// Raft commands for a user's session list, applied in the user's shard. All
+// fail with `user_not_found` for an unknown user.
 #pragma once
 
 #include "model/accounts/logins.hpp"
@@ -11,9 +11,9 @@
 
 namespace caucus {
 
-/// Adds a login to the list, or renews it. In a full list, it ends another
-/// one. Result: `login_result`. `bad_token`: `epoch` is over, or `by` was
-/// revoked.
+/// Adds or renews a session. If the list is full, another session is revoked.
+/// Result: `login_result`. Fails with `bad_token` if the token epoch has
+/// changed or `by` was revoked.
 struct record_login {
   static constexpr unsigned wire_id = 197;
   static constexpr version_number added_in = 3;
@@ -21,10 +21,11 @@ struct record_login {
   user_id user{};
   login_info login{};
   std::uint64_t epoch = 0;
-  std::optional<token_facts> by{}; // a token of this login; absent: it begins
+  // The token being renewed. Absent for a new session.
+  std::optional<token_facts> by{};
 };
 
-/// Revokes a login's tokens, and removes its push devices.
+/// Revokes a session's tokens and removes its push devices.
 struct end_login {
   static constexpr unsigned wire_id = 198;
   static constexpr version_number added_in = 3;
@@ -32,11 +33,12 @@ struct end_login {
   user_id user{};
   std::uint64_t id = 0;
   unix_ms now_ms = 0;
-  bool others = false; // ends all logins except `id`
+  bool others = false; // instead revokes all sessions except `id`
 };
 
-/// Removes the addresses and programs of expired logins. The logins stay:
-/// `now_ms` may be wrong, and a token without its login is invalid for good.
+/// Clears the IP addresses and user agents of expired sessions. The sessions
+/// themselves are kept, because `now_ms` may be wrong, and deleting a session
+/// would permanently invalidate its token.
 struct expire_logins {
   static constexpr unsigned wire_id = 199;
   static constexpr version_number added_in = 3;

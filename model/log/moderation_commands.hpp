@@ -1,20 +1,21 @@
-// The command of the log that mutes a member. The rules at the top of
-// command.hpp hold.
+// The Raft command that times out a member. See command.hpp for the
+// compatibility rules.
 #pragma once
 
 #include "model/conversations/message.hpp"
 
 namespace caucus {
 
-/// Keeps `user` from writing. Result: `entry_result`, if the time has changed.
-/// `not_member`: the user is not in the conversation.
+/// Prevents `user` from posting until `until_ms`. Result: `entry_result` if the
+/// time changed. In a direct conversation, fails with `not_member` if the user
+/// is not a member.
 struct mute_member {
   static constexpr unsigned wire_id = 93;
 
   conv_id conv{};
   user_id from{};
   user_id user{};
-  unix_ms until_ms = 0; // 0 ends the mute
+  unix_ms until_ms = 0; // 0 lifts the timeout
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;

@@ -1,5 +1,5 @@
-// Commands of the log for a user's own preferences. The
-// rules at the top of command.hpp hold.
+// Raft commands for user preferences. See command.hpp for the compatibility
+// rules.
 #pragma once
 
 #include "model/notifications/notification_settings.hpp"
@@ -8,8 +8,8 @@
 
 namespace caucus {
 
-/// Starts or ends a block, in the shard of `user`. A change writes an outbox
-/// row. Result: `block_result`. `too_large`: the user blocks too many people.
+/// Blocks or unblocks a user, in the shard of `user`. A change writes an outbox
+/// row. Result: `block_result`. Fails with `too_large` at the block limit.
 struct set_block {
   static constexpr unsigned wire_id = 60;
 
@@ -18,8 +18,8 @@ struct set_block {
   bool on = false;
 };
 
-/// Copies a block to the shard of `blocked`, or to that of the two people's
-/// direct conversation. `fresh` is false if the copy is at least as new.
+/// Copies a block to the shard of `blocked`, or to the shard of the two users'
+/// direct conversation. `fresh` is false if the stored copy is at least as new.
 struct note_block {
   static constexpr unsigned wire_id = 61;
 
@@ -29,7 +29,7 @@ struct note_block {
   std::uint64_t version = 0;
 };
 
-/// Replaces the settings, in the shard of `user`.
+/// Replaces the user's notification settings, in the user's shard.
 struct set_notifications {
   static constexpr unsigned wire_id = 146;
   static constexpr version_number added_in = 3;
@@ -38,8 +38,9 @@ struct set_notifications {
   notification_settings settings{};
 };
 
-/// Sets a member's level. After `until_ms`, the last level without an end holds
-/// again. Result: `written_rows` with this member, if anything has changed.
+/// Sets a member's notification level. After `until_ms`, the last permanent
+/// level applies again. Result: `written_rows` with this member, if anything
+/// changed.
 struct set_notify {
   static constexpr unsigned wire_id = 62;
 
@@ -49,7 +50,8 @@ struct set_notify {
   unix_ms until_ms = 0;
 };
 
-/// Result: as for `set_notify`.
+/// Moves a conversation to one of the member's folders. Result: `written_rows`
+/// with this member, if anything changed.
 struct set_folder {
   static constexpr unsigned wire_id = 158;
   static constexpr version_number added_in = 3;
@@ -59,19 +61,21 @@ struct set_folder {
   conv_folder folder = conv_folder::main;
 };
 
-/// Result: as for `set_notify`.
+/// Saves a member's draft. Result: `written_rows` with this member, if anything
+/// changed.
 struct set_draft {
   static constexpr unsigned wire_id = 159;
   static constexpr version_number added_in = 3;
 
   conv_id conv{};
   user_id user{};
-  std::string draft{}; // empty: deletes it
+  std::string draft{}; // an empty string deletes the draft
   unix_ms now_ms = 0;
 };
 
-/// Sets a member's `unread_mark`, at the latest to the entry after `read`.
-/// Result: as for `set_notify`. `message_not_found`: there is no such entry.
+/// Marks messages as unread, starting at `seq` or at the first unread entry,
+/// whichever is earlier. Result: `written_rows` with this member, if anything
+/// changed. Fails with `message_not_found` if the entry does not exist.
 struct set_unread {
   static constexpr unsigned wire_id = 63;
 
@@ -80,7 +84,8 @@ struct set_unread {
   message_seq seq{};
 };
 
-/// Drops a member's `unread_replies` up to `seq`. Result: as for `set_notify`.
+/// Marks a member's thread replies as read, up to `seq`. Result: `written_rows`
+/// with this member, if anything changed.
 struct mark_replies {
   static constexpr unsigned wire_id = 154;
   static constexpr version_number added_in = 3;
@@ -88,7 +93,7 @@ struct mark_replies {
   conv_id conv{};
   user_id user{};
   message_seq seq{};
-  message_seq thread{}; // 0: all
+  message_seq thread{}; // 0: all threads
 };
 
 using commands_of_preferences

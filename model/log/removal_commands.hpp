@@ -1,5 +1,6 @@
-// The log's commands that remove a person (decision 0066), in the order of
-// their use. The rules at the top of command.hpp hold here too.
+// Raft commands for account deletion (decision 0066), in execution order. A
+// "sweep" scans one shard for the deleted user's data. See command.hpp for the
+// compatibility rules.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -7,38 +8,42 @@
 
 namespace caucus {
 
-/// Empties and closes the account, and starts a sweep of the user's shard.
-/// `fresh` is false for a removed user, unless `erase` follows `keep`.
-/// `user_not_found`. `forbidden`: the user is an operator, or belongs to a key.
+/// Clears and disables the account, and starts deleting the user's data in this
+/// shard. `fresh` is false for an already deleted user, unless the mode changes
+/// from `keep` to `erase`. Fails with `user_not_found`, or with `forbidden` if
+/// the user is an operator or belongs to an API key.
 struct remove_user {
   static constexpr unsigned wire_id = 82;
 
   user_id user{};
   removal_mode mode = removal_mode::keep;
   unix_ms now_ms = 0;
-  /// From `restore --erasures`: never refused, and all shards sweep again.
+  /// Set by `restore --erasures`. The command is then never rejected, and all
+  /// shards repeat the deletion.
   bool is_replay = false;
-  /// The person has asked. Reports about them stay open, or anybody could
-  /// destroy the evidence against themselves.
+  /// True if users delete their own account. Reports about them then stay open,
+  /// so that they cannot destroy evidence.
   bool by_self = false;
 };
 
-/// Asks a shard for a sweep, and deletes those rows that need no search.
+/// Schedules a scan of this shard for the user's data, and immediately deletes
+/// the rows that can be found without scanning.
 struct start_sweep {
   static constexpr unsigned wire_id = 83;
 
   user_id user{};
   removal_mode mode = removal_mode::keep;
-  std::string identity{}; // of single sign-on. Empty: none
+  std::string identity{}; // the user's SSO identity, if any
   unix_ms now_ms = 0;
   bool by_self = false; // as in `remove_user`
 };
 
-/// Not empty, because clients may rely on that.
+/// The placeholder for an erased reaction. Clients may assume that reactions
+/// are never empty.
 inline constexpr const char* blank_reaction_text = "-";
 
-/// Replaces the text of the `reaction_entry` at `seq`, or empties the action of
-/// the `click_entry` there.
+/// Erases the text of the `reaction_entry`, or the action of the `click_entry`,
+/// at `seq`.
 struct blank_reaction {
   static constexpr unsigned wire_id = 84;
 
@@ -47,8 +52,9 @@ struct blank_reaction {
   unix_ms now_ms = 0;
 };
 
-/// Tells the user's shard that `shard` has finished. This command and the next
-/// do nothing if the mode has changed in the meantime.
+/// Records in the user's shard that `shard` has finished deleting the user's
+/// data. Like `finish_sweep`, does nothing if `mode` has changed in the
+/// meantime.
 struct note_sweep {
   static constexpr unsigned wire_id = 85;
 

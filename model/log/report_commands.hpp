@@ -1,5 +1,5 @@
-// The log's commands about reports, in the conversation's shard. The rules at
-// the top of command.hpp hold here too.
+// Raft commands for message reports, applied in the conversation's shard. See
+// command.hpp for the compatibility rules.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -7,8 +7,9 @@
 
 namespace caucus {
 
-/// `fresh` is false if `from` has reported the message before. `too_large`:
-/// `from` has too many open reports. Other errors are those of `edit_message`.
+/// Stores a report. `fresh` is false if `from` has already reported the
+/// message. Fails with `too_large` if `from` has too many open reports. Other
+/// errors are as for `edit_message`.
 struct report_message {
   static constexpr unsigned wire_id = 54;
 
@@ -18,7 +19,7 @@ struct report_message {
   std::string reason{};
   unix_ms now_ms = 0;
   bool privileged = false;
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&report_message::target_id, 4}};

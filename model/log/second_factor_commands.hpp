@@ -1,5 +1,6 @@
-// Commands of the log for a user's second factor. The rules at the top of
-// command.hpp hold. All fail with `user_not_found`.
+// Raft commands for two-factor authentication (2FA). All fail with
+// `user_not_found` for an unknown user. See command.hpp for the compatibility
+// rules.
 #pragma once
 
 #include "model/accounts/second_factor.hpp"
@@ -7,40 +8,44 @@
 
 namespace caucus {
 
-/// Counts a wrong code, or uses up a right one. The node has compared the code
-/// with `secret`, but tells nobody until this is applied. Result:
-/// `otp_result`. `conflict`: the user has another secret by now, or none.
+/// Counts an incorrect one-time code, or consumes a correct one. The proposer
+/// has verified the code against `secret`, but reveals the outcome only after
+/// this command is applied. Result: `otp_result`. Fails with `conflict` if the
+/// secret has since been changed or removed.
 struct try_code {
   static constexpr unsigned wire_id = 190;
   static constexpr version_number added_in = 3;
 
   user_id user{};
-  std::string secret{};         // as in `second_factor_row`
-  std::uint64_t step = 0;       // whose code it is; 0: none
-  std::string recovery_hash{};  // instead of `step`
-  bool with_reset_link = false; // else the sender has given the password
-  std::uint64_t attempt = 0;    // random, and never 0
+  std::string secret{};        // as in `second_factor_row`
+  std::uint64_t step = 0;      // the TOTP time step that matched, or 0
+  std::string recovery_hash{}; // set instead of `step` for a recovery code
+  // False if the first factor was the password instead of a reset link.
+  bool with_reset_link = false;
+  std::uint64_t attempt = 0; // random, and never 0
   unix_ms now_ms = 0;
 };
 
-/// The owner turns the second factor on or off, or renews the recovery codes.
-/// Turning it on has a `step`, and revokes all tokens. `conflict`: the epoch or
-/// the secret has changed since the owner's proof.
+/// Enables or disables 2FA, or regenerates the recovery codes, on behalf of the
+/// account owner. Enabling requires `step`, and revokes all tokens. Fails with
+/// `conflict` if the token epoch or secret has changed since the owner
+/// authenticated.
 struct set_second_factor {
   static constexpr unsigned wire_id = 191;
   static constexpr version_number added_in = 3;
 
   user_id user{};
   std::uint64_t epoch = 0;
-  std::string before{}; // the secret. Empty: none
+  std::string before{}; // the current TOTP secret; empty if 2FA is off
   std::string after{};
   std::vector<std::string> recovery_hashes{};
-  std::uint64_t step = 0; // whose code has confirmed a new secret
+  // The TOTP time step of the code that confirmed the new secret.
+  std::uint64_t step = 0;
   unix_ms now_ms = 0;
 };
 
-/// An operator takes the second factor off, which revokes all tokens. `fresh`
-/// is false if there was none.
+/// Disables 2FA on behalf of an operator, and revokes all tokens. `fresh` is
+/// false if 2FA was not enabled.
 struct remove_second_factor {
   static constexpr unsigned wire_id = 192;
   static constexpr version_number added_in = 3;

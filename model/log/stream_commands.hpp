@@ -1,4 +1,4 @@
-// The commands of the log for streamed messages. `append_message` begins one.
+// Raft commands for streamed messages. `append_message` starts a stream.
 #pragma once
 
 #include "model/conversations/stream.hpp"
@@ -10,16 +10,16 @@ struct text_append {
   user_id from{};
   message_seq target{};
   std::uint64_t offset = 0; // in bytes of UTF-8
-  std::string text{};       // whole characters; empty: the writer is alive
+  std::string text{};       // complete characters, or empty for a keep-alive
   bool privileged = false;
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&text_append::target_id, 4}};
 };
 
-/// Adds text to open messages, and takes no `seq`. Result: `stream_result`,
-/// with an outcome for each append.
+/// Appends text to open streamed messages, without consuming a `seq`. Result:
+/// `stream_result`, with one outcome per append.
 struct append_texts {
   static constexpr unsigned wire_id = 96;
 
@@ -28,23 +28,23 @@ struct append_texts {
   unix_ms now_ms = 0;
 };
 
-/// Makes an open message an ordinary one. Result: `entry_result` with an
-/// `edit_entry`, or `stream_result` if the message was closed before.
+/// Closes a streamed message, which becomes an ordinary message. Result:
+/// `entry_result` with an `edit_entry`, or `stream_result` if already closed.
 struct close_message {
   static constexpr unsigned wire_id = 97;
 
   conv_id conv{};
   user_id from{};
   message_seq target{};
-  /// Absent: `done` from the author, and `cancelled` from anybody else.
+  /// Defaults to `done` for the author, and to `cancelled` for other users.
   std::optional<stream_status> status{};
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
-  bool may_cancel = true; // `from` has that right
-  /// Present: an open message must have so many bytes of text.
+  bool may_cancel = true; // `from` has the `cancel` permission
+  /// If set, the stream is closed only if its text has exactly this many bytes.
   std::optional<std::uint64_t> length{};
-  message_id target_id{}; // 0: not checked
+  message_id target_id{}; // expected message id; 0 skips the check
 
   static constexpr std::tuple added_fields{
     added_field{&close_message::length, 3},

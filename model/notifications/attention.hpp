@@ -1,6 +1,6 @@
-// The rule that says which messages are meant for a person (decision 0111).
-// Badges, pushes and `admin explain` follow it. Clients apply it to live
-// events, and a model test keeps both in step.
+// Decides which messages notify a user (decision 0111). Badges, push
+// notifications and `admin explain` use these rules. Clients implement the same
+// rules for live events, and a model-based test checks that both agree.
 #pragma once
 
 #include "model/conversations/entry.hpp"
@@ -10,11 +10,11 @@
 
 namespace caucus {
 
-/// Why a message is meant for somebody.
+/// The reason why a message notifies a user.
 enum class attention : std::uint8_t {
   none = 0,
   message = 1,
-  thread = 2, // they take part in its thread
+  thread = 2, // the user participates in the message's thread
   mention = 3,
   last = mention,
 };
@@ -29,7 +29,8 @@ enum class attention : std::uint8_t {
          || (level == notify_level::mentions && reason == attention::mention);
 }
 
-/// The caller leaves out the messages of people whom the user blocks.
+/// Returns why `entry` notifies `user`, or `none`. The caller must filter out
+/// messages from blocked users.
 [[nodiscard]] inline attention
 attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
   const auto* message = entry.as<message_entry>();
@@ -45,7 +46,8 @@ attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
   return level_allows(level, reason) ? reason : attention::none;
 }
 
-/// Whether something unread in a `conv_summary` is meant for its user.
+/// Whether a `conv_summary` has unread messages that match the user's
+/// notification level.
 [[nodiscard]] bool has_attention(const auto& row, unix_ms now) {
   const auto level = level_at(row.notify, now);
   return (row.unread > 0 && level_allows(level, attention::message))
@@ -57,8 +59,8 @@ attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
             });
 }
 
-/// The stricter of the levels then and now: the end of a silence brings no
-/// pushes for its messages.
+/// The stricter of the notification levels at send time and now, so that
+/// unmuting does not trigger pushes for messages sent while muted.
 [[nodiscard]] inline notify_level push_level(const member_row& member,
                                              message_seq seq, unix_ms sent_ms,
                                              unix_ms now) {
@@ -70,7 +72,7 @@ attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
     {earlier, level_at(member.notify, sent_ms), level_at(member.notify, now)});
 }
 
-/// Whether only `@here` mentions the user. That is no reason to wake a device.
+/// Whether the user is mentioned only through `@here`, which triggers no push.
 [[nodiscard]] inline bool is_only_here(const conv_entry& entry,
                                        const user_id& user) {
   const auto* message = entry.as<message_entry>();
@@ -79,16 +81,16 @@ attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
          && std::ranges::count(message->mentions, user) == 0;
 }
 
-/// The newest unread message in a conversation that is worth a push.
+/// The latest unread message in a conversation that qualifies for a push.
 struct alert {
-  /// The entry that has made it news: the message itself, its close, or an edit
-  /// that has added a mention.
+  /// The entry that triggered the alert: the message itself, the end of its
+  /// stream, or an edit that added a mention.
   message_seq cause{};
   attention reason = attention::none;
   bool has_notification = false; // as in member_row
 };
 
-/// What the search for an `alert` must know from the user's own shard.
+/// The data from the user's shard that is needed to find an `alert`.
 struct alert_filter {
   unix_ms now_ms = 0;
   unix_ms since_ms = 0;           // older entries do not count

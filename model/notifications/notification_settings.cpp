@@ -1,4 +1,4 @@
-// Decides whether a person's notifications wait.
+// Evaluates quiet hours and "Do not disturb".
 #include "model/notifications/notification_settings.hpp"
 
 #include "model/conversations/message.hpp"
@@ -8,8 +8,8 @@ namespace caucus {
 
 namespace {
 
-/// What the clock on the wall says is left of the quiet hours. 0: it is not
-/// quiet.
+/// The remaining quiet time according to the local clock, or 0 outside quiet
+/// hours.
 std::chrono::minutes quiet_time_left(const quiet_hours& hours,
                                      std::chrono::sys_seconds time) {
   const auto local = time + utc_offset(hours.time_zone, time);
@@ -30,7 +30,8 @@ unix_ms paused_until(const user_row& user, unix_ms now) {
   if (!user.notifications || !user.notifications->quiet)
     return 0;
   const sys_seconds begin{floor<minutes>(milliseconds{now})};
-  // In steps, because summer time may begin or end at any half hour.
+  // Advance in steps, because daylight saving time can start or end on any half
+  // hour.
   auto end = begin;
   for (minutes left;
        (left = quiet_time_left(*user.notifications->quiet, end)) > 0min;)

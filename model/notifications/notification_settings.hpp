@@ -1,5 +1,7 @@
-// When a person wants no notifications, and what they show. These structs are
-// stored (support/codec.hpp).
+// A user's notification settings: quiet hours and message previews.
+//
+// These structs are stored on disk, so new fields must be appended and have a
+// default (support/codec.hpp).
 #pragma once
 
 #include "model/contract/schema.hpp"
@@ -31,15 +33,16 @@ struct notification_settings {
   bool operator==(const notification_settings&) const = default;
 };
 
-/// "Do not disturb" lasts until the person chooses another status.
+/// "Do not disturb" lasts until the user selects another status.
 inline constexpr unix_ms paused_for_ever = std::numeric_limits<unix_ms>::max();
 
-/// Until when the user's notifications wait. 0: they do not.
+/// The time until which the user's notifications are deferred, or 0 if they are
+/// not.
 [[nodiscard]] unix_ms paused_until(const user_row& user, unix_ms now);
 
 [[nodiscard]] bool hides_text(const user_row& user);
 
-// -- the client protocol: a command fills these, and an answer reads them -----
+// -- JSON schemas, shared by commands and responses ---------------------------
 
 void describe(auto& d, std::derived_from<quiet_hours> auto& hours) {
   constexpr auto minute = api::number(0, minutes_per_day - 1);

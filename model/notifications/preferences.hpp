@@ -1,6 +1,7 @@
-// What users decide for themselves: whom they block, which messages notify
-// them, and what they want to read again. These structs are stored
-// (support/codec.hpp).
+// User preferences: blocks, notification levels, folders and unread markers.
+//
+// These structs are stored on disk, so new fields must be appended and have a
+// default (support/codec.hpp).
 #pragma once
 
 #include "model/ids.hpp"
@@ -14,7 +15,8 @@
 
 namespace caucus {
 
-/// Which messages notify a member. Numbers are on disk: never renumber.
+/// Which messages notify a member. The values are stored on disk, so never
+/// renumber them.
 enum class notify_level : std::uint8_t {
   all = 0,
   mentions = 1,
@@ -32,11 +34,12 @@ to_string(notify_level level) noexcept {
   return "unknown";
 }
 
-/// A level ends without a timer or a command: its readers look at the clock.
+/// A notification level with an optional expiry. The expiry is evaluated on
+/// each read, so it needs no timer or Raft command.
 struct notify_rule {
   notify_level level = notify_level::all;
-  unix_ms until_ms = 0;                  // 0: `level` has no end
-  notify_level then = notify_level::all; // from `until_ms` on
+  unix_ms until_ms = 0;                  // 0: `level` never expires
+  notify_level then = notify_level::all; // the level after `until_ms`
 
   bool operator==(const notify_rule&) const = default;
 };
@@ -49,7 +52,8 @@ level_at(const std::optional<notify_rule>& rule, unix_ms now) noexcept {
                                                       : rule->level;
 }
 
-/// Where a member keeps a conversation. Numbers are on disk: never renumber.
+/// A conversation's folder in a member's conversation list. The values are
+/// stored on disk, so never renumber them.
 enum class conv_folder : std::uint8_t {
   main = 0,
   favourites = 1,
@@ -67,7 +71,8 @@ to_string(conv_folder folder) noexcept {
   return "unknown";
 }
 
-/// Up to which entries a member's earlier levels have silenced these.
+/// The seqs up to which messages and mentions were muted by the member's
+/// previous notification levels.
 struct silenced_seqs {
   message_seq messages{};
   message_seq mentions{};
@@ -75,21 +80,21 @@ struct silenced_seqs {
   bool operator==(const silenced_seqs&) const = default;
 };
 
-/// A member wants to read again from the entry `from` on.
+/// Records that a member marked messages as unread, starting at `from`.
 struct unread_mark {
   message_seq from{};
-  std::uint64_t read_ordinal = 0; // of the entry before `from`
+  std::uint64_t read_ordinal = 0; // the `ordinal` of the entry before `from`
 
   bool operator==(const unread_mark&) const = default;
 };
 
-/// A message, and who wrote it.
+/// A message's seq and author.
 struct authored_seq {
   user_id from{};
   message_seq seq{};
-  bool by_hook = false; // `from` has created the hook that has posted it
-  message_seq target{}; // not 0: the entry `seq` has changed this message
-  bool is_here = false; // a mention by `mention_scope::here`
+  bool by_hook = false; // posted by an incoming webhook that `from` created
+  message_seq target{}; // if non-zero, the message that entry `seq` edited
+  bool is_here = false; // a `@here` mention
 
   static constexpr std::tuple added_fields{
     added_field{&authored_seq::by_hook, 3},
@@ -99,8 +104,9 @@ struct authored_seq {
   [[nodiscard]] bool is_edit() const { return target != message_seq{}; }
   [[nodiscard]] message_seq message() const { return is_edit() ? target : seq; }
 
-  /// An `author_list` has only one of two such messages. An edit may concern a
-  /// message that the member cannot see, so it replaces only other edits.
+  /// Whether this item supersedes `other` in an `author_list`. An edit
+  /// supersedes only other edits, because the edited message may be hidden from
+  /// the member.
   [[nodiscard]] bool replaces(const authored_seq& other) const {
     return from == other.from && by_hook == other.by_hook
            && is_here == other.is_here && is_edit() == other.is_edit();
@@ -109,8 +115,8 @@ struct authored_seq {
   bool operator==(const authored_seq&) const = default;
 };
 
-/// The newest message of each of the last few authors, the oldest first. With
-/// only one, a blocked person's message would hide the one before it.
+/// The latest message from each of the last few authors, oldest first. Several
+/// authors are kept so that a blocked user's message cannot mask earlier ones.
 using author_list = std::vector<authored_seq>;
 
 inline void note_author(author_list& authors, const authored_seq& message) {
@@ -125,9 +131,9 @@ inline void drop_up_to(author_list& authors, message_seq seq) {
   std::erase_if(authors, [seq](const auto& known) { return known.seq <= seq; });
 }
 
-/// The user of an outbox row has blocked somebody, or no longer does.
+/// Outbox task: propagates a block or unblock to other shards.
 struct block_change {
-  static constexpr unsigned wire_id = 5; // in outbox_row
+  static constexpr unsigned wire_id = 5; // variant tag in outbox_row
 
   user_id blocked{};
   bool on = false;

@@ -1,4 +1,4 @@
-// Counts the bytes that a user has written, for the daily limit.
+// Usage accounting for the daily write quota.
 #pragma once
 
 #include "model/limits.hpp"
@@ -6,28 +6,27 @@
 
 namespace caucus {
 
-/// Counts the bytes that one user has written to this node and that the user's
-/// shard does not know of yet. The shard adds up the reports of all nodes
-/// (`count_bytes`). Also remembers whether the user has reached the daily
-/// limit. Thread safe.
+/// Counts the bytes that a user has written through this node and that are not
+/// yet reported to the user's shard, which sums the reports of all nodes
+/// (`count_bytes`). Also caches whether the quota is exhausted. Thread safe.
 class byte_count {
 public:
   using time = rate_bucket::time;
 
-  /// Counts `bytes`. When the sum reaches `part`, returns it and starts again
-  /// from 0: tell it to the shard. Otherwise returns 0.
+  /// Adds `bytes`. Once the sum reaches `part`, resets it and returns it for
+  /// the caller to report to the shard. Otherwise returns 0.
   std::uint64_t add(std::uint64_t bytes, std::uint64_t part) noexcept {
     const auto all
       = untold_.fetch_add(bytes, std::memory_order_relaxed) + bytes;
     return all < part ? 0 : untold_.exchange(0, std::memory_order_relaxed);
   }
 
-  /// The user has reached the limit and may not write until this time.
+  /// Marks the quota as exhausted until the given time.
   void close(time until) noexcept {
     closed_until_.store(until.count(), std::memory_order_relaxed);
   }
 
-  /// Milliseconds until the user may write again; 0: now.
+  /// Milliseconds until the user may write again, or 0 if writes are allowed.
   [[nodiscard]] std::uint32_t wait_ms(time now) const noexcept {
     const auto wait
       = closed_until_.load(std::memory_order_relaxed) - now.count();

@@ -1,4 +1,4 @@
-// Limits how often something may happen. Time is an argument.
+// A token bucket rate limiter. The caller passes in the current time.
 #pragma once
 
 #include "model/limits.hpp"
@@ -8,14 +8,14 @@
 
 namespace caucus {
 
-/// How often something may happen, and how often at once. Default: no limit.
+/// A rate and a burst size. The default is unlimited.
 struct rate {
-  /// The time after which one more is allowed. 0: no limit.
+  /// The time to refill one token. 0 means unlimited.
   std::chrono::nanoseconds interval{0};
   /// The time in which an empty bucket becomes full.
   std::chrono::nanoseconds fill{0};
 
-  /// Allows `count` in each `time`; 0: no limit.
+  /// Allows `count` events per `time`. A count of 0 means unlimited.
   static constexpr rate of(std::uint32_t count, std::chrono::nanoseconds time,
                            std::chrono::nanoseconds fill) noexcept {
     return count == 0 ? rate{}
@@ -34,16 +34,18 @@ struct rate {
   }
 };
 
-/// A token bucket, stored as the time at which it will be full (GCRA). That is
-/// one number, so any thread may take from it. The bucket starts full.
+/// A token bucket, stored as the time at which it will be full (GCRA). The
+/// state is a single atomic, so the class is thread safe. The bucket starts
+/// full.
 class rate_bucket {
 public:
-  /// Time since some moment, which must be the same one for all calls.
+  /// The time since an arbitrary epoch, which must be the same for all calls.
   using time = std::chrono::nanoseconds;
 
-  /// Takes `count` and returns 0, or takes nothing and returns how many
-  /// milliseconds to wait. One token is enough to take many, and the rest is a
-  /// debt: an action may cost more than a full bucket, but not twice in a row.
+  /// Takes `count` tokens and returns 0, or takes none and returns the
+  /// milliseconds to wait. One available token is enough, and the balance may
+  /// go negative. An action may thus cost more than the bucket's capacity, but
+  /// cannot be repeated immediately.
   std::uint32_t take(const rate& limit, time now,
                      std::uint32_t count = 1) noexcept {
     if (limit.interval.count() == 0)
@@ -61,7 +63,7 @@ public:
     }
   }
 
-  /// Takes `count` even if the bucket has less: for work that is already done.
+  /// Takes `count` tokens unconditionally, to charge for completed work.
   void owe(const rate& limit, time now, std::uint32_t count) noexcept {
     auto full = full_at_.load(std::memory_order_relaxed);
     while (!full_at_.compare_exchange_weak(
@@ -70,7 +72,7 @@ public:
     }
   }
 
-  /// Whether the bucket is full, as it was at the start.
+  /// Whether the bucket is full, and so equivalent to a new bucket.
   [[nodiscard]] bool is_full(time now) const noexcept {
     return full_at_.load(std::memory_order_relaxed) <= now.count();
   }

@@ -1,4 +1,4 @@
-// The names of a policy's settings, and how a policy changes.
+// Enum names and patching for conversation policies.
 #include "model/rights/conv_policy.hpp"
 
 #include "model/conversations/message.hpp"

@@ -5,10 +5,10 @@
 
 namespace caucus {
 
-/// Who cannot write. Services always can.
+/// Which members the conversation is read-only for. Services can always write.
 enum class read_only_mode : std::uint8_t {
   off = 0,
-  members = 1, // admins and owners still write
+  members = 1, // admins and owners can still write
   all = 2,
   last = all,
 };
@@ -16,7 +16,7 @@ enum class read_only_mode : std::uint8_t {
 /// Which messages a new member can read.
 enum class history_mode : std::uint8_t {
   shared = 0,
-  joined = 1, // only later ones
+  joined = 1, // only messages sent after they joined
   last = joined,
 };
 
@@ -27,12 +27,12 @@ struct conv_policy {
   right_overrides rights{};
   read_only_mode read_only = read_only_mode::off;
   history_mode history = history_mode::shared;
-  std::string check{}; // the webhook that checks messages; empty: none
+  std::string check{}; // the name of the moderation webhook, if any
 
   bool operator==(const conv_policy&) const = default;
 };
 
-/// Absent fields stay as they are.
+/// A partial update of a `conv_policy`. Absent fields are unchanged.
 struct policy_patch {
   right_patch rights{};
   std::optional<read_only_mode> read_only{};
@@ -42,7 +42,8 @@ struct policy_patch {
   bool operator==(const policy_patch&) const = default;
 };
 
-/// Empty, here and in `policy`: every setting has its default.
+/// Applies `patch`. In both `policy` and the result, nullopt means that all
+/// settings have their defaults.
 [[nodiscard]] std::optional<conv_policy>
 patched(const std::optional<conv_policy>& policy,
         const std::optional<policy_patch>& patch);

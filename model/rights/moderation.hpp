@@ -1,4 +1,4 @@
-// The rules of read-only conversations, mutes and hidden history
+// Rules for read-only conversations, member timeouts and hidden history
 // (docs/internals/decisions/0069-moderation.md).
 #pragma once
 
@@ -15,8 +15,8 @@ namespace caucus {
          || (mode == read_only_mode::members && role == member_role::member);
 }
 
-/// The rights that a member lacks because of a mute or a read-only
-/// conversation. Deleting and leaving stay possible.
+/// The permissions that a member loses while timed out, or in a read-only
+/// conversation. Deleting messages and leaving remain allowed.
 [[nodiscard]] inline right_set withheld_rights(const conversation_row& conv,
                                                member_role role,
                                                unix_ms muted_until_ms,
@@ -27,19 +27,21 @@ namespace caucus {
   const right_set writing{right::send,   right::edit,   right::react,
                           right::pin,    right::upload, right::custom,
                           right::stream, right::cancel, right::mention_all};
-  // Each new member adds a notice. Admins may still add readers to an archive.
+  // Adding a member posts a system message, so it counts as writing. Admins may
+  // still add members to a read-only group.
   return is_muted || role == member_role::member ? writing | right::invite
                                                  : writing;
 }
 
-/// Everybody has left the group, and its next member would own it. A back end
-/// chooses the owners of its groups itself.
+/// Whether the group is empty, so that the next user to join would become its
+/// owner. False for backend-managed groups, whose owners the backend assigns.
 [[nodiscard]] inline bool is_abandoned(const conversation_row& group) {
   return group.member_count == 0 && !is_named(group.conv);
 }
 
-/// The conversation as it begins for this member. Every read for a member must
-/// use this row: hidden entries then look like expired ones.
+/// Restricts `conv` to the history that `member` may see. Every read on behalf
+/// of a member must use the result, in which hidden entries look like expired
+/// ones.
 [[nodiscard]] inline conversation_row seen_by(conversation_row conv,
                                               const member_row& member) {
   conv.first_seq = std::max(conv.first_seq, member.first_seq);

@@ -1,15 +1,16 @@
-// Asks a command which named rights it needs.
+// Collects the permissions that a client command requires.
 #include "model/rights/needed_rights.hpp"
 
 namespace caucus {
 
 namespace {
 
-/// The argument of a command's `named_rights`. Each last parameter is the
-/// condition in words, for the reference.
+/// The visitor passed to a command's `named_rights`. The last parameter of its
+/// methods describes the condition for the API reference.
 ///
-/// If that function is empty, roles alone decide. Such a command must not tell
-/// a stranger from nobody, unless its sender has `find`.
+/// If `named_rights` is empty, only roles are checked. Such a command must not
+/// reveal whether an unrelated user exists, unless the sender has the `find`
+/// permission.
 struct right_collector {
   const user_id& sender;
   needed_rights result{};
@@ -35,7 +36,7 @@ needed_rights rights_needed_by(const frame::op& op, const user_id& sender) {
   right_collector need{sender};
   visit(
     [&need]<class Command>(const Command& command) {
-      // Admins and services have every right.
+      // Admins and services have all permissions.
       if constexpr (Command::declared.sender == user_role::member)
         command.named_rights(need);
     },

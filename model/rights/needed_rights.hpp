@@ -1,4 +1,4 @@
-// Says which named rights each command needs.
+// The permissions that a client command requires.
 #pragma once
 
 #include "model/frames/frame_ops.hpp"
@@ -6,15 +6,16 @@
 namespace caucus {
 
 struct needed_rights {
-  right_set own{}; // the connection checks these
-  /// The connection checks only that the user has no `false` for these. A
-  /// server default or a conversation's override is no sanction of the user.
+  right_set own{}; // user-level permissions, checked by the connection actor
+  /// Permissions that must not be explicitly denied to the user; checked by the
+  /// connection actor. Server defaults and conversation overrides are ignored,
+  /// because they are not sanctions against this user.
   right_set not_denied{};
-  /// The conversation's actor checks these. If the command does not pass that
-  /// actor, apply does.
+  /// Checked by the conversation actor, or by the state machine for commands
+  /// that bypass that actor.
   right_set in_conversation{};
-  /// The new body of a message, as a view into the command. Anything but a
-  /// `text` in it needs `custom`. Empty: there is none.
+  /// A view of the command's new message body, if any. A body with fields other
+  /// than `text` requires the `custom` permission.
   std::string_view body{};
 };
 

@@ -1,4 +1,4 @@
-// The names of rights, and how overrides change.
+// Permission names, and patching of permission overrides.
 #include "model/rights/right.hpp"
 
 #include "model/conversations/message.hpp"

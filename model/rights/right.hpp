@@ -1,5 +1,5 @@
-// Named rights, with which a product narrows what roles allow
-// (docs/reference/permissions.md).
+// Named permissions ("rights"), with which an application can restrict what
+// roles allow (docs/reference/permissions.md).
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace caucus {
 
-/// Numbers are on disk, as bits of a `right_set`: never renumber.
+/// The values are stored as bit positions in `right_set`. Never renumber them.
 enum class right : std::uint8_t {
   start = 0,
   find = 1,
@@ -21,7 +21,7 @@ enum class right : std::uint8_t {
   invite = 5,
   leave = 6,
   edit = 7,
-  delete_message = 8, // "delete"
+  delete_message = 8, // named "delete" in the protocol
   react = 9,
   pin = 10,
   upload = 11,
@@ -34,10 +34,10 @@ enum class right : std::uint8_t {
 };
 
 [[nodiscard]] std::string_view to_string(right value) noexcept;
-/// Empty: no right has this name.
+/// Returns nullopt for an unknown permission name.
 [[nodiscard]] std::optional<right> find_right(std::string_view name) noexcept;
 
-/// It is encoded as one number, like an id.
+/// A set of permissions, serialised as one integer.
 class right_set {
 public:
   using rep = std::uint32_t;
@@ -74,13 +74,13 @@ private:
 
 inline constexpr right_set no_rights{};
 inline constexpr right_set all_rights(2 * right_set(right::last).value() - 1);
-/// No conversation can give or take these.
+/// Permissions that a conversation cannot override.
 inline constexpr right_set personal_rights{right::start, right::find,
                                            right::profile, right::account,
                                            right::link_preview};
 inline constexpr right_set conversation_rights = all_rights - personal_rights;
 
-/// What a back end has set for one user or one conversation.
+/// The permission overrides that a backend has set for a user or conversation.
 struct right_overrides {
   right_set allowed{};
   right_set denied{};
@@ -88,7 +88,8 @@ struct right_overrides {
   bool operator==(const right_overrides&) const = default;
 };
 
-/// `{edit: true, leave: false, pin: null}`. No right is in two of the sets.
+/// A change to overrides, such as `{edit: true, leave: false, pin: null}`. The
+/// three sets are disjoint.
 struct right_patch {
   right_set allowed{};
   right_set denied{};
@@ -100,7 +101,7 @@ struct right_patch {
 [[nodiscard]] right_overrides patched(right_overrides overrides,
                                       const right_patch& patch);
 
-/// The text of `forbidden`. `missing` is not empty.
+/// Builds the message for a `forbidden` error. `missing` must not be empty.
 [[nodiscard]] std::string describe_missing(right_set missing);
 
 } // namespace caucus

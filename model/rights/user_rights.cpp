@@ -1,4 +1,4 @@
-// Combines the defaults with the overrides of a user and of a conversation.
+// Combines default permissions with user and conversation overrides.
 #include "model/rights/user_rights.hpp"
 
 #include "model/limits.hpp"
@@ -27,7 +27,8 @@ right_set rights_in(const conversation_row& conv,
   if (privileged)
     return all_rights;
   const auto& policy = policy_of(conv);
-  // Readers would see a stream's text before any check could.
+  // A moderation webhook disables streaming, because members would see the text
+  // before the webhook could review it.
   const auto unchecked = policy.check.empty() ? no_rights : right::stream;
   return (own_rights(user) | policy.rights.allowed) - policy.rights.denied
          - (user ? user->overrides.denied : no_rights) - unchecked;

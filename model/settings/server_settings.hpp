@@ -1,4 +1,4 @@
-// The rules of the whole server that actors obey, with their defaults.
+// The server-wide settings that actors use, with their defaults.
 #pragma once
 
 #include "model/accounts/directory_mode.hpp"
@@ -14,15 +14,15 @@
 
 namespace caucus {
 
-/// An operator may change them at any time: read them for each decision.
-/// apps/caucusd/settings/setting_table.cpp describes each one.
+/// Operators can change these settings at run time, so do not cache them.
+/// apps/caucusd/settings/setting_table.cpp documents each setting.
 struct server_settings {
-  std::chrono::seconds keep_messages{}; // 0: for ever
-  std::chrono::seconds keep_events      // 0: there is no feed
+  std::chrono::seconds keep_messages{}; // 0: keep indefinitely
+  std::chrono::seconds keep_events      // 0 disables the event feed
     = std::chrono::days{limits::feed_days_default};
   std::chrono::seconds purge_interval = limits::purge_interval_default;
   std::chrono::seconds stream_silence = limits::stream_silence;
-  std::chrono::seconds replace_after // 0: healing is paused
+  std::chrono::seconds replace_after // 0 pauses self-healing
     = limits::replace_after_default;
   bool has_search = true;
   link_preview_mode link_previews = link_preview_mode::people;
@@ -36,11 +36,11 @@ struct server_settings {
   bool restricts_provider_users = false;
   bool has_issuers = false;
   client_limits clients{};
-  /// Without an account at a push service, its devices are refused.
+  /// Whether each push service is configured. If not, its devices are rejected.
   bool has_fcm = false;
   bool has_apns = false;
   bool has_push_text = true;
-  /// Whether requests may go to private addresses, and without TLS.
+  /// Whether outbound requests may use private IP addresses and plain HTTP.
   bool push_private = false;
   bool webhook_private = false;
 
@@ -49,7 +49,8 @@ struct server_settings {
   }
 };
 
-/// What a newcomer finds. Apart from the rules, which each command copies.
+/// Onboarding settings. Kept separate from `server_settings`, which is copied
+/// for every command.
 struct welcome_settings {
   std::string server_name{}; // empty: none
   std::vector<conv_id> default_groups{};

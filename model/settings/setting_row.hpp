@@ -10,13 +10,13 @@
 
 namespace caucus {
 
-/// The value of one setting. Rows are equal if they mean the same.
+/// The value of one setting, in canonical form so that rows can be compared.
 struct setting_row {
   static constexpr version_number added_in = 3;
 
-  std::string name{};  // that of its option, without the dashes
+  std::string name{};  // the option name without leading dashes
   std::string text{};  // canonical, and without secrets
-  std::string files{}; // the key files that `text` names, encrypted
+  std::string files{}; // encrypted contents of the key files named in `text`
 
   bool operator==(const setting_row&) const = default;
 };
@@ -28,16 +28,17 @@ struct stored_settings {
   static constexpr version_number added_in = 3;
 
   setting_rows rows{};
-  /// The nodes of an rc.1 cluster had different options for these.
+  /// Settings for which the nodes of an rc.1 cluster had conflicting options.
   std::vector<std::string> undecided{};
-  /// The server has had several nodes. Options that it has ignored must not
-  /// wake up when the others leave, or after a restore.
+  /// True if the cluster has ever had several nodes. Node options that were
+  /// ignored then must stay ignored after it shrinks to one node or is
+  /// restored.
   bool is_clustered = false;
 
   bool operator==(const stored_settings&) const = default;
 };
 
-/// The control group's name for the `stored_settings`.
+/// The control group setting that holds the `stored_settings`.
 inline constexpr std::string_view setting_server = "server";
 
 } // namespace caucus
