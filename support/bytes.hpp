@@ -1,5 +1,5 @@
-// Reads and writes numbers of fixed width: checksums, keys, and the few formats
-// that support/codec.hpp does not write.
+// Fixed-width integer encoding for checksums, storage keys, and the few formats
+// that do not use support/codec.hpp.
 #pragma once
 
 #include <cstdint>
@@ -57,8 +57,9 @@ private:
   std::string& out_;
 };
 
-/// Reads fields back. Once something is missing, `ok` is false and every
-/// further field is zero or empty: callers check once, at the end.
+/// Reads the output of `byte_writer`. After a read past the end, `ok` is false
+/// and all further fields are zero or empty, so callers need only one final
+/// check.
 class byte_reader {
 public:
   explicit byte_reader(std::string_view from) : rest_(from) {}

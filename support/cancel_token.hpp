@@ -1,4 +1,4 @@
-// Whether a client still waits for its answer.
+// Cancellation of work whose client has disconnected.
 #pragma once
 
 #include <atomic>
@@ -6,17 +6,17 @@
 
 namespace caucus {
 
-/// Travels with expensive work, which is skipped once the client has left.
-/// Copies share one state. Never crosses a link: other nodes assume that the
-/// client still waits.
+/// Passed along with expensive work, so that the work can be skipped if the
+/// client disconnects. Copies share their state. Tokens are not sent between
+/// nodes, so remote work is never cancelled.
 class cancel_token {
 public:
   using never_encoded = void; // for support/codec.hpp
 
-  /// A client that never leaves: `leave` does nothing.
+  /// A token that is never cancelled: `leave` does nothing.
   cancel_token() = default;
 
-  /// The client waits until somebody calls `leave`.
+  /// Creates a token that `leave` cancels.
   [[nodiscard]] static cancel_token of_client() {
     cancel_token result;
     result.gone_ = std::make_shared<std::atomic<bool>>(false);
@@ -25,7 +25,7 @@ public:
 
   explicit operator bool() const noexcept { return gone_ != nullptr; }
 
-  /// The client is gone. Thread safe.
+  /// Marks the client as disconnected. Thread safe.
   void leave() const noexcept {
     if (gone_)
       gone_->store(true, std::memory_order_relaxed);

@@ -1,16 +1,16 @@
-// Converts structs to bytes and back, for the log, the disk and the links. No
-// struct needs code of its own: support/fields.hpp finds its fields.
+// Binary serialisation of structs, for the Raft log, storage and cluster links.
+// Structs need no serialisation code: support/fields.hpp enumerates the fields.
 //
-// THE RULE for every struct that is stored or sent:
-// - A new field goes at the end. Its default is 0, false or empty.
-// - Fields are never removed, reordered or given another meaning or default.
-// - Whatever is new has a mark with its version (support/version_marks.hpp).
+// COMPATIBILITY RULES for every struct that is stored or sent:
+// - Append new fields at the end, with a default of 0, false or empty.
+// - Never remove, reorder or repurpose a field, or change its default.
+// - Annotate additions with their cluster version (support/version_marks.hpp).
 //
-// Then a newer program reads older bytes: missing fields have their defaults.
-// And an older program reads newer bytes that use nothing new. Both also hold
-// inside lists. scripts/check/formats.py checks the rule.
+// A newer binary can then read older data, because missing fields get their
+// defaults. An older binary can read newer data that uses no new features. Both
+// also hold inside lists. scripts/check/formats.py enforces the rules.
 //
-// docs/reference/storage_format.md describes the bytes.
+// docs/reference/storage_format.md specifies the encoding.
 #pragma once
 
 #include "support/fields.hpp"
@@ -40,14 +40,15 @@ concept strong_id_type = requires(const T& x) {
   x.value();
 };
 
-/// A type that says `using never_encoded = void;`. Its fields are skipped.
+/// A type that declares `using never_encoded = void;`. The codec skips fields
+/// of such a type.
 template <class T>
 concept never_encoded_type = requires {
   typename T::never_encoded;
 };
 
-/// Each alternative of a variant has its own `static constexpr unsigned
-/// wire_id`. That number is in the bytes, so the order of the list is free.
+/// Each variant alternative needs a unique `static constexpr unsigned wire_id`.
+/// The id is the encoded tag, so alternatives can be reordered freely.
 template <class... Ts>
 consteval bool has_distinct_wire_ids(type_list<Ts...>) {
   std::array ids{Ts::wire_id...};
@@ -55,8 +56,8 @@ consteval bool has_distinct_wire_ids(type_list<Ts...>) {
   return std::adjacent_find(ids.begin(), ids.end()) == ids.end();
 }
 
-/// The first field of type `Field` in `x`, or in a struct that is a plain field
-/// of `x`. Null: there is none. Does not look into lists and optionals.
+/// Returns the first field of type `Field` in `x` or its nested structs, or
+/// null. Does not search lists or optionals.
 template <class Field, class T>
 const Field* find_field([[maybe_unused]] const T& x) {
   const Field* found = nullptr;
@@ -136,8 +137,8 @@ public:
     std::visit(alternative_writer{*this}, x);
   }
 
-  /// Writes the only or the last value of some bytes: a struct needs no length
-  /// there. Leaves out the fields before number `First`.
+  /// Writes the final value of a buffer, where a struct needs no length prefix.
+  /// Skips the struct's first `First` fields.
   template <std::size_t First = 0, class T>
   void put_last(const T& x) {
     if constexpr (std::is_aggregate_v<T>)
@@ -146,16 +147,16 @@ public:
       put(x);
   }
 
-  /// Writes seven bits in each byte, the lowest first. The highest bit says
-  /// that more bytes follow.
+  /// Writes a varint (LEB128): seven bits per byte, least significant first,
+  /// with the high bit set if more bytes follow.
   void put_number(std::uint64_t value) {
-    if (value <= 0x7f) // most numbers
+    if (value <= 0x7f) // fast path
       return out_.push_back(static_cast<char>(value));
     char raw[number_bytes_max];
     out_.append(raw, number_to(value, raw));
   }
 
-  /// The lowest cluster version that has everything that was written.
+  /// The lowest cluster version that supports everything written so far.
   [[nodiscard]] version_number version() const noexcept { return version_; }
 
 private:
@@ -212,7 +213,7 @@ private:
     with_fields(x, field_writer<First>{*this});
   }
 
-  /// Small negative numbers become small positive ones.
+  /// ZigZag encoding, which keeps the varints of small negative numbers short.
   template <class Int>
   static std::uint64_t zigzag(Int x) {
     if constexpr (std::is_signed_v<Int>)
@@ -230,8 +231,8 @@ private:
     return size;
   }
 
-  /// Puts the length of a struct, whose fields follow, into the byte at
-  /// `start`. A length of more than 127 needs more bytes and moves the fields.
+  /// Fills in a struct's length prefix, for which one byte is reserved at
+  /// `start`. A length above 127 needs more bytes, so the fields are shifted.
   void write_length(std::size_t start) {
     char raw[number_bytes_max];
     const auto size = number_to(out_.size() - start - 1, raw);
@@ -244,16 +245,17 @@ private:
   version_number version_ = first_version;
 };
 
-/// Reads values back. It trusts nothing: after the first invalid value, `ok` is
-/// false and the rest reads as zero, so callers check once, at the end.
+/// Decodes untrusted input. After the first invalid value, `ok` is false and
+/// all further values are zero, so callers need only one final check.
 class decoder {
 public:
-  /// `refuses_unknown`: fields that only a newer program knows are invalid,
-  /// unless all their bytes are 0, as those of their defaults are.
+  /// With `refuses_unknown`, unknown trailing fields are an error unless all
+  /// their bytes are 0, which is how default values are encoded.
   explicit decoder(std::string_view bytes, bool refuses_unknown = false)
     : rest_(bytes), refuses_unknown_(refuses_unknown) {}
 
-  /// Reads into `x`, which must be new: missing fields keep their values.
+  /// Decodes into `x`, which must be default-constructed, because fields
+  /// missing from the input are left unchanged.
   template <class T>
   void get(T& x) {
     if constexpr (std::is_enum_v<T>) {
@@ -281,10 +283,10 @@ public:
   template <class T>
   void get(std::vector<T>& x) {
     const auto count = get_number();
-    if (count > rest_.size()) // each item takes a byte at least
+    if (count > rest_.size()) // each item takes at least one byte
       return fail();
     x.clear();
-    // A false count never reserves more memory than the input has bytes.
+    // Bound the allocation by the input size, because `count` is untrusted.
     x.reserve(std::min<std::size_t>(count, rest_.size() / sizeof(T)));
     for (std::uint64_t i = 0; ok_ && i < count; ++i)
       get(x.emplace_back());
@@ -381,10 +383,10 @@ private:
     with_fields(x, field_reader<First>{*this});
     if (refuses_unknown_ && rest_.find_first_not_of('\0') != rest_.npos)
       fail();
-    rest_ = {}; // fields that only a newer program knows
+    rest_ = {}; // skip unknown fields from a newer version
   }
 
-  /// Makes sure that a missing field has no null pointer in it.
+  /// Initialises the shared pointers in a missing field, so that none is null.
   template <class T>
   static void complete(T& field) {
     if constexpr (requires { field.use_count(); })
@@ -420,7 +422,8 @@ private:
     }
   }
 
-  /// An enum names its `last` value, and its `first` one if that is not 0.
+  /// For range checking, an enum must define `last`, and also `first` if its
+  /// lowest value is not 0.
   template <class Enum>
   void get_enum(Enum& x) {
     const auto value = get_number();
@@ -437,11 +440,11 @@ private:
   bool ok_ = true;
 };
 
-/// Encodes one value. A reader can tell from the bytes where the value ends.
+/// Encodes one value. The encoding is self-delimiting.
 template <class T>
 [[nodiscard]] std::string to_bytes(const T& x) {
   std::string bytes;
-  bytes.reserve(256); // enough for the command of a short message
+  bytes.reserve(256); // fits the Raft command for a short message
   encoder{bytes}.put(x);
   return bytes;
 }
@@ -455,7 +458,8 @@ template <class T>
   return to.version();
 }
 
-/// Reads a new `x`. False if `bytes` are not exactly one valid value.
+/// Decodes into a default-constructed `x`. Returns false unless `bytes` contain
+/// exactly one valid value.
 template <class T>
 [[nodiscard]] bool from_bytes(std::string_view bytes, T& x) {
   decoder from{bytes};

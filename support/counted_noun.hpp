@@ -1,4 +1,4 @@
-// Writes "1 shard" or "2 shards".
+// Formats a count with its noun: "1 shard" or "2 shards".
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Closes a file or socket automatically, and reads whole files.
+// An RAII file descriptor, and simple file I/O helpers.
 #pragma once
 
 #include <cerrno>
@@ -40,7 +40,7 @@ inline long checked(long result, const char* call) {
   return result;
 }
 
-/// Goes on after a short write. Throws std::system_error.
+/// Writes all bytes, continuing after short writes. Throws std::system_error.
 inline void write_all(const fd& file, std::string_view bytes) {
   while (!bytes.empty())
     bytes.remove_prefix(static_cast<std::size_t>(

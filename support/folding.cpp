@@ -20,9 +20,10 @@ struct point_range {
   ucs4_t last;
 };
 
-/// Unicode never changes how a character decomposes and folds, but each version
-/// adds characters. So the library sees only these, which all have existed
-/// since Unicode 11.
+/// Only these ranges, which all exist in Unicode 11, are passed to
+/// libunistring. Existing characters never change how they fold, but each
+/// Unicode version adds characters, which would make results depend on the
+/// library version.
 constexpr point_range foldable_points[] = {
   // Latin
   {'A', 'Z'},
@@ -63,7 +64,7 @@ constexpr point_range separating_points[] = {
   {':', '@'},
   {'[', '`'},
   {'{', 0xBF},
-  // Other blanks and punctuation
+  // Other whitespace and punctuation
   {0x2000, 0x206F},
   {0x3000, 0x3003},
   {0x3008, 0x3011},
@@ -73,7 +74,7 @@ constexpr point_range separating_points[] = {
   {0xFFFD, 0xFFFD},
   {0x1F000, 0x1FAFF}};
 
-/// Letters that people type as plain ones, although they do not decompose.
+/// Letters that users type as ASCII, but that have no Unicode decomposition.
 constexpr std::pair<ucs4_t, std::string_view> plain_letters[]
   = {{U'æ', "ae"}, {U'œ', "oe"}, {U'ø', "o"}, {U'ł', "l"}, {U'đ', "d"},
      {U'ð', "d"},  {U'þ', "th"}, {U'ħ', "h"}, {U'ı', "i"}};
@@ -111,7 +112,7 @@ void fold_and_add(std::vector<std::string>& words, ucs4_t point) {
   const std::unique_ptr<ucs4_t, decltype(&std::free)> folded{
     u32_casefold(&point, 1, nullptr, UNINORM_NFKD, nullptr, &size), &std::free};
   if (folded == nullptr)
-    std::abort(); // out of memory: going on would make replicas differ
+    std::abort(); // out of memory: continuing would make replicas diverge
   for (const auto part : std::span{folded.get(), size})
     add_folded(words, part);
 }

@@ -1,7 +1,7 @@
-// Makes texts equal that differ only in case and accents, for searching.
+// Case and accent folding for search.
 //
-// The results are stored in keys, on every replica. So they must never change,
-// and they do not depend on the locale or on the version of libunistring.
+// Every replica stores the results in index keys, so they must never change,
+// and must not depend on the locale or the libunistring version.
 #pragma once
 
 #include <string>
@@ -10,8 +10,8 @@
 
 namespace caucus {
 
-/// "Zoë O'Weiß" becomes {"zoe", "o", "weiss"}. Blanks, punctuation, emoji and
-/// broken UTF-8 end a word.
+/// Splits and folds `text`: "Zoë O'Weiß" becomes {"zoe", "o", "weiss"}.
+/// Whitespace, punctuation, emoji and invalid UTF-8 separate words.
 [[nodiscard]] std::vector<std::string> fold_words(std::string_view text);
 
 } // namespace caucus

@@ -8,7 +8,7 @@ namespace caucus {
 
 namespace {
 
-/// The functions for the formats return the number of pixels, or 0.
+/// Each `read_*` method returns the pixel count, or 0 for an invalid header.
 class image_header_parser {
 public:
   explicit image_header_parser(std::string_view bytes) : bytes_(bytes) {}
@@ -52,7 +52,7 @@ private:
   std::uint64_t read_gif() {
     const auto flags = byte(10);
     std::size_t at = 13 + ((flags & 0x80) != 0 ? 6U << (flags & 7) : 0U);
-    while (byte(at) == '!') { // an extension, with blocks until an empty one
+    while (byte(at) == '!') { // skip extension sub-blocks, up to an empty one
       for (at += 2; byte(at) != 0;)
         at += 1 + byte(at);
       ++at;

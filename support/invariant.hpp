@@ -1,4 +1,5 @@
-// Assertions that every build keeps (docs/internals/assertions.md).
+// Assertions that stay enabled in release builds
+// (docs/internals/assertions.md).
 #pragma once
 
 #include <cstdint>
@@ -23,12 +24,14 @@ inline void check_invariant(bool holds, const char* rule,
 /// The number of failed checks since the process started.
 [[nodiscard]] std::uint64_t count_broken_invariants() noexcept;
 
-/// Sets that variable. For tests, while no other thread reads the environment.
+/// Sets CAUCUS_TEST_ASSERTIONS. For tests only: no other thread may be reading
+/// the environment.
 void abort_on_broken_invariants(bool aborts = true);
 
 using invariant_logger = void (*)(std::string_view line);
 
-/// `logger` gets the 1st, 10th, 100th, ... failure of each rule. Null: stderr.
+/// `logger` receives the 1st, 10th, 100th, ... failure of each rule. If it is
+/// null, failures go to stderr.
 void set_invariant_logger(invariant_logger logger) noexcept;
 
 } // namespace caucus

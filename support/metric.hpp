@@ -1,4 +1,4 @@
-// Writes numbers in Prometheus' text format 0.0.4.
+// Writes metrics in the Prometheus text format 0.0.4.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ struct metric {
   std::string label{}; // `{name="value"}`; empty: none
 };
 
-/// Numbers of one name with different labels must follow each other.
+/// Metrics with the same name but different labels must be adjacent.
 inline void append_numbers(std::string& out,
                            const std::vector<metric>& metrics) {
   std::string_view before;

@@ -1,4 +1,4 @@
-// The proxy through which this machine reaches other networks.
+// The proxy for outbound requests (`--outbound-proxy`).
 #pragma once
 
 #include "support/text.hpp"
@@ -8,7 +8,7 @@
 
 namespace caucus {
 
-/// Whether `host` is `domain` or a name under it, whatever their case is.
+/// Whether `host` is `domain` or one of its subdomains, ignoring case.
 [[nodiscard]] inline bool is_in_domain(std::string_view host,
                                        std::string_view domain) {
   return ('.' + ascii_lowercase(host))
@@ -25,7 +25,7 @@ namespace caucus {
 }
 
 struct outbound_proxy {
-  std::string url{}; // empty: none. It may contain a password
+  std::string url{}; // empty for no proxy; may contain a password
   std::vector<std::string> direct_domains{};
 
   [[nodiscard]] bool is_used_for(std::string_view host) const {

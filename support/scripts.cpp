@@ -1,4 +1,4 @@
-// Fixed tables of scripts.
+// Fixed character tables for non-Latin writing systems.
 #include "support/scripts.hpp"
 
 #include <algorithm>
@@ -12,19 +12,20 @@ namespace caucus {
 namespace {
 
 constexpr std::pair<char32_t, char32_t> unspaced_letters[]
-  = {{0xE00, 0xEFF},      // Thai, Lao
-     {0x1000, 0x109F},    // Myanmar
-     {0x1100, 0x11FF},    // parts of Hangul syllables
-     {0x1780, 0x17FF},    // Khmer
-     {0x1950, 0x1AAF},    // Tai scripts, Buginese
-     {0x1B00, 0x1B7F},    // Balinese
-     {0x3005, 0xA48F},    // Kana, Han, Yi
-     {0xA980, 0xA9FF},    // Javanese
-     {0xAC00, 0xD7FF},    // Hangul: it attaches particles, and joins nouns
-     {0xF900, 0xFAFF},    // variants of Han
+  = {{0xE00, 0xEFF},   // Thai, Lao
+     {0x1000, 0x109F}, // Myanmar
+     {0x1100, 0x11FF}, // parts of Hangul syllables
+     {0x1780, 0x17FF}, // Khmer
+     {0x1950, 0x1AAF}, // Tai scripts, Buginese
+     {0x1B00, 0x1B7F}, // Balinese
+     {0x3005, 0xA48F}, // Kana, Han, Yi
+     {0xA980, 0xA9FF}, // Javanese
+     {0xAC00, 0xD7FF}, // Hangul: particles and nouns are joined without spaces
+     {0xF900, 0xFAFF}, // variants of Han
      {0x20000, 0x3FFFF}}; // rare Han
 
-/// 0: the letter is only decoration.
+/// Returns a letter's canonical variant, or 0 for a purely decorative
+/// character.
 char32_t unify_letter(char32_t letter) {
   switch (letter) {
     case 0x640:               // tatweel
@@ -43,18 +44,18 @@ char32_t unify_letter(char32_t letter) {
     case 0x5DD:
     case 0x5DF:
     case 0x5E3:
-    case 0x5E5: return letter + 1; // Hebrew's forms for the end of a word
+    case 0x5E5: return letter + 1; // Hebrew final forms
     default: return letter;
   }
 }
 
 struct proclitic {
   std::u32string_view letters;
-  /// One letter before a short rest mostly belongs to the word.
+  /// If fewer letters follow, the apparent prefix is usually part of the word.
   std::size_t stem_letters_min;
 };
 
-/// In the order in which they follow each other.
+/// Prefixes with their meanings, in the order in which they attach to a word.
 constexpr proclitic proclitics[] = {{U"\u0648", 3},       // Arabic: and
                                     {U"\u0641", 3},       // so
                                     {U"\u0644\u0644", 2}, // for the
@@ -105,7 +106,8 @@ std::set<std::size_t> find_stems(std::u32string_view word) {
   for (const auto& [letters, stem_letters_min] : proclitics)
     if (word.substr(start).starts_with(letters)
         && word.size() >= start + letters.size() + stem_letters_min) {
-      // The second letter of "for the" and "when" may begin the word.
+      // In the prefixes for "for the" and "when", the second letter may instead
+      // be the start of the stem.
       if (letters.size() == 2 && letters.front() != U'\u0627')
         stems.insert(start + 1);
       stems.insert(start += letters.size());

@@ -1,7 +1,7 @@
-// What a search must know about scripts such as Arabic and Han.
+// Search tokenisation rules for scripts such as Arabic and Han.
 //
-// The directory stores the results in keys. So they must never change, and they
-// do not use Unicode's tables, which grow.
+// The directory stores the results in index keys, so they must never change.
+// For that reason, the rules do not use Unicode's tables, which grow.
 #pragma once
 
 #include <set>
@@ -10,15 +10,15 @@
 
 namespace caucus {
 
-/// Whether a word may begin at this letter without a blank before it.
+/// Whether the letter belongs to a script that has no spaces between words.
 [[nodiscard]] bool is_unspaced(char32_t letter);
 
-/// Gives one form to letters that people type in several ways, such as the
-/// Arabic and the Persian kaf. `folded` is a word of `fold_words`.
+/// Normalises letters with several variants, such as the Arabic and Persian
+/// kaf. `folded` must be a word returned by `fold_words`.
 [[nodiscard]] std::u32string unify_letters(std::string_view folded);
 
-/// The positions behind what may be an attached article, preposition or "and".
-/// `word` has unified letters.
+/// Returns the offsets where the stem may start, after an attached article,
+/// preposition or conjunction. `word` must come from `unify_letters`.
 [[nodiscard]] std::set<std::size_t> find_stems(std::u32string_view word);
 
 [[nodiscard]] std::string encode_utf8(std::u32string_view letters);

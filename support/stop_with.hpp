@@ -1,4 +1,4 @@
-// Turns the text of an error into an exception.
+// Helpers that throw an error message as an exception.
 #pragma once
 
 #include <stdexcept>
@@ -6,13 +6,13 @@
 
 namespace caucus {
 
-/// Ends a start, a restore or a repair. The public function catches the
-/// exception and reports `why`, which is one line.
+/// Aborts start-up, a restore or a repair. The operation's entry point catches
+/// the exception and reports `why`, which must be a single line.
 [[noreturn]] inline void stop_with(const std::string& why) {
   throw std::runtime_error{why};
 }
 
-/// The same, unless `error` is empty.
+/// Calls `stop_with` unless `error` is empty. `where` prefixes the message.
 inline void stop_if(const std::string& error, const std::string& where = {}) {
   if (!error.empty())
     stop_with(where + error);

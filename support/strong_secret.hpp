@@ -1,4 +1,4 @@
-// Tells a generated secret from one that a person has made up.
+// Distinguishes randomly generated secrets from human-chosen ones.
 #pragma once
 
 #include "support/text.hpp"
@@ -11,8 +11,9 @@
 
 namespace caucus {
 
-/// For secrets that an attacker can guess offline. Whether `secret` looks like
-/// at least 32 random bytes in base64 or hex, without long repeats or runs.
+/// Whether `secret` looks like at least 32 random bytes in base64 or hex,
+/// without long repeats or runs. Use it for secrets that are exposed to offline
+/// guessing.
 [[nodiscard]] inline bool is_strong_secret(std::string_view secret) {
   constexpr std::size_t length_min = 43;
   constexpr std::size_t patterns_min = 32;
@@ -20,7 +21,8 @@ namespace caucus {
     return is_letter_or_digit(c)
            || std::string_view{"+/-_="}.find(c) != std::string_view::npos;
   };
-  std::set<std::pair<int, int>> patterns; // "abc" and "123" are the same one
+  // Differences between adjacent characters: "abc" and "123" are one pattern.
+  std::set<std::pair<int, int>> patterns;
   for (std::size_t i = 2; i < secret.size(); ++i)
     patterns.emplace(secret[i] - secret[i - 1], secret[i - 1] - secret[i - 2]);
   const bool is_phrase

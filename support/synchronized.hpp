@@ -20,7 +20,7 @@ public:
 
   void set(T value) {
     std::lock_guard lock{mutex_};
-    std::swap(value_, value); // the old value ends outside the lock
+    std::swap(value_, value); // the old value is destroyed outside the lock
   }
 
 private:

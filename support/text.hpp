@@ -1,4 +1,4 @@
-// Reads numbers and parts of a text.
+// String parsing helpers.
 #pragma once
 
 #include <algorithm>
@@ -30,8 +30,8 @@ leading_number(std::string_view text) noexcept {
   return value;
 }
 
-/// Removes the text up to the first separator, and the separator. Returns that
-/// text.
+/// Returns the prefix of `text` before the first separator, and removes both
+/// the prefix and the separator from `text`.
 inline std::string_view take_part(std::string_view& text,
                                   char separator = '/') noexcept {
   const auto part = text.substr(0, text.find(separator));
@@ -39,13 +39,13 @@ inline std::string_view take_part(std::string_view& text,
   return part;
 }
 
-/// For ASCII only, whatever the locale is.
+/// ASCII only, and independent of the locale.
 [[nodiscard]] constexpr bool is_letter_or_digit(char c) noexcept {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
          || (c >= '0' && c <= '9');
 }
 
-/// For ASCII only, whatever the locale is.
+/// ASCII only, and independent of the locale.
 [[nodiscard]] inline std::string ascii_lowercase(std::string_view text) {
   std::string result{text};
   for (char& c : result)
@@ -61,7 +61,7 @@ inline std::string_view take_part(std::string_view& text,
   });
 }
 
-/// Removes the blanks around an element of a header's list.
+/// Trims the spaces around a value, such as an item in an HTTP header list.
 [[nodiscard]] constexpr std::string_view
 trimmed(std::string_view text) noexcept {
   const auto first = text.find_first_not_of(" 	");

@@ -13,8 +13,8 @@ namespace caucus {
 
 namespace {
 
-/// The file for each name. Browsers use old names such as "Asia/Calcutta",
-/// which have no file of their own in Debian 13.
+/// Maps zone names and aliases to zoneinfo files. Browsers use legacy aliases
+/// such as "Asia/Calcutta", which have no file in Debian 13.
 std::map<std::string, std::string> read_zone_names() {
   const char* chosen = std::getenv("TZDIR");
   const std::string folder = chosen ? chosen : "/usr/share/zoneinfo";
@@ -30,7 +30,8 @@ std::map<std::string, std::string> read_zone_names() {
   return files;
 }
 
-/// cctz gets only known names: it would open any path, and remember each one.
+/// Passes only known names to cctz, which would otherwise open arbitrary paths
+/// and cache every name.
 std::optional<cctz::time_zone> find_zone(const std::string& name) {
   static const auto files = read_zone_names();
   const auto file = files.find(name);

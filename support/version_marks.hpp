@@ -1,12 +1,12 @@
-// Marks that say which cluster version has added something to a format. The
-// encoder of support/codec.hpp collects them, so it knows the version that any
-// value needs. Everything without a mark belongs to `first_version`.
+// Annotations for the cluster version that introduced each part of a format.
+// The encoder in support/codec.hpp uses them to compute the version that a
+// value requires. Anything without an annotation belongs to `first_version`.
 //
 // - A struct: `static constexpr version_number added_in = 3;`
 // - Fields: `static constexpr std::tuple added_fields{added_field{&s::x, 3}};`
-// - Values of an enum: a function `added_values(my_enum)` beside it, which
+// - Enum values: a function `added_values(my_enum)` next to the enum, which
 //   returns `std::array{added_value{my_enum::x, 3}}`.
-// - A limit that apply reads: `changed_limit`.
+// - A limit that the state machine reads: `changed_limit`.
 #pragma once
 
 #include <array>
@@ -18,11 +18,11 @@ namespace caucus {
 
 using version_number = std::uint8_t;
 
-/// That of release 1.0.0-rc.1.
+/// The cluster version of release 1.0.0-rc.1.
 inline constexpr version_number first_version = 2;
 
-/// The field's default must be 0, false or empty. Only another value needs the
-/// version.
+/// Annotates a new field, whose default must be 0, false or empty. Only a
+/// non-default value requires the version `added_in`.
 template <class Struct, class Field>
 struct added_field {
   constexpr added_field(Field Struct::*member, version_number added_in)
@@ -51,8 +51,8 @@ struct added_value {
   version_number added_in;
 };
 
-/// Replicas must apply an entry with the same limit, whichever program they
-/// run. So this one has a value only together with a version.
+/// A limit whose value depends on the cluster version. All replicas must apply
+/// a Raft log entry with the same limit, even if they run different binaries.
 struct changed_limit {
   std::size_t before = 0;
   version_number changed_in = 0;

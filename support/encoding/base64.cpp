@@ -1,4 +1,4 @@
-// Calls the codecs of libsodium. They work without `sodium_init`.
+// Wraps libsodium's Base64 and hex codecs, which do not need `sodium_init`.
 #include "support/encoding/base64.hpp"
 
 #include <algorithm>
@@ -21,7 +21,7 @@ std::string encode_base64(std::string_view bytes, int variant) {
 }
 
 std::optional<std::string> decode_base64(std::string_view text, int variant) {
-  // libsodium 1.0.18 reads a byte above 127 as the last letter of the alphabet.
+  // libsodium 1.0.18 accepts bytes above 127 as the last Base64 digit.
   if (std::ranges::any_of(text, [](unsigned char byte) { return byte > 127; }))
     return std::nullopt;
   std::string bytes(text.size(), '\0');

@@ -1,4 +1,4 @@
-// Writes bytes as text and reads them back (RFC 4648). libsodium does the work.
+// Base64 and hex encoding (RFC 4648), implemented with libsodium.
 #pragma once
 
 #include <optional>
@@ -7,19 +7,19 @@
 
 namespace caucus {
 
-/// Without padding, for browsers, tokens and cursors.
+/// URL-safe Base64 without padding, for browsers, tokens and cursors.
 [[nodiscard]] std::string to_base64url(std::string_view bytes);
 
-/// Empty unless `to_base64url` could have written `text`.
+/// Returns nullopt unless `text` is canonical unpadded URL-safe Base64.
 [[nodiscard]] std::optional<std::string> from_base64url(std::string_view text);
 
-/// With `+`, `/` and padding.
+/// Standard Base64, with `+`, `/` and padding.
 [[nodiscard]] std::string to_base64(std::string_view bytes);
 
-/// Empty unless `to_base64` could have written `text`.
+/// Returns nullopt unless `text` is canonical padded Base64.
 [[nodiscard]] std::optional<std::string> from_base64(std::string_view text);
 
-/// In lower case.
+/// Uses lowercase digits.
 [[nodiscard]] std::string to_hex(std::string_view bytes);
 
 } // namespace caucus

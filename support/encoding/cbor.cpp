@@ -1,5 +1,5 @@
-// Reads and writes CBOR without recursion, because a client's frame may nest as
-// deep as it is long.
+// Reads and writes CBOR without recursion, because deeply nested client input
+// could overflow the stack.
 #include "support/encoding/cbor.hpp"
 
 #include "support/bytes.hpp"
@@ -34,7 +34,7 @@ struct head {
 double half_float(std::uint64_t bits) noexcept {
   const auto fraction = static_cast<double>(bits & 0x3FF);
   const auto exponent = static_cast<int>(bits >> 10 & 0x1F);
-  auto size = std::numeric_limits<double>::infinity(); // or NaN, also refused
+  auto size = std::numeric_limits<double>::infinity(); // or NaN: both invalid
   if (exponent == 0)
     size = std::ldexp(fraction, -24);
   else if (exponent != 31)
@@ -63,18 +63,19 @@ private:
   /// An array, a map or a tag that is still open.
   struct container {
     unsigned type;
-    std::uint64_t size;     // keys count as well; `endless`: until a break
+    std::uint64_t size;     // item count including map keys, or `endless`
     std::uint64_t done = 0; // items read
   };
 
-  /// A value that JSON does not have. `instead` replaces it once it is read.
+  /// A CBOR value with no JSON equivalent. Once it has been parsed, its output
+  /// is replaced with `instead`.
   struct refusal {
     std::size_t start;
-    std::size_t level; // the number of containers around it
+    std::size_t level; // nesting depth
     std::string_view instead;
   };
 
-  /// Reads a scalar, or the head of a container.
+  /// Reads a scalar or a container header.
   bool value() {
     const bool is_key = separate();
     head head;
@@ -106,7 +107,7 @@ private:
     refused_ = {out_.size(), open_.size(), instead};
   }
 
-  /// Also ends the containers that are complete now.
+  /// Finishes the current value, and closes any containers that it completes.
   void end_value() {
     for (;;) {
       if (refused_ && refused_->level == open_.size()) {
@@ -143,7 +144,8 @@ private:
     return true;
   }
 
-  /// Reads the end mark of a value of indefinite size, if it is next.
+  /// Consumes the "break" code that ends an indefinite-length item, if it is
+  /// next.
   bool take_break() noexcept {
     if (in_.empty() || in_.front() != '\xFF')
       return false;
@@ -180,7 +182,7 @@ private:
     const auto items = head.type == map ? 2 * head.number : head.number;
     const bool sized = head.info != indefinite;
     open_.push_back({head.type, sized ? items : endless});
-    return !sized || head.number <= in_.size(); // an item has a byte or more
+    return !sized || head.number <= in_.size(); // items take at least 1 byte
   }
 
   bool string(const head& header) {
@@ -222,7 +224,7 @@ private:
         real(std::bit_cast<float>(static_cast<std::uint32_t>(head.number)));
         return true;
       case 27: real(std::bit_cast<double>(head.number)); return true;
-      case indefinite: return false; // an end mark outside of a container
+      case indefinite: return false; // an unexpected "break" code
       default: refuse("this CBOR simple value is not supported"); return true;
     }
   }
@@ -252,7 +254,7 @@ private:
 
 // -- writing ------------------------------------------------------------------
 
-/// Appends a type and its number in the shortest form.
+/// Appends a CBOR major type and its argument, in the shortest encoding.
 void append_head(std::string& out, unsigned type, std::uint64_t number) {
   const auto lead = type << 5;
   if (number < 24) {
@@ -284,8 +286,8 @@ private:
   /// An object or array that is still open, so that its size is unknown.
   struct container {
     unsigned type;
-    std::size_t start;       // offset of its head in `out_`
-    std::uint64_t items = 0; // keys count as well
+    std::size_t start;       // offset of the container's header in `out_`
+    std::uint64_t items = 0; // includes map keys
   };
 
   void step() {
@@ -312,11 +314,11 @@ private:
 
   void open(unsigned type) {
     open_.push_back({type, out_.size()});
-    out_.push_back('\0'); // its head, which `close` writes
+    out_.push_back('\0'); // placeholder for the header, which `close` writes
     ++at_;
   }
 
-  /// Writes the head. Few need more than the one byte reserved.
+  /// Fills in the container's header, which usually fits in the reserved byte.
   void close() {
     const auto [type, start, items] = open_.back();
     open_.pop_back();
@@ -375,7 +377,8 @@ private:
       = json_uint({json_kind::number, raw.substr(minus ? 1 : 0)});
     if (whole && !minus)
       return append_head(out_, positive, *whole);
-    // CBOR has integers down to -2^64, but few readers do, not even ours.
+    // CBOR allows integers down to -2^64, but most decoders, including this
+    // one, stop at -2^63.
     if (whole && *whole > 0 && *whole <= std::uint64_t{1} << 63)
       return append_head(out_, negative, *whole - 1);
     // Out of range, strtod returns infinity or 0, as JSON.parse does. Its
@@ -409,7 +412,7 @@ void append_cbor_array(std::string& cbor, std::uint64_t count) {
 }
 
 shared_bytes cbor_frames::of(const shared_bytes& json) {
-  // If only the caller holds this frame, no other socket will ask for it.
+  // Skip the cache if the frame is not shared with another socket.
   if (json.use_count() == 1)
     return std::make_shared<const std::string>(json_to_cbor(*json));
   if (copies_.size() == copies_max)

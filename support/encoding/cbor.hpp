@@ -1,5 +1,5 @@
-// Converts JSON to CBOR and back (RFC 8949, section 6). The node itself uses
-// only JSON: docs/internals/decisions/0018*.
+// Converts between JSON and CBOR (RFC 8949, section 6). Internally, the server
+// uses only JSON: docs/internals/decisions/0018*.
 #pragma once
 
 #include "support/bytes.hpp"
@@ -19,39 +19,41 @@ namespace caucus {
   return !frame.empty() && (static_cast<unsigned char>(frame[0]) >> 6) == 2;
 }
 
-/// Appends the value in `bytes` to `json`. Returns an error text if `bytes` are
-/// not CBOR, else an empty one. Whatever JSON lacks is replaced by null, or by
-/// "" if it is a key, and reported in `flaws`: byte strings, tags, integers
-/// beyond 64 bits, NaN, keys that are no strings, and values nested deeper than
-/// `depth_max`. `undefined` becomes null without a flaw. Text may have broken
-/// characters, as in `json_fault`. The JSON has at most 8 times as many bytes.
+/// Converts the CBOR value in `bytes` and appends it to `json`. Returns an
+/// error message for invalid CBOR, or an empty string on success.
+///
+/// Unsupported values are replaced with null, or "" for keys, and reported in
+/// `flaws`: byte strings, tags, integers beyond 64 bits, NaN, non-string keys,
+/// and values nested deeper than `depth_max`. `undefined` silently becomes
+/// null. As in `json_fault`, strings are not checked for invalid Unicode. The
+/// output is at most 8 times the size of the input.
 [[nodiscard]] std::string_view cbor_to_json(std::string_view bytes,
                                             std::size_t depth_max,
                                             std::string& json,
                                             json_flaws& flaws);
 
-/// Converts JSON to CBOR. `json` must come from the node or have passed
-/// `json_fault`. Sizes are definite. Integers that fit neither int64 nor uint64
-/// become doubles.
+/// Converts JSON to definite-length CBOR. `json` must be server-generated or
+/// validated by `json_fault`. Integers that fit neither int64 nor uint64 become
+/// doubles.
 [[nodiscard]] std::string json_to_cbor(std::string_view json);
 
-/// Appends the head of a CBOR array. Its `count` values must follow.
+/// Appends a CBOR array header. The caller must then append `count` values.
 void append_cbor_array(std::string& cbor, std::uint64_t count);
 
-/// The CBOR of the newest frames of one I/O thread, so that a frame for many
-/// sockets is converted once.
+/// Caches the CBOR encoding of an I/O thread's recent frames, so that a frame
+/// sent to many sockets is converted only once.
 class cbor_frames {
 public:
-  /// `json`: a frame that the caller holds. Others may hold it, too.
+  /// Returns the CBOR encoding of `json`, and caches it if the frame is shared.
   [[nodiscard]] shared_bytes of(const shared_bytes& json);
 
-  /// The number of copies in memory, at most `copies_max`.
+  /// The number of cached frames, at most `copies_max`.
   [[nodiscard]] std::size_t size() const noexcept { return copies_.size(); }
 
   static constexpr std::size_t copies_max = 128;
 
 private:
-  std::unordered_map<shared_bytes, shared_bytes> copies_; // by JSON
+  std::unordered_map<shared_bytes, shared_bytes> copies_; // keyed by JSON
 };
 
 } // namespace caucus

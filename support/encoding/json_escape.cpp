@@ -9,7 +9,7 @@ namespace caucus {
 
 namespace {
 
-/// Which bytes need an escape. A table, because most of the time goes here.
+/// The bytes that need escaping. A lookup table, because this is the hot loop.
 constexpr auto is_special = [] {
   std::array<bool, 256> result{};
   std::fill_n(result.begin(), 0x20, true);

@@ -6,8 +6,8 @@
 
 namespace caucus {
 
-/// Appends UTF-8 as it looks between the quotes of a JSON string. Replicas
-/// store the result, so it must never change.
+/// Appends UTF-8 text with JSON escaping, but without quotes. Replicas store
+/// the output, so the escaping must never change.
 void append_json_escaped(std::string& out, std::string_view text);
 
 } // namespace caucus

@@ -1,4 +1,4 @@
-// Checks JSON, and reads its values in place.
+// Validates JSON and reads values in place.
 #include "support/encoding/json_reader.hpp"
 
 #include "support/encoding/utf8.hpp"
@@ -19,10 +19,10 @@ constexpr bool is_json_space(char next) noexcept {
   return next == ' ' || next == '\n' || next == '\r' || next == '\t';
 }
 
-// -- checking -----------------------------------------------------------------
+// -- validation ---------------------------------------------------------------
 
-/// Checks the grammar of RFC 8259 without recursion, because a text may nest as
-/// deep as it is long. Up to 15 levels need no heap memory.
+/// Validates the RFC 8259 grammar without recursion, because deeply nested
+/// input could overflow the stack. Up to 15 levels need no heap allocation.
 class checker {
 public:
   checker(std::string_view text, std::size_t depth_max,
@@ -58,7 +58,7 @@ private:
       ++at_;
   }
 
-  /// Checks a value with its content, and the space after it.
+  /// Validates a value, including nested values and trailing whitespace.
   bool value() {
     for (;;) {
       if (peek() == '{' || peek() == '[') {
@@ -156,8 +156,9 @@ private:
     const auto start = at_;
     if (!number_text())
       return false;
-    // If one number is out of range, most parsers refuse the whole text or read
-    // infinity. One such message would break all clients that read it.
+    // Most parsers reject the whole document, or return infinity, if a number
+    // is out of range. One such message would break every client that receives
+    // it.
     double value = 0;
     if (!is_safe(text_.substr(start, at_ - start))
         && std::from_chars(text_.data() + start, text_.data() + at_, value).ec
@@ -200,7 +201,7 @@ std::size_t string_size(std::string_view text) noexcept {
   for (auto quote = text.find('"', 1); quote != std::string_view::npos;
        quote = text.find('"', quote + 1)) {
     const auto backslashes = quote - 1 - text.find_last_not_of('\\', quote - 1);
-    if (backslashes % 2 == 0) // they escape each other, not the quote
+    if (backslashes % 2 == 0) // the quote is not escaped
       return quote + 1;
   }
   return text.size();
@@ -386,8 +387,8 @@ std::string json_unescape(std::string_view raw) {
 bool json_key_is(std::string_view raw_key, std::string_view name) {
   if (raw_key == name)
     return true;
-  // An escape is longer than its character, by 6 times at most: `\u0041`. So
-  // few keys need decoding, and never a huge one.
+  // An escape such as `\u0041` is longer than its character, by at most a
+  // factor of 6. The length checks therefore avoid decoding most keys.
   constexpr std::size_t escape_bytes = 6;
   return raw_key.size() > name.size()
          && raw_key.size() <= escape_bytes * name.size()

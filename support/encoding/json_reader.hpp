@@ -1,6 +1,6 @@
-// Reads JSON (RFC 8259) without copying it. Values are views into the client's
-// bytes, so a message body stays as it was sent. Libraries refuse half
-// characters and keep no original bytes.
+// A zero-copy JSON reader (RFC 8259). Values are views into the input, so a
+// message body is preserved byte for byte. JSON libraries reject lone
+// surrogates, and do not keep the original bytes.
 #pragma once
 
 #include <cstddef>
@@ -21,14 +21,15 @@ enum class json_kind : std::uint8_t {
   null
 };
 
-/// A value's own bytes, without the space around it. Create it only from text
-/// that `json_fault` has accepted: the functions below do not check it again.
+/// A value's raw JSON, without surrounding whitespace. Create it only from
+/// input that `json_fault` has accepted: the functions below do not validate it
+/// again.
 struct json_value {
   json_kind kind = json_kind::null;
   std::string_view raw;
 };
 
-/// An error that makes one command invalid, but not the others of its frame.
+/// An error that invalidates one command, but not the rest of its frame.
 struct json_flaw {
   std::size_t at = 0; // byte offset in the JSON
   std::string_view why;
@@ -36,17 +37,18 @@ struct json_flaw {
 
 using json_flaws = std::vector<json_flaw>; // sorted by `at`
 
-/// Returns why `text` is not one JSON value, or nothing (empty) if it is.
-/// Strings may have broken characters: see `json_whole`. Adds to `flaws` values
-/// nested deeper than `depth_max`, and numbers beyond the range of a double.
+/// Validates that `text` is one JSON value. Returns an error message, or an
+/// empty string on success. Does not check strings for invalid Unicode: see
+/// `json_whole`. Values nested deeper than `depth_max`, and numbers outside the
+/// range of a double, are reported in `flaws`.
 [[nodiscard]] std::string_view
 json_fault(std::string_view text, std::size_t depth_max, json_flaws& flaws);
 
-/// The same, but also returns the first flaw as an error.
+/// Like the overload above, but treats the first flaw as an error.
 [[nodiscard]] std::string_view json_fault(std::string_view text,
                                           std::size_t depth_max);
 
-/// The value in `text`, without the space around it.
+/// The top-level value in `text`, without surrounding whitespace.
 [[nodiscard]] json_value json_root(std::string_view text) noexcept;
 
 /// Iterates over an object or an array. In an array, keys are empty.
@@ -68,23 +70,23 @@ private:
   bool keyed_ = false;
 };
 
-/// Whether all characters in the strings of `json` are complete: no malformed
-/// UTF-8, and no lone surrogate (`\uD800` to `\uDFFF`). JavaScript's `slice`
-/// creates these when it cuts an emoji in half.
+/// Whether all strings in `json` are valid Unicode: no malformed UTF-8, and no
+/// lone surrogates (`\uD800` to `\uDFFF`). JavaScript's `slice` produces lone
+/// surrogates when it splits an emoji.
 [[nodiscard]] bool json_whole(std::string_view json) noexcept;
 
-/// Returns `json` with U+FFFD in place of each broken character.
+/// Returns `json` with each invalid Unicode sequence replaced with U+FFFD.
 [[nodiscard]] std::string json_sanitized(std::string_view json);
 
-/// Whether an object anywhere in `value` has a key twice, however it is
-/// escaped. Calls itself for each level, so the depth must have been checked.
+/// Whether any object in `value` has duplicate keys, after unescaping.
+/// Recursive, so the nesting depth must already have been checked.
 [[nodiscard]] bool json_repeats_key(json_value value);
 
 /// Decodes the escapes in `raw`, the text between a string's quotes. A lone
 /// surrogate becomes U+FFFD.
 [[nodiscard]] std::string json_unescape(std::string_view raw);
 
-/// Whether a key, given as in the JSON, equals `name` once decoded.
+/// Whether the raw JSON key equals `name` after unescaping.
 [[nodiscard]] bool json_key_is(std::string_view raw_key, std::string_view name);
 
 /// The decoded string, or nothing if the value has another type.

@@ -1,4 +1,4 @@
-// Reads parts of JSON that may have any form.
+// Lenient access to JSON of unknown structure.
 #include "support/encoding/json_view.hpp"
 
 namespace caucus {

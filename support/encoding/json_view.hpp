@@ -1,6 +1,6 @@
-// Reads JSON that another program wrote, and that may have any form. A part of
-// another type counts as absent. A view builds no tree, so it needs no memory
-// beyond the text, which must outlive it.
+// A lenient reader for third-party JSON. Values of an unexpected type are
+// treated as absent. A view builds no tree and references the input, which must
+// outlive the view.
 #pragma once
 
 #include "support/encoding/json_reader.hpp"
@@ -13,24 +13,24 @@
 
 namespace caucus {
 
-/// Levels of JSON that another program wrote. Beyond: the text cannot be read.
+/// Third-party JSON that is nested more deeply fails to parse.
 inline constexpr std::size_t foreign_json_depth_max = 64;
 
-/// Is nested at most `foreign_json_depth_max` deep, so a function may
-/// walk it by recursion.
+/// A view of a JSON value. Nesting is limited to `foreign_json_depth_max`, so
+/// recursive traversal is safe.
 class json_view {
 public:
   class iterator;
 
-  /// Null.
+  /// Constructs a JSON null.
   json_view() = default;
 
-  /// Null if the text cannot be read. `fault` then gets the reason.
+  /// On a parse error, returns a JSON null and stores the reason in `fault`.
   [[nodiscard]] static json_view parse(std::string_view text,
                                        std::string_view* fault = nullptr);
   static json_view parse(std::string&&, std::string_view* = nullptr) = delete;
 
-  /// A field of an object, or null. Each call searches the object.
+  /// Returns an object's field, or a JSON null. Each call scans the object.
   [[nodiscard]] json_view operator[](std::string_view name) const;
 
   [[nodiscard]] bool is(json_kind kind) const noexcept {
@@ -38,15 +38,16 @@ public:
   }
   [[nodiscard]] bool is_null() const noexcept { return is(json_kind::null); }
 
-  /// Valid UTF-8, with U+FFFD for broken characters.
+  /// The string value, with invalid Unicode replaced with U+FFFD. Empty for
+  /// other types.
   [[nodiscard]] std::string text() const;
-  /// The text, or a number as it is written.
+  /// Like `text`, but also returns a number's source text.
   [[nodiscard]] std::string text_or_number() const;
   [[nodiscard]] std::optional<std::uint64_t> number() const noexcept {
     return json_uint(value_);
   }
   [[nodiscard]] bool is_true() const noexcept { return value_.raw == "true"; }
-  /// The value's own bytes.
+  /// The value's raw JSON.
   [[nodiscard]] std::string_view raw() const noexcept { return value_.raw; }
 
   // The elements of an array.
@@ -76,7 +77,7 @@ private:
   bool has_element_;
 };
 
-/// The first of these fields that has a text.
+/// Returns the first non-empty string among `fields`.
 [[nodiscard]] std::string first_text(std::initializer_list<json_view> fields);
 
 } // namespace caucus

@@ -52,12 +52,12 @@ void append_list(std::string& out, const Items& items, Write write) {
   out.push_back(']');
 }
 
-/// Text that is JSON already.
+/// A string that is already serialised JSON.
 struct raw_json {
   std::string_view text;
 };
 
-/// Appends a value, or a list of values, as its type looks in the protocol.
+/// Appends a value or a list of values, encoded as in the client protocol.
 template <class Value>
 void append_value(std::string& out, const Value& value) {
   if constexpr (std::is_same_v<Value, bool>)
@@ -77,8 +77,8 @@ void append_value(std::string& out, const Value& value) {
                 [&out](const auto& item) { append_value(out, item); });
 }
 
-/// Writes the fields of a JSON object, whose brace is the caller's:
-/// `put("conv", event.conv)` appends `"conv":"g:1"`, and a comma if needed.
+/// Writes the fields of a JSON object; the caller writes the braces.
+/// `put("conv", event.conv)` appends `"conv":"g:1"`, after a comma if needed.
 class json_fields {
 public:
   explicit json_fields(std::string& out) : out_(out) {}
@@ -88,7 +88,8 @@ public:
     append_value(start(name), value);
   }
 
-  /// A list of objects. `write(*this, item)` adds the fields of each.
+  /// Writes an array of objects. `write(*this, item)` adds each object's
+  /// fields.
   template <std::size_t N, class Items, class Write>
   void list(const char (&name)[N], const Items& items, Write write) {
     append_list(start(name), items, [&](const auto& item) {
@@ -98,7 +99,7 @@ public:
     });
   }
 
-  /// An object. `write()` adds its fields.
+  /// Writes a nested object. `write()` adds its fields.
   template <std::size_t N, class Write>
   void object(const char (&name)[N], Write write) {
     start(name).push_back('{');
@@ -106,7 +107,8 @@ public:
     out_.push_back('}');
   }
 
-  /// A field whose name is data, such as a user's.
+  /// Writes a field with a dynamic name, such as a user id. The name is
+  /// escaped.
   template <class Value>
   void entry(std::string_view name, const Value& value) {
     if (out_.back() != '{')
@@ -116,7 +118,8 @@ public:
     append_value(out_, value);
   }
 
-  /// The fields of another object, which is JSON without space around it.
+  /// Copies the fields of a serialised object that has no surrounding
+  /// whitespace.
   void inner(std::string_view object) {
     const auto fields = object.substr(1, object.size() - 2);
     if (!fields.empty() && out_.back() != '{')
@@ -125,7 +128,7 @@ public:
   }
 
 private:
-  /// Appends `,"name":` in one piece, which is faster than in three.
+  /// Writes `,"name":` with one append, which is faster than three.
   template <std::size_t N>
   std::string& start(const char (&name)[N]) {
     char text[N + 3] = {',', '"'};

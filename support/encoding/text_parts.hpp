@@ -6,9 +6,9 @@
 
 namespace caucus {
 
-/// The size of the longest beginning of `text` that needs at most `bytes_max`
-/// in a JSON string. It ends with a line or a word, if one ends in its second
-/// half.
+/// Returns the size of the longest prefix of `text` that fits in `bytes_max`
+/// after JSON escaping. Splits at a newline or space if the second half of the
+/// prefix has one.
 [[nodiscard]] std::size_t find_part_size(std::string_view text,
                                          std::size_t bytes_max);
 

@@ -1,4 +1,4 @@
-// Escapes a value in a URL or a form (RFC 3986).
+// Percent-encoding for URLs and forms (RFC 3986).
 #pragma once
 
 #include "support/text.hpp"
@@ -8,7 +8,7 @@
 
 namespace caucus {
 
-/// With digits in upper case, which the signatures of S3 require.
+/// Uses uppercase hex digits, which S3 signatures require.
 [[nodiscard]] inline std::string url_encoded(std::string_view text) {
   constexpr const char* digits = "0123456789ABCDEF";
   std::string out;

@@ -1,4 +1,4 @@
-// Checks and normalises characters, with libunistring.
+// Unicode validation and normalisation, implemented with libunistring.
 #include "support/encoding/utf8.hpp"
 
 #include "support/scripts.hpp"
@@ -27,7 +27,7 @@ constexpr char32_t emoji_selector = 0xFE0F;
 constexpr char32_t keycap = 0x20E3;
 constexpr char32_t black_flag = 0x1F3F4;
 
-/// Returns the code points of the text in the normal form NFC.
+/// Returns the text's code points after NFC normalisation.
 std::u32string points_of(std::string_view text) {
   std::size_t size = 0;
   const std::unique_ptr<std::uint8_t, decltype(&std::free)> bytes{
@@ -50,11 +50,11 @@ bool is_blank_shape(char32_t point) {
          || point == 0x1D159                     // musical null notehead
          || point == 0x13441                     // Egyptian full and half blank
          || point == 0x13442 || (point >= 0xFDD0 && point <= 0xFDEF)
-         || (point & 0xFFFE) == 0xFFFE; // never characters
+         || (point & 0xFFFE) == 0xFFFE; // noncharacters
 }
 
-/// Characters that this version of the library does not know count as visible:
-/// most are new emoji.
+/// Code points unknown to this libunistring version count as visible, because
+/// most of them are new emoji.
 bool is_visible(char32_t point) {
   constexpr std::uint32_t hidden = UC_CATEGORY_MASK_M | UC_CATEGORY_MASK_Z
                                    | UC_CATEGORY_MASK_Cc | UC_CATEGORY_MASK_Cf;
@@ -90,8 +90,8 @@ bool is_space(char32_t point) {
          || is_blank_shape(point);
 }
 
-/// Whether an invisible character changes how the one before it looks: in an
-/// emoji, or in Arabic and the scripts of Asia.
+/// Whether the invisible character `point` affects how `previous` is rendered,
+/// as in emoji sequences and in Arabic and Asian scripts.
 bool shapes_previous(char32_t previous, char32_t point) {
   if (is_emoji_tag(point))
     return previous == black_flag || is_emoji_tag(previous);
@@ -103,9 +103,9 @@ bool shapes_previous(char32_t previous, char32_t point) {
          && !is_joiner(previous);
 }
 
-/// Returns the bytes of the broken character that begins the text: its first,
-/// and as many continuation bytes as that announces. Versions of libunistring
-/// disagree about this, and all nodes must mend a text in the same way.
+/// Returns the length of the invalid sequence at the start of `text`: the lead
+/// byte and up to as many continuation bytes as it declares. libunistring
+/// versions differ here, but all nodes must sanitise text identically.
 std::size_t broken_size(std::string_view text) {
   const auto* bytes = bytes_of(text);
   if (bytes[0] < 0xC2 || bytes[0] > 0xF7)
@@ -179,8 +179,8 @@ bool is_single_emoji(std::string_view text) {
     return (x >= 0x1F100 && x <= 0x1F2FF) || x == 0x2139 || x == 0x24C2;
   };
   if (points.size() > 1 && std::ranges::any_of(points, is_enclosed_letter))
-    return false;                           // joined, they would spell a word
-  constexpr std::size_t family_of_four = 7; // the longest, with its joiners
+    return false; // joined letter emoji could spell a word
+  constexpr std::size_t family_of_four = 7; // the longest emoji, with joiners
   return !points.empty() && points.size() <= family_of_four;
 }
 
@@ -213,7 +213,8 @@ std::string line_form(std::string_view text, std::size_t characters_max) {
       append_utf8(line, previous);
     }
   }
-  // NFC once more, because a dropped character may have split a letter.
+  // Normalise again, because a dropped character may have separated a letter
+  // from its combining mark.
   auto points = points_of(line).substr(0, characters_max);
   while (!points.empty() && is_blank(points.back()))
     points.pop_back();

@@ -1,5 +1,4 @@
-// Reads and writes the characters of UTF-8 (RFC 3629), and tells which of them
-// people can see.
+// UTF-8 (RFC 3629) encoding, decoding, normalisation and visibility checks.
 #pragma once
 
 #include <cstddef>
@@ -13,12 +12,12 @@ namespace caucus {
 /// U+10FFFF.
 [[nodiscard]] bool valid_utf8(std::string_view text) noexcept;
 
-/// A text's first character. If it is broken, `whole` is false and `size` is
-/// the number of bytes that one U+FFFD replaces.
+/// The first code point of a string. For invalid UTF-8, `whole` is false and
+/// `size` is the number of bytes to replace with one U+FFFD.
 struct utf8_piece {
   std::size_t size = 0;
   bool whole = false;
-  char32_t point = 0; // U+FFFD if it is broken
+  char32_t point = 0; // U+FFFD if invalid
 };
 
 /// `text` must not be empty.
@@ -27,31 +26,31 @@ struct utf8_piece {
 /// Appends a code point, which must not be a surrogate.
 void append_utf8(std::string& out, char32_t point);
 
-/// Whether people can see anything of `text` (UTF-8). Not visible: blanks,
-/// control and zero-width characters, and marks without a letter.
+/// Whether the UTF-8 `text` has a visible character. Whitespace, control and
+/// zero-width characters, and lone combining marks are not visible.
 [[nodiscard]] bool shows_something(std::string_view text);
 
 /// Whether the text has a space, or a character that looks like one.
 [[nodiscard]] bool has_blanks(std::string_view text);
 
-/// The one form of all reactions that look like `text`: an emoji has U+FE0F
-/// wherever Unicode's "fully qualified" form has it, letters are in NFC, and
-/// nothing invisible is at the ends or in between. `text` is UTF-8.
+/// Normalises a UTF-8 reaction, so that reactions that look the same compare
+/// equal: emoji become fully qualified (with U+FE0F), letters are converted to
+/// NFC, and invisible characters are removed.
 [[nodiscard]] std::string reaction_form(std::string_view text);
 
 /// Whether `text` is one emoji sequence (UTS #51), and so cannot spell a word.
 [[nodiscard]] bool is_single_emoji(std::string_view text);
 
-/// Whether `text` has a character that breaks the line, or that changes the
-/// direction of the text after it.
+/// Whether `text` contains a control character, a line separator or a
+/// bidirectional formatting character.
 [[nodiscard]] bool disturbs_line(std::string_view text);
 
-/// The text in the normal form NFC. It must be valid UTF-8.
+/// Normalises `text`, which must be valid UTF-8, to NFC.
 [[nodiscard]] std::string composed_form(std::string_view text);
 
-/// One form for texts that look alike: NFC, single blanks between the words,
-/// and nothing invisible. Keeps the first `characters_max` code points. Empty
-/// if that shows nothing.
+/// Normalises a single line: converts to NFC, collapses whitespace, removes
+/// invisible characters, and truncates to `characters_max` code points. Returns
+/// an empty string if nothing visible remains.
 [[nodiscard]] std::string line_form(std::string_view text,
                                     std::size_t characters_max = SIZE_MAX);
 
