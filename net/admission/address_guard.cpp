@@ -1,4 +1,4 @@
-// Admits the connections and requests of client addresses.
+// Admission control for connections and HTTP requests, by client IP address.
 #include "net/admission/address_guard.hpp"
 
 #include "model/frames/cost.hpp"

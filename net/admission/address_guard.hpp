@@ -1,4 +1,4 @@
-// Limits for each client address (docs/internals/entry_points.md).
+// Per-IP rate limits and quotas (docs/internals/entry_points.md).
 #pragma once
 
 #include "model/limits/transfers.hpp"
@@ -10,23 +10,24 @@
 
 namespace caucus::net {
 
-/// What the head of a request says about the slots that it needs.
+/// Which limited resources a request needs, as determined from its headers.
 struct request_needs {
   bool is_upgrade = false;
   bool has_large_body = false;
   bool is_sign_on = false;
 };
 
-/// Counts connections, requests and logins by client address. Clients share the
-/// connections of a proxy, so there each request counts as one while it lasts.
-///
-/// Thread safe. Must outlive its passes.
+/// Limits connections, requests and login attempts per client IP address.
+/// Clients behind a reverse proxy share its TCP connections, so each proxied
+/// request counts as one connection while it is in flight. Thread safe. Must
+/// outlive every `pass` that it returns.
 class address_guard {
 public:
   using table = quota_table<address_key>;
   using time = table::time;
 
-  /// Counts one connection until it is destroyed. Empty: it is not counted.
+  /// RAII handle that counts one open connection against the limits. An empty
+  /// handle counts nothing.
   struct pass {
     table::pass of_address{};
     ip_prefix_slots::slot of_ip_prefix{};
@@ -37,10 +38,10 @@ public:
   };
 
   struct admission {
-    /// 0: admitted. Else refused: the client may retry after this time.
+    /// 0 if admitted. Otherwise the time after which the client may retry.
     std::uint32_t wait_ms = 0;
     pass held{};
-    // Only for a request.
+    // Only `begin_request` sets the remaining fields.
     ip_prefix_slots::slot body{};
     ip_prefix_slots::slot sign_on{};
     address_key payer = 0;
@@ -54,19 +55,23 @@ public:
   /// Counts a new TCP connection from `peer`, unless `peer` is a proxy.
   admission enter(std::string_view peer, time now);
 
-  /// Call it for each request before its body is read.
+  /// Admits or rejects an HTTP request. Call before reading the body.
   admission begin_request(std::string_view peer, std::string_view forwarded,
                           request_needs needs, time now);
 
-  /// For a request that no user pays for. `bytes`: of its body and its answer.
+  /// Charges a request to the rate limit of its IP prefix. Use for requests
+  /// that no per-user limit covers. `bytes` is the request body size plus the
+  /// response size.
   void charge(const admission& request, std::size_t bytes, time now);
 
-  /// Who pays for a connection between its requests. 0: nobody, as for a proxy.
+  /// The address to charge for a connection's traffic between requests. Returns
+  /// 0 if `peer` is exempt, for example because it is a trusted proxy.
   [[nodiscard]] address_key payer_of(std::string_view peer) const {
     return rules_.key_of(peer);
   }
 
-  /// Takes request units. False: the site has none, and nothing is taken.
+  /// Charges `units` to the request rate limit of the IP prefix. Returns false,
+  /// and charges nothing, if the prefix is throttled.
   [[nodiscard]] bool try_charge(address_key payer, std::uint32_t units,
                                 time now) {
     return requests_.use(ip_prefix_of(payer), now, units) == 0;
@@ -76,13 +81,14 @@ public:
     requests_.owe(ip_prefix_of(payer), now, units);
   }
 
-  /// The address behind a request, also if no limit applies to it.
+  /// The client IP address of a request, even if it is exempt from limits.
   [[nodiscard]] address_key origin(std::string_view peer,
                                    std::string_view forwarded) const {
     return rules_.origin_of(peer, forwarded);
   }
 
-  /// Counts a login attempt. Returns 0 if it may go on, else the ms to wait.
+  /// Counts a login attempt. Returns 0 if it is allowed, otherwise the retry
+  /// delay in milliseconds.
   std::uint32_t login(std::string_view peer, std::string_view forwarded,
                       time now) {
     const auto who = rules_.key_of(peer, forwarded);
@@ -99,7 +105,7 @@ private:
   const address_rules rules_;
   std::atomic<bool> has_shares_{true};
   table table_{quota{}};
-  table requests_{quota{}}; // by site
+  table requests_{quota{}}; // keyed by IP prefix
   ip_prefix_slots connections_;
   ip_prefix_slots large_bodies_{limits::large_body_share};
   ip_prefix_slots sign_ons_{limits::sign_on_share};

@@ -39,8 +39,9 @@ bool has(const std::vector<network>& all, const ip_bytes& address) noexcept {
     all, [&](const network& one) { return one.has(address); });
 }
 
-/// The first 64 bits of IPv6. For a mapped IPv4 address the last 64 bits, which
-/// start with 0000:ffff: no IPv6 network in use starts like that.
+/// Returns the first 64 bits of an IPv6 address, or the last 64 bits of an
+/// IPv4-mapped address. The two cannot collide, because no IPv6 network in use
+/// starts with 0000:ffff.
 address_key key_of_bytes(const ip_bytes& address) noexcept {
   static constexpr network mapped{
     {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff, 0, 0, 0, 0}, mapped_bits};

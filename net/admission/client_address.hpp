@@ -1,5 +1,5 @@
-// Finds the address that a client's limits are for. Behind a proxy, the header
-// `X-Forwarded-For` names it.
+// Determines the client IP address that rate limits apply to. Behind a reverse
+// proxy, the address comes from `X-Forwarded-For`.
 #pragma once
 
 #include "support/cancel_token.hpp"
@@ -13,7 +13,7 @@
 
 namespace caucus::net {
 
-/// The addresses whose first `bits` bits are those of `bytes`.
+/// A CIDR block: the addresses whose first `bits` bits match `bytes`.
 struct network {
   ip_bytes bytes{};
   unsigned bits = 128;
@@ -26,44 +26,45 @@ struct network {
 /// Parses `ADDRESS` or `ADDRESS/BITS`. Empty if malformed.
 [[nodiscard]] std::optional<network> parse_network(std::string_view text);
 
-/// Whether `host` is this machine: `localhost`, 127.0.0.0/8 or `::1`. Asks no
-/// resolver.
+/// Whether `host` is `localhost`, `::1` or in 127.0.0.0/8. Does no DNS lookup.
 [[nodiscard]] bool is_loopback(const std::string& host);
 
-/// Limits count by this key: an IPv4 address, or the first 64 bits of an IPv6
-/// address, since a customer has at least a /64. 0: not counted, no limit.
+/// The key for per-IP limits: an IPv4 address, or an IPv6 /64, because an ISP
+/// customer has at least a /64. 0 means that the client is exempt.
 using address_key = std::uint64_t;
 
 [[nodiscard]] constexpr bool is_ipv4(address_key key) noexcept {
   return key >> 32 == 0xffff;
 }
 
-/// Turns and shares are for each site: an IPv4 address, or an IPv6 /48. One
-/// customer may have a /48 (RFC 6177), and so 65,536 keys.
+/// The IP prefix used for fair queuing and quotas: an IPv4 address, or an IPv6
+/// /48. One ISP customer may own a /48 (RFC 6177), and thus 65,536 keys.
 [[nodiscard]] constexpr address_key ip_prefix_of(address_key key) noexcept {
   return is_ipv4(key) ? key : key & ~address_key{0xffff};
 }
 
-/// `192.0.2.1`, `2001:db8::/64`, or `unknown` for 0.
+/// Formats a key as `192.0.2.1` or `2001:db8::/64`, and 0 as `unknown`.
 [[nodiscard]] std::string address_text(address_key key);
 
-/// Which addresses are proxies, and which have no limit.
+/// The trusted proxies, and the networks that are exempt from limits (`free`).
 struct address_rules {
   /// Proxies whose `X-Forwarded-For` is trusted.
   std::vector<network> proxies{};
   std::vector<network> free{};
 
-  /// The key of a connection's peer. 0 for a proxy: only its clients count.
+  /// The rate-limit key of a TCP peer. Returns 0 for a trusted proxy, because
+  /// its clients are limited individually.
   [[nodiscard]] address_key key_of(std::string_view peer) const;
 
-  /// The key of the client behind a request. `forwarded`: `X-Forwarded-For`.
-  /// Each proxy appends its peer's address, so this reads from the right and
-  /// takes the first one that is no trusted proxy. A client can forge the rest.
+  /// The rate-limit key of the client that sent a request. `forwarded` is the
+  /// `X-Forwarded-For` header. Each proxy appends its peer's address, so the
+  /// client is the rightmost entry that is not a trusted proxy. Entries further
+  /// left can be forged.
   [[nodiscard]] address_key key_of(std::string_view peer,
                                    std::string_view forwarded) const;
 
-  /// As `key_of`, but addresses without a limit have a key, too. So has a proxy
-  /// that sent no `X-Forwarded-For`.
+  /// Like `key_of`, but also returns a key for an exempt address, and for a
+  /// proxy that sent no `X-Forwarded-For`.
   [[nodiscard]] address_key origin_of(std::string_view peer,
                                       std::string_view forwarded) const;
 
@@ -74,11 +75,11 @@ private:
                                            std::string_view forwarded) const;
 };
 
-/// Who sent a request, so that queues can be fair to addresses.
+/// Identifies the sender of a request, for fair queuing by IP address.
 struct caller {
   address_key address = 0;
   cancel_token client{};
-  std::string agent{}; // the start of `User-Agent`, for the list of logins
+  std::string agent{}; // truncated `User-Agent`, for the session list
 };
 
 } // namespace caucus::net

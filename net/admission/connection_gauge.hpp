@@ -1,5 +1,5 @@
-// Counts open connections: the listener refuses too many, and a clean stop
-// waits until none is left.
+// Counts open connections, so that the listener can enforce the connection
+// limit and a graceful shutdown can wait for them to close.
 #pragma once
 
 #include "net/admission/address_guard.hpp"
@@ -30,7 +30,8 @@ public:
     return open_.load(std::memory_order_acquire);
   }
 
-  /// Waits up to `grace` until none is open. Returns whether that happened.
+  /// Waits up to `grace` for all connections to close. Returns false on
+  /// timeout.
   bool wait_none(std::chrono::milliseconds grace) const {
     const auto end = std::chrono::steady_clock::now() + grace;
     while (open() != 0 && std::chrono::steady_clock::now() < end)
@@ -42,14 +43,14 @@ private:
   std::atomic<std::size_t> open_{0};
 };
 
-/// One open connection, from accept to the end of HTTP or WebSocket.
+/// RAII handle that counts one connection from accept until it closes.
 class connection_slot {
 public:
   connection_slot() = default;
-  /// Call it only after `gauge.enter` has returned true.
+  /// Requires a preceding successful `gauge.enter`.
   explicit connection_slot(connection_gauge& gauge) noexcept : gauge_(&gauge) {}
 
-  /// Also counts the connection for its client's address.
+  /// Keeps the connection counted against its client's per-IP limit as well.
   void count(address_guard::pass by) noexcept { by_ = std::move(by); }
 
 private:

@@ -1,4 +1,4 @@
-// A pool of slots, of which each site gets a share.
+// A concurrency limit with a quota per client IP prefix.
 #pragma once
 
 #include "model/limits/shares.hpp"
@@ -18,14 +18,15 @@ class ip_prefix_slots {
   };
 
 public:
-  /// Is held until it is destroyed.
+  /// RAII handle that releases the slot on destruction.
   using slot = std::unique_ptr<ip_prefix_slots, releaser>;
 
-  /// `reserve`: further slots, only for the first few of each site.
+  /// `reserve` is the number of extra slots for IP prefixes that hold fewer
+  /// than limits::reserved_slots_per_ip_prefix.
   explicit ip_prefix_slots(fair_share share, std::size_t reserve = 0)
     : share_(share), reserve_(reserve) {}
 
-  /// Null: the site of this address has its share already.
+  /// Returns null if the IP prefix of `address` has reached its quota.
   [[nodiscard]] slot acquire(address_key address) {
     const auto prefix = ip_prefix_of(address);
     std::lock_guard lock{mutex_};

@@ -1,5 +1,5 @@
-// Counts what each user or address uses of this node, and limits it. Reads no
-// clock: time is an argument.
+// Tracks and limits this node's resource usage per user or IP address. The
+// caller passes in the current time.
 #pragma once
 
 #include "model/quotas/byte_count.hpp"
@@ -19,19 +19,19 @@ namespace caucus::net {
 
 /// The limits for each key of a table.
 struct quota {
-  /// Connections open at the same time. 0: no limit.
+  /// Maximum number of concurrent connections. 0 means unlimited.
   std::uint32_t open_max = 0;
-  /// New connections.
+  /// Rate limit for new connections.
   rate opens{};
-  /// Actions: commands of a user, or logins from an address.
+  /// Rate limit for actions, such as a user's commands or an IP address's login
+  /// attempts.
   rate uses{};
 };
 
-/// Counts by key: a user or an address. It forgets a key that has no open
-/// connection and whose rates have recovered, so memory grows only with active
-/// keys. Once it has `limits::counted_max` keys, it does not count new ones.
-///
-/// Thread safe. Must outlive its passes.
+/// Usage counters keyed by user or IP address. A key is evicted when it has no
+/// open connection and its token buckets are full, so memory grows only with
+/// active keys. Beyond `limits::counted_max` keys, new keys are neither tracked
+/// nor limited. Thread safe. Must outlive every `pass` that it returns.
 template <class Key>
 class quota_table {
   struct entry {
@@ -45,7 +45,7 @@ class quota_table {
 public:
   using time = rate_bucket::time;
 
-  /// Counts one connection until destroyed. Empty: this one is not counted.
+  /// RAII handle that counts one open connection. Empty for an untracked key.
   class pass {
   public:
     pass() = default;
@@ -57,13 +57,15 @@ public:
       return held_ ? held_->uses.take(limits().uses, now, count) : 0;
     }
 
-    /// Adds what a command cost beyond the `count` that `use` was given.
+    /// Charges additional rate-limit cost for a command that `use` has already
+    /// admitted.
     void owe(time now, std::uint32_t count) noexcept {
       if (held_ && count > 0)
         held_->uses.owe(limits().uses, now, count);
     }
 
-    /// Counts a command without an answer. False: the key has `max` of them.
+    /// Counts an in-flight command. Returns false if the key already has `max`
+    /// commands in flight.
     [[nodiscard]] bool begin_command(std::uint32_t max) noexcept {
       if (!held_
           || held_->in_flight.fetch_add(1, std::memory_order_relaxed) < max)
@@ -72,13 +74,13 @@ public:
       return false;
     }
 
-    /// Call it for all counted commands before the pass ends.
+    /// Must balance every successful `begin_command` before destruction.
     void end_commands(std::uint32_t count) noexcept {
       if (held_)
         held_->in_flight.fetch_sub(count, std::memory_order_relaxed);
     }
 
-    /// The bytes that this key has written. Null if it is not counted.
+    /// The counter of bytes written by this key. Null for an untracked key.
     [[nodiscard]] byte_count* bytes() noexcept {
       return held_ ? &held_->bytes : nullptr;
     }
@@ -100,7 +102,7 @@ public:
 
   struct admission {
     pass held{};
-    /// 0: admitted. Else refused: the client may retry after this time.
+    /// 0 if admitted. Otherwise the time after which the client may retry.
     std::uint32_t wait_ms = 0;
   };
 
@@ -108,11 +110,11 @@ public:
                        std::size_t counted_max = limits::counted_max)
     : limits_(limits), counted_max_(counted_max) {}
 
-  /// Connections beyond a lower limit stay open.
+  /// Lowering a limit does not close existing connections.
   void set_limits(const quota& limits) { limits_.set(limits); }
 
-  /// Counts one more connection of `key`, or refuses it. The rate holds only
-  /// for a new one.
+  /// Admits or rejects a connection for `key`. The connection rate limit
+  /// applies only if `is_new`.
   admission enter(const Key& key, time now, bool is_new = true) {
     std::lock_guard guard{mutex_};
     auto* found = find(key, now);
@@ -128,7 +130,8 @@ public:
     return {pass{*found, this}, 0};
   }
 
-  /// Counts actions. Returns 0 if they may go on, else the ms to wait.
+  /// Charges `count` actions to the rate limit. Returns 0 if they are allowed,
+  /// otherwise the retry delay in milliseconds.
   std::uint32_t use(const Key& key, time now, std::uint32_t count = 1) {
     std::lock_guard guard{mutex_};
     auto* found = find(key, now);
@@ -136,14 +139,14 @@ public:
                             : found->uses.take(limits_.get().uses, now, count);
   }
 
-  /// Adds what an action has cost beyond the one that `use` counts.
+  /// Charges additional rate-limit cost for an action after the fact.
   void owe(const Key& key, time now, std::uint32_t count) {
     std::lock_guard guard{mutex_};
     if (auto* found = find(key, now))
       found->uses.owe(limits_.get().uses, now, count);
   }
 
-  /// Calls `f` with the byte count of the key, if the key is counted.
+  /// Calls `f` with the key's byte counter, unless the key is untracked.
   template <class F>
   void with_bytes(const Key& key, time now, F f) {
     std::lock_guard guard{mutex_};
@@ -151,7 +154,8 @@ public:
       f(found->bytes);
   }
 
-  /// Lets all keys write again, until they reach a changed daily limit.
+  /// Unblocks writes for all keys, so that a changed daily byte quota takes
+  /// effect.
   void reopen_bytes() {
     std::lock_guard guard{mutex_};
     for (auto& [key, counts] : all_)
@@ -168,7 +172,8 @@ private:
   entry* find(const Key& key, time now) {
     if (const auto i = all_.find(key); i != all_.end())
       return &i->second;
-    // A sweep costs O(entries), so it runs only after as many new keys.
+    // Eviction scans all entries. To amortise the cost, run it only after as
+    // many new keys as there were entries left by the previous scan.
     if (++newcomers_ > std::max(limits::counted_sweep_min, left_)) {
       std::erase_if(all_, [now](const auto& item) {
         const entry& x = item.second;
@@ -189,9 +194,9 @@ private:
   synchronized<quota> limits_;
   const std::size_t counted_max_;
   mutable std::mutex mutex_;
-  std::unordered_map<Key, entry> all_; // its entries never move
-  std::size_t newcomers_ = 0;          // new keys since the last sweep
-  std::size_t left_ = 0;               // entries that the last sweep kept
+  std::unordered_map<Key, entry> all_; // entries have stable addresses
+  std::size_t newcomers_ = 0;          // new keys since the last eviction
+  std::size_t left_ = 0;               // size after the last eviction
 };
 
 } // namespace caucus::net

@@ -1,4 +1,4 @@
-// Remembers where other nodes may be.
+// Caches the discovered addresses of other nodes.
 #pragma once
 
 #include "model/limits/cluster.hpp"
@@ -11,9 +11,10 @@
 
 namespace caucus::net {
 
-/// Keeps an address for limits::discovery_memory after it was last added.
-/// Anybody on the network can spread rumours by multicast, so they have a limit
-/// of their own. Beyond a limit, a new address replaces the oldest.
+/// An address expires limits::discovery_memory after it was last added.
+/// Addresses learned only by multicast (`is_rumour`) can be forged by any host
+/// on the network, so they have a separate size limit. At either limit, a new
+/// address evicts the oldest.
 class address_book {
 public:
   void add(const std::string& address, mono_ms now, bool is_rumour = false) {

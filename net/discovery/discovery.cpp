@@ -30,14 +30,14 @@ using asio::ip::tcp;
 using asio::ip::udp;
 using boost::system::error_code;
 
-/// Once the thread runs, only the thread uses the members, except `found` and
-/// `own_address`.
+/// After `start`, only the discovery thread may access the members, except for
+/// `found` and `own_address`.
 struct discovery::impl {
   explicit impl(discovery_options options) : options(std::move(options)) {}
 
   // -- this node's address ----------------------------------------------------
 
-  /// Repeats itself, because a network may come up or change at any time.
+  /// Runs periodically, because interfaces can come up or change at any time.
   void watch_interfaces() {
     auto hosts = local_hosts();
     if (options.listen.host == "0.0.0.0")
@@ -63,7 +63,8 @@ struct discovery::impl {
     return options.own_address.empty() && host.is_guess();
   }
 
-  /// Blocks for the lookups, so that the node asks no seed with a mere guess.
+  /// Resolves the seeds synchronously, so that this node determines its own
+  /// address before it advertises that address to a seed.
   void learn_from_seeds() {
     error_code ignored;
     for (const auto& seed : options.seeds)
@@ -71,7 +72,8 @@ struct discovery::impl {
         learn_from_records(resolver.resolve(where->host, "", ignored));
   }
 
-  /// Prefers a record of this machine: that is where the others will look.
+  /// Prefers a DNS record that points to this machine, because other nodes will
+  /// connect to that address.
   void learn_from_records(const tcp::resolver::results_type& records) {
     for (const auto& record : records)
       host.learn(record.endpoint().address().to_string());
@@ -80,7 +82,8 @@ struct discovery::impl {
   }
 
   void learn_from_peer(const std::string& peer) {
-    // Our own datagrams come back on every interface, and prove nothing.
+    // Our own datagrams loop back on every interface, so they do not show which
+    // interface leads to other nodes.
     if (is_guessing() && !host.is_local(peer))
       host.learn(source_host_for(peer));
     publish_own_address();
@@ -154,8 +157,7 @@ struct discovery::impl {
           own_address.get()});
   }
 
-  /// Ignores errors: UDP may lose a datagram anyway, and the other node asks
-  /// again.
+  /// Ignores errors: UDP is lossy anyway, and discovery queries are repeated.
   void send(const discovery_note& note) {
     for (const auto& local : multicast_interfaces()) {
       error_code error;
@@ -169,7 +171,7 @@ struct discovery::impl {
 
   void resolve() {
     if (std::exchange(resolving, true))
-      return; // one lookup is under way already
+      return; // a lookup is already in flight
     const auto& [name, port] = *options.dns;
     resolver.async_resolve(name, std::to_string(port),
                            [this](error_code error, const auto& results) {
@@ -215,7 +217,7 @@ struct discovery::impl {
   udp::socket socket{context};
   udp::endpoint group_at;
   udp::endpoint sender;
-  // One byte more than allowed, to recognize a datagram that is too long.
+  // The extra byte detects oversized datagrams.
   std::array<char, limits::discovery_datagram_bytes_max + 1> datagram{};
   asio::steady_timer interface_timer{context};
   tcp::resolver resolver{context};

@@ -1,5 +1,5 @@
-// Finds the addresses of other nodes by a list, DNS and UDP multicast, and
-// announces this node to them. It does not decide who may join: the links do.
+// Discovers other nodes through a seed list, DNS and UDP multicast, and
+// announces this node. Nodes are authenticated later, by the cluster links.
 #pragma once
 
 #include "model/ids.hpp"
@@ -15,58 +15,62 @@ namespace caucus::net {
 
 struct discovery_options {
   std::string cluster_name{};
-  /// HOST:PORT. Empty: discovery finds the host, see own_host.hpp.
+  /// The advertised HOST:PORT. If empty, it is auto-detected (own_host.hpp).
   std::string own_address{};
-  host_port listen{};      // of links; only without `own_address`
-  std::string kept_host{}; // likewise
+  /// The cluster listen address. Used only if `own_address` is empty.
+  host_port listen{};
+  /// The host advertised before a restart. Used only if `own_address` is empty.
+  std::string kept_host{};
   std::vector<std::string> seeds{};
   /// Host name and port. Every A and AAAA record is an address to try.
   std::optional<host_port> dns{};
   /// IPv4 group and port.
   std::optional<host_port> multicast{};
-  /// The IPv4 address of multicast's interface. Empty: all interfaces.
+  /// The IPv4 address of the multicast interface. Empty means all interfaces.
   std::string interface = "127.0.0.1";
 };
 
-/// An address where a node may be.
+/// A discovered, unverified node address.
 struct sighting {
   std::string address{};
-  /// What a datagram claims; 0: the node waits. Not set: a seed or a record.
+  /// The cluster id from the multicast announcement, or 0 if the node has no
+  /// cluster yet. Unset for seeds and DNS records.
   std::optional<cluster_id> cluster{};
 
   bool operator==(const sighting&) const = default;
 };
 
-/// Looks for nodes at `start` and `look_again`, and answers other nodes. Its
-/// own thread sleeps until a datagram arrives or a timer is due. Only the main
-/// thread may call `start` and `announce`; any thread may call the others.
+/// Searches for nodes on `start` and `look_again`, and responds to multicast
+/// queries, on a dedicated thread. Only the main thread may call `start` and
+/// `announce`. The other methods are thread safe.
 class discovery {
 public:
   explicit discovery(discovery_options options);
-  /// Joins the thread. This waits for a DNS lookup that is under way, because
-  /// the system cannot cancel it.
+  /// Joins the thread. Blocks until any in-flight DNS lookup completes, because
+  /// lookups cannot be cancelled.
   ~discovery();
   discovery(const discovery&) = delete;
   discovery& operator=(const discovery&) = delete;
 
-  /// Returns one line for people if multicast's port is taken, else nothing.
+  /// Returns an error message if the multicast socket cannot be opened,
+  /// otherwise an empty string.
   [[nodiscard]] std::string start();
 
-  /// HOST:PORT at which other nodes reach this one. `found` never returns it.
-  /// It may change when the first node is found, or with the machine's
-  /// addresses.
+  /// This node's advertised HOST:PORT, which `found` filters out. It may change
+  /// when the first peer is discovered, or when the machine's addresses change.
   [[nodiscard]] std::string own_address() const;
 
-  /// The addresses found since the last call. Waits for one, at most `wait`.
+  /// Returns the addresses discovered since the last call. Blocks for up to
+  /// `wait` if there are none.
   [[nodiscard]] std::vector<sighting> found(std::chrono::milliseconds wait);
 
-  /// Tells other nodes that this one is a member of `cluster`.
+  /// Announces by multicast that this node is a member of `cluster`.
   void announce(cluster_id cluster);
 
   /// Searches once more, for example because other nodes may have moved.
   void look_again();
 
-  /// Stops asking and answering. Returns at once.
+  /// Stops sending discovery queries and responses. Does not block.
   void fall_silent();
 
 private:

@@ -1,5 +1,5 @@
-// The UDP multicast messages of nodes that look for others. They name addresses
-// only and prove nothing: trust comes from the TLS of the links.
+// The UDP multicast messages for node discovery. They are unauthenticated
+// hints: nodes authenticate each other with TLS on the cluster links.
 #pragma once
 
 #include "model/ids.hpp"
@@ -10,14 +10,15 @@
 
 namespace caucus::net {
 
-/// One datagram. `ask`: which nodes of this cluster exist? `here`: this one.
+/// A discovery datagram. `ask` queries for the nodes of a cluster, and `here`
+/// announces a node.
 struct discovery_note {
   enum class kind { ask, here };
   kind type = kind::ask;
   std::string cluster_name{};
-  /// Only in `here`, like `address`. 0: the node has no cluster yet.
+  /// 0 if the node has no cluster yet. Only `here` has `cluster` and `address`.
   cluster_id cluster{};
-  std::string address{}; // HOST:PORT for links to this node
+  std::string address{}; // HOST:PORT for cluster links
 
   bool operator==(const discovery_note&) const = default;
 };
@@ -29,7 +30,7 @@ struct discovery_note {
 /// `caucus1 here NAME CLUSTER-ID-IN-HEX HOST:PORT`.
 [[nodiscard]] std::string encode_note(const discovery_note& note);
 
-/// Parses a datagram with any content. Empty if it is no valid message.
+/// Parses an untrusted datagram. Returns nothing if it is malformed.
 [[nodiscard]] std::optional<discovery_note>
 parse_note(std::string_view datagram);
 

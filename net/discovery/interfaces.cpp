@@ -1,4 +1,4 @@
-// Asks the kernel about this machine's IP addresses and routes.
+// Queries this machine's IP addresses and routes.
 #include "net/discovery/interfaces.hpp"
 
 #include "support/file.hpp"
@@ -17,7 +17,8 @@ namespace caucus::net {
 
 namespace {
 
-/// Empty unless it is an IP address that works without an interface's name.
+/// Formats an IP address. Returns an empty string for other address families,
+/// and for scoped addresses such as `fe80::1%eth0`.
 std::string numeric_host_of(const sockaddr* address) {
   if (address == nullptr
       || (address->sa_family != AF_INET && address->sa_family != AF_INET6))
@@ -47,7 +48,8 @@ std::vector<std::string> local_hosts() {
       hosts.push_back(std::move(host));
   if (hosts.empty())
     return {"127.0.0.1"};
-  // These are reserved for documentation, so only a default route leads there.
+  // These addresses are reserved for documentation, so they match only the
+  // default route.
   const auto default_v4 = source_host_for("203.0.113.1");
   const auto default_v6 = source_host_for("2001:db8::1");
   std::ranges::stable_sort(hosts, {}, [&](const std::string& host) {

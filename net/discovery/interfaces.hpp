@@ -1,4 +1,4 @@
-// Asks the kernel about this machine's IP addresses and routes. Sends nothing.
+// Queries this machine's IP addresses and routes without sending packets.
 #pragma once
 
 #include <string>
@@ -6,16 +6,15 @@
 
 namespace caucus::net {
 
-/// The IP addresses at which other machines may reach this one, the likeliest
-/// first: IPv4 before IPv6, and within each the default route's. Only 127.0.0.1
-/// if there is no network. Empty if the kernel cannot be asked now.
+/// This machine's non-loopback IP addresses: IPv4 before IPv6, and within each
+/// family the default route's address first. Returns only 127.0.0.1 if there is
+/// no network, and an empty list if `getifaddrs` fails.
 [[nodiscard]] std::vector<std::string> local_hosts();
 
-/// The IP address from which this machine sends to the IP address `peer`. Empty
-/// if there is no route.
+/// The source IP address for packets to `peer`. Empty if there is no route.
 [[nodiscard]] std::string source_host_for(const std::string& peer);
 
-/// The host to listen on for all addresses: `::`, or 0.0.0.0 without IPv6.
+/// The wildcard listen address: `::`, or 0.0.0.0 if IPv6 is unavailable.
 [[nodiscard]] std::string wildcard_host();
 
 } // namespace caucus::net

@@ -8,20 +8,21 @@
 
 namespace caucus::net {
 
-/// The first address that leads to another node wins. It stays for as long as
-/// the machine has it, so a stranger's datagram cannot move a member.
+/// Selects the first local address that is found to route to another node, and
+/// keeps it for as long as the machine has it. A forged datagram therefore
+/// cannot change a cluster member's advertised address.
 class own_host {
 public:
-  /// `kept`: the address that other nodes knew before a restart, or empty.
+  /// `kept` is the address advertised before a restart, or empty.
   explicit own_host(std::string kept) : chosen_(std::move(kept)) {}
 
-  /// Takes a result of `local_hosts`.
+  /// Updates the list of local addresses with a result of `local_hosts`.
   void set_local(std::vector<std::string> hosts) {
     if (!hosts.empty())
       local_ = std::move(hosts);
   }
 
-  /// The route to another node begins at `source`.
+  /// Records that the route to another node uses the local address `source`.
   void learn(const std::string& source) {
     if (is_guess() && is_local(source))
       chosen_ = source;

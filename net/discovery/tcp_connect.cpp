@@ -1,4 +1,4 @@
-// Connects to an address, with a time limit.
+// Opens a TCP connection with a timeout.
 #include "net/discovery/tcp_connect.hpp"
 
 #include <boost/asio/connect.hpp>
@@ -18,7 +18,7 @@ expected<fd> tcp_connect(const std::string& host, std::uint16_t port,
       host, std::to_string(port), tcp::resolver::numeric_service, problem);
     if (problem)
       return unexpected{problem.message()};
-    problem = boost::asio::error::timed_out; // unless connect ends before that
+    problem = boost::asio::error::timed_out; // overwritten on completion
     tcp::socket socket{loop};
     boost::asio::async_connect(
       socket, found,
@@ -28,7 +28,7 @@ expected<fd> tcp_connect(const std::string& host, std::uint16_t port,
     if (!problem)
       return fd{socket.release()};
   } catch (const boost::system::system_error& none_left) {
-    // The loop needs file descriptors of its own, and throws without them.
+    // io_context throws if the process has run out of file descriptors.
     problem = none_left.code();
   }
   return unexpected{problem.message()};

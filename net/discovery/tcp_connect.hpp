@@ -1,4 +1,4 @@
-// Connects to an address, with a time limit.
+// Opens a TCP connection with a timeout.
 #pragma once
 
 #include "support/expected.hpp"
@@ -10,8 +10,8 @@
 
 namespace caucus::net {
 
-/// Returns the socket, or an error text. Blocks for the name lookup, then for
-/// at most `limit`.
+/// Returns the socket or an error message. Blocks. The timeout `limit` does not
+/// include the DNS lookup.
 [[nodiscard]] expected<fd> tcp_connect(const std::string& host,
                                        std::uint16_t port,
                                        std::chrono::milliseconds limit);

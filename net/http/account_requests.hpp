@@ -1,4 +1,4 @@
-// Requests from HTTP that the accounts and the hooks take, and their answer.
+// Request and response types for the account and incoming webhook endpoints.
 #pragma once
 
 #include "model/accounts/invite.hpp"
@@ -15,34 +15,34 @@ namespace caucus::net {
 struct credentials {
   std::string user;
   std::string password;
-  std::string name{};       // only to register; empty: the user's id
-  std::string activation{}; // only to register; empty: none
+  std::string name{};       // registration only; defaults to the user id
+  std::string activation{}; // registration only; optional
   caller from{};
-  std::string setup{};  // only to register: the code of the setup link
-  std::string invite{}; // only to register: the code of an invite link
+  std::string setup{};  // registration only: setup link code
+  std::string invite{}; // registration only: invite link code
   std::string otp{};    // from the authenticator app, or a recovery code
-  std::string token{};  // only to log in: re-authenticates this token's login
+  std::string token{};  // login only: re-authenticates this token's session
 };
 
-/// The owner of an account changes its second factor.
+/// A user's request to change their own 2FA configuration.
 struct second_factor_change : credentials {
   enum class kind : std::uint8_t { enable, disable, renew };
 
   kind action = kind::enable;
-  // Only to enable: the new secret, and a code of it.
+  // For `enable` only: the new TOTP secret, and a code generated from it.
   std::string secret{};
   std::string new_otp{};
 };
 
-/// Somebody has opened a reset link.
+/// A request to validate or redeem a password reset link.
 struct reset_request {
   std::string code;
-  std::optional<std::string> password{}; // absent: only checks the link
+  std::optional<std::string> password{}; // if absent, only validates the link
   caller from{};
   std::string otp{}; // as in `credentials`
 };
 
-/// A program posts to an incoming hook.
+/// A POST to an incoming webhook.
 struct hook_request {
   std::string token;
   std::string body;
@@ -50,22 +50,22 @@ struct hook_request {
   bool is_too_large = false;
 };
 
-/// The start of a single sign-on, or its end.
+/// A request to start or finish an SSO login.
 struct sign_on_request {
   std::string redirect_uri{};
   std::string verifier{};
-  std::string state{}; // only at the start
-  std::string code{};  // only at the end
-  // Only at the end, and as in `credentials`.
+  std::string state{}; // `oidc.start` only
+  std::string code{};  // `oidc.finish` only
+  // For `oidc.finish` only. See `credentials`.
   std::string invite{};
   std::string activation{};
   caller from{};
 };
 
-/// In place of a login's id: all logins but the caller's own.
+/// A special session id that selects all sessions except the current one.
 inline constexpr std::string_view other_logins = "others";
 
-/// What anybody who has an invite link may know.
+/// The details that are visible to anyone who has an invite link.
 struct invite_preview {
   invite_state state = invite_state::active;
   std::string creator_name{};
@@ -79,27 +79,28 @@ struct second_factor_facts {
   bool is_available = false;
   bool is_required = false;
   std::uint32_t recovery_codes_left = 0;
-  std::vector<std::string> recovery_codes{}; // only when they are new
+  std::vector<std::string> recovery_codes{}; // only when newly generated
   /// For the audit log: `totp` or `recovery_code`. Empty: no code was checked.
   std::string_view checked_code{};
 };
 
-/// The answer to any of these. A refusal is a value too, because it may say
-/// when to try again.
+/// The response to any request in this file. Errors use this struct too,
+/// because they may include a retry delay.
 struct account_answer {
   errc error = errc::none;
-  std::string text{}; // text of the error
-  /// A refusal has it only if the password or the reset link was right.
+  std::string text{}; // error message
+  /// On error, set only if the password or the reset link was valid.
   user_id user{};
   std::string token{}; // empty: no new token
   unix_ms expires_ms = 0;
-  std::uint32_t retry_after_ms = 0; // only of an error; 0: unknown
-  user_id reset_by{};               // who has made the reset link
-  std::string url{};                // only at the start of a single sign-on
+  std::uint32_t retry_after_ms = 0; // errors only; 0 if unknown
+  user_id reset_by{};               // creator of the reset link
+  std::string url{};                // `oidc.start` only
   conv_id conv{};                   // the group that a new user has joined
-  invite_preview invite{}; // only for an invite link: `user` has made it
+  /// For invite previews only. `user` is then the invite's creator.
+  invite_preview invite{};
   std::vector<login_state> logins{};
-  std::uint64_t own_login = 0; // the id of the caller's, among `logins`
+  std::uint64_t own_login = 0; // id of the caller's session in `logins`
   second_factor_facts second_factor{};
 };
 

@@ -1,4 +1,4 @@
-// Parses the allowed origins, and writes the headers for their pages.
+// Parses the origin allowlist, and builds the CORS and CSP headers.
 #include "net/http/allowed_origins.hpp"
 
 #include "net/http/http_message.hpp"
@@ -12,21 +12,22 @@ namespace caucus::net {
 
 namespace {
 
-/// Allows only our own files, and forbids plug-ins and embedding in frames.
-/// The page reads a video as `blob:` to measure it before its upload.
+/// The default Content-Security-Policy: same-origin resources only, no plug-ins
+/// and no framing. `blob:` lets the web client measure a video before upload.
 constexpr std::string_view closed_policy
   = "default-src 'self'; img-src 'self' data:; media-src 'self' blob:; "
     "object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors "
     "'none'";
-/// The end of `closed_policy`, which the allowed origins replace.
+/// The `frame-ancestors` value that ends `closed_policy`. For embed.html, the
+/// allowed origins replace it.
 constexpr std::string_view no_frames = "'none'";
 
-/// Gives an uploaded file an origin of its own, without scripts. A tab that
-/// shows a video loads it again as media.
+/// Sandboxes uploaded files in a unique origin without scripts. Browsers need
+/// `media-src` to play a video that is opened in its own tab.
 constexpr std::string_view uploaded_policy
   = "sandbox; default-src 'none'; media-src 'self'";
 
-/// What the page of an allowed origin may send and read.
+/// The CORS methods and headers that an allowed origin may use.
 struct cors_rule {
   std::string_view methods;
   std::string_view sent_headers;
@@ -52,7 +53,7 @@ bool is_web(std::string_view origin) noexcept {
   return origin.starts_with("http://") || origin.starts_with("https://");
 }
 
-/// Whether `text` is a port, without zeros in front.
+/// Whether `text` is a port number without leading zeros.
 bool is_port(std::string_view text) noexcept {
   return parse_number<std::uint16_t>(text) && text.front() != '0';
 }
@@ -68,7 +69,8 @@ bool is_host(std::string_view text) noexcept {
          && (colon == text.size() || is_port(text.substr(colon + 1)));
 }
 
-/// Apps choose their own schemes. No page has one of those excluded here.
+/// Accepts custom app schemes such as `capacitor`, and rejects schemes that
+/// never occur in an `Origin` header.
 bool is_page_scheme(std::string_view text) noexcept {
   constexpr std::size_t bytes_max = 64;
   return !text.empty() && text.size() <= bytes_max && text[0] >= 'a'
@@ -78,8 +80,8 @@ bool is_page_scheme(std::string_view text) noexcept {
          && text != "ws" && text != "wss" && text != "ftp" && text != "file";
 }
 
-/// Like `origin_in`, but the host may begin with `*.`. A pattern for a whole
-/// top-level domain, such as `https://*.com`, is none.
+/// Like `origin_in`, but the host may begin with `*.`. Rejects a wildcard for a
+/// whole top-level domain, such as `https://*.com`.
 std::string origin_pattern_in(std::string_view text) {
   const auto slashes = text.find("://*.");
   if (slashes == std::string_view::npos)
@@ -94,7 +96,7 @@ std::string origin_pattern_in(std::string_view text) {
   return origin.insert(star, "*.");
 }
 
-/// A star stands for one or more labels, as in a Content-Security-Policy.
+/// `*` matches one or more DNS labels, as in a Content-Security-Policy.
 bool matches_origin(std::string_view pattern,
                     std::string_view origin) noexcept {
   const auto star = pattern.find("*.");
@@ -164,7 +166,7 @@ std::vector<http_header> allowed_origins::headers(std::string_view origin,
                                                   std::string_view target,
                                                   bool is_preflight) const {
   std::vector<http_header> result;
-  if (!origins_.empty()) // caches must not give one site's answer to another
+  if (!origins_.empty()) // caches must not share responses across origins
     result.emplace_back("Vary", "Origin");
   if (!may_read(origin, target))
     return result;
@@ -174,7 +176,7 @@ std::vector<http_header> allowed_origins::headers(std::string_view origin,
   if (is_preflight) {
     result.emplace_back("Access-Control-Allow-Methods", rule.methods);
     result.emplace_back("Access-Control-Allow-Headers", rule.sent_headers);
-    // In seconds. Chromium does not remember an answer for longer.
+    // In seconds. Chromium caps its preflight cache at this value.
     result.emplace_back("Access-Control-Max-Age", "7200");
   }
   return result;

@@ -1,5 +1,5 @@
-// Decides which pages of other sites may use the node (CORS), and which may
-// show its conversations in a frame.
+// Decides which origins may call the API (CORS) and embed conversations in an
+// iframe.
 #pragma once
 
 #include "net/http/http_message.hpp"
@@ -10,12 +10,12 @@
 
 namespace caucus::net {
 
-/// The origin as browsers write it: in lower case, without the default port.
-/// Empty if `text` is none.
+/// Normalises an origin as browsers do: lower case, without the default port.
+/// Returns an empty string if `text` is not a valid origin.
 [[nodiscard]] std::string origin_in(std::string_view text);
 
-/// The origins that the operator has allowed. With none, only the node's own
-/// page may use it. Operators' endpoints are closed to all other origins.
+/// The origin allowlist. If it is empty, only the built-in web client is
+/// allowed. Admin endpoints always reject cross-origin requests.
 class allowed_origins {
 public:
   /// Adds an origin such as `https://app.example:8443` or
@@ -25,33 +25,33 @@ public:
 
   [[nodiscard]] bool has_all() const noexcept { return all_; }
 
-  /// Whether a page from `origin` may log in, or open a WebSocket, at `host`.
-  /// True without an origin, because then it is no browser.
+  /// Whether a web page from `origin` may log in or open a WebSocket at `host`.
+  /// An empty `origin` indicates a non-browser client, and is allowed.
   [[nodiscard]] bool may_use(std::string_view origin,
                              std::string_view host) const noexcept;
 
-  /// Whether a page from this other origin may send any request to `target`,
-  /// and read the answer.
+  /// Whether `origin` may send cross-origin requests to `target` and read the
+  /// responses.
   [[nodiscard]] bool may_read(std::string_view origin,
                               std::string_view target) const noexcept;
 
-  /// The headers that tell a browser what `may_read` says. `is_preflight`: the
-  /// browser asks before it sends the request. The values refer to `origin`.
+  /// The CORS headers for a response or a preflight, according to `may_read`.
+  /// The returned views may point into `origin`.
   [[nodiscard]] std::vector<http_header> headers(std::string_view origin,
                                                  std::string_view target,
                                                  bool is_preflight) const;
 
-  /// The Content-Security-Policy of the answer from `target`. Only embed.html
-  /// may be in a frame, and only in pages of these origins.
+  /// The Content-Security-Policy for `target`. Only embed.html may be framed,
+  /// and only by allowed origins.
   [[nodiscard]] std::string_view
   content_policy(std::string_view target) const noexcept;
 
 private:
   [[nodiscard]] bool has(std::string_view origin) const noexcept;
 
-  std::vector<std::string> origins_; // as browsers write them, or with `*.`
+  std::vector<std::string> origins_; // normalised; may contain `*.`
   bool all_ = false;
-  std::string embed_policy_; // empty: there are no origins
+  std::string embed_policy_; // empty if no origins are allowed
 };
 
 } // namespace caucus::net

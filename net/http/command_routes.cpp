@@ -1,4 +1,5 @@
-// Collects routes, and turns the parts of a request into JSON.
+// Builds the route table, and merges a request's path, query and body into
+// JSON.
 #include "net/http/command_routes.hpp"
 
 #include "support/encoding/json_reader.hpp"
@@ -18,7 +19,8 @@ route_field find_route_field(const command_route& route,
   return found != route.fields.end() ? *found : route_field{name, name == "as"};
 }
 
-/// In `limit=5` the value is JSON and stays a number. A list gets one item.
+/// Writes a path or query parameter as JSON: `limit=5` becomes a number, and a
+/// list field becomes a one-element array.
 void write_route_field(const route_field& field, std::string_view value,
                        json_fields& put) {
   if (field.is_list)
@@ -40,8 +42,8 @@ bool write_query(const command_route& route, std::string_view target,
     const auto value = url_decoded(pair);
     if (!name || !value)
       return false;
-    // An empty value counts as absent, except in `as`. There it must cause an
-    // error, or the service would act as itself.
+    // An empty value counts as absent. An empty `as` must fail instead, or the
+    // request would run with the backend's own permissions.
     if (value->empty() && *name != "as")
       continue;
     if (const auto field = find_route_field(route, *name); field.is_list) {
@@ -56,7 +58,7 @@ bool write_query(const command_route& route, std::string_view target,
   return true;
 }
 
-/// Returns false if a part is malformed.
+/// Returns false if a path segment is malformed.
 bool write_path(const command_route& route, std::string_view path,
                 json_fields& put) {
   for (auto pattern = route.path; !pattern.empty();) {

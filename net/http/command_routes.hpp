@@ -1,5 +1,5 @@
-// The table of the HTTP routes that commands declare, and the fields that a
-// request for such a route has.
+// Builds the REST API's route table from the command declarations, and extracts
+// a request's fields.
 #pragma once
 
 #include "model/contract/visitor.hpp"
@@ -8,10 +8,10 @@
 
 namespace caucus::net {
 
-/// A query or a path has only text. This says what it becomes in JSON.
+/// Specifies the JSON type of a path or query parameter.
 struct route_field {
   std::string_view name;
-  bool is_text = false; // even if it looks like a number
+  bool is_text = false; // a string, even if it looks like a number
   bool is_list = false;
 };
 
@@ -19,8 +19,8 @@ struct command_route {
   http_method method = http_method::other;
   std::string_view path;
   std::string_view op{};
-  unsigned status = 200; // of a success
-  std::size_t index = 0; // of the command in its variant
+  unsigned status = 200; // HTTP status on success
+  std::size_t index = 0; // the command's index in its variant
   std::vector<route_field> fields{};
 };
 
@@ -58,8 +58,8 @@ private:
   void add_field(route_field field);
   void finish_command(std::string_view op);
 
-  std::vector<command_route> all_; // in the order of their methods
-  // Of the current command.
+  std::vector<command_route> all_; // sorted by HTTP method
+  // State for the command that is being visited.
   std::vector<command_route> routes_;
   std::vector<route_field> fields_;
   std::size_t index_ = 0;
@@ -71,9 +71,9 @@ template <class List>
   return route_collector{}.collect(List{});
 }
 
-/// Joins the query, the body and the parts of the path into the object `json`,
-/// without checking the fields. A GET has no body. Returns why the request is
-/// refused, or an empty text.
+/// Merges the query parameters, the body (except for GET) and the path
+/// parameters into the object `json`, without validating the fields. Returns an
+/// error message, or an empty string on success.
 [[nodiscard]] std::string_view read_route_fields(const http_request& request,
                                                  const command_route& route,
                                                  std::string& json,

@@ -1,4 +1,4 @@
-// Reads what programs post to the incoming hooks of Slack and Mattermost.
+// Parses incoming webhook payloads in the Slack and Mattermost formats.
 #include "net/http/hook_payload.hpp"
 
 #include "model/accounts/display_name.hpp"
@@ -14,7 +14,8 @@ namespace caucus::net {
 
 namespace {
 
-/// A field of multipart/form-data (RFC 7578), whose first line is the boundary.
+/// Extracts a multipart/form-data field (RFC 7578). The boundary is taken from
+/// the first line of `form`.
 std::string_view multipart_field(std::string_view form,
                                  const std::string& name) {
   constexpr std::string_view empty_line = "\r\n\r\n";
@@ -48,7 +49,7 @@ std::string find_payload_json(std::string_view body) {
   if (body.starts_with("--")) {
     if (const auto json = multipart_field(body, "payload"); !json.empty())
       return std::string{json};
-    return json_of([body](json_fields& put) { // only Mattermost takes these
+    return json_of([body](json_fields& put) { // Mattermost's form fields
       put("text", multipart_field(body, "text"));
       put("username", multipart_field(body, "username"));
     });
@@ -97,7 +98,7 @@ std::vector<std::string> make_hook_bodies(const slack_text& converted,
     bodies.push_back(write_body(text.substr(0, size)));
     text.remove_prefix(size);
   }
-  // Most tools never retry, so a cut alert is better than a refused one.
+  // Most senders never retry, so truncate an alert instead of rejecting it.
   if (!text.empty() || converted.is_cut)
     bodies.push_back(
       write_body("The post was too long: the rest is left out."));

@@ -1,4 +1,4 @@
-// Maps the paths of the HTTP API to commands, and their replies to responses.
+// Maps REST API requests to commands, and command replies to HTTP responses.
 #include "net/http/http_call.hpp"
 
 #include "model/error.hpp"
@@ -21,7 +21,7 @@ namespace {
 
 constexpr auto feed_op = frame::event_list::declared.name;
 
-/// The route without an `op` has its commands in the body.
+/// The batch route has no `op`, because its body contains the commands.
 std::vector<command_route> make_command_routes() {
   auto routes = routes_of<frame::op::types>();
   routes.push_back({http_method::post, "/api/v1/commands"});
@@ -31,8 +31,9 @@ std::vector<command_route> make_command_routes() {
 constexpr std::string_view two_users
   = "the `Caucus-User` header and the `as` field differ";
 
-/// Whether `object` acts for another user than the header, whose value is `as`.
-/// A back end that passes a user's JSON on must not become somebody else.
+/// Whether the `as` field of `object` differs from the `Caucus-User` header
+/// (parameter `as`). Prevents impersonation when a backend forwards JSON that a
+/// user supplied.
 bool contradicts(json_value object, std::string_view as) {
   for (json_walk walk{object}; !as.empty() && walk.next();)
     if (json_key_is(walk.key(), "as") && json_string(walk.value()) != as)
@@ -40,8 +41,8 @@ bool contradicts(json_value object, std::string_view as) {
   return false;
 }
 
-/// Begins a command with the fields of `object`. The caller adds the closing
-/// brace. `as`: the user for whom a service acts; empty: none.
+/// Starts a JSON command with the fields of `object`. The caller adds the
+/// closing brace. `as` is the user on whose behalf a backend acts, or empty.
 std::string begin_command(std::string_view as, json_value object) {
   std::string result = "{";
   json_fields put{result};
@@ -65,9 +66,8 @@ bool read_wait(std::string_view seconds, std::chrono::milliseconds& out) {
   return true;
 }
 
-/// Turns the fields of a request into those of its command, without checking
-/// them: `decode_frame` does that later. Returns why the request is refused, or
-/// an empty text.
+/// Converts the request's fields into a JSON command, which `decode_frame`
+/// validates later. Returns an error message, or an empty string on success.
 std::string_view read_fields(const http_request& request,
                              const command_route& wanted,
                              http_command& command) {
@@ -94,7 +94,7 @@ std::string_view read_fields(const http_request& request,
   return {};
 }
 
-// -- running its command ------------------------------------------------------
+// -- interpreting replies -----------------------------------------------------
 
 constexpr std::uint64_t hello_rid = 1;
 
@@ -109,7 +109,7 @@ errc failure_code(std::string_view err) {
   return code;
 }
 
-/// A problem document for the `err` of a reply.
+/// Converts a reply's `err` object to an RFC 9457 problem document.
 http_response http_failure(std::string_view err) {
   using enum field_reader::need;
   field_reader in{json_root(err)};
@@ -121,7 +121,8 @@ http_response http_failure(std::string_view err) {
   return result;
 }
 
-/// Whether a row of `sync` is there only for its unfinished messages.
+/// Whether a `sync` row has no new entries, and lists only messages that are
+/// still being streamed.
 bool is_only_unfinished(json_value row) noexcept {
   std::optional<std::uint64_t> from;
   std::optional<std::uint64_t> to;
@@ -146,7 +147,8 @@ asked_command read_http_command(const http_request& request) {
   if (found == nullptr)
     return allowed.empty() ? asked_command{}
                            : asked_command{.refusal = http_bad_method(allowed)};
-  // Only a GET reads its query. Ignoring `as` would give the service's rights.
+  // Only GET requests read the query. Silently ignoring `as` would run the
+  // command with the backend's own permissions.
   if (request.method != http_method::get && query_has(request.target, "as"))
     return {.refusal = http_error(
               errc::bad_request,
@@ -194,11 +196,12 @@ reply_view read_reply(std::string_view frame) noexcept {
   return result;
 }
 
-// -- many commands in one request ---------------------------------------------
+// -- command batches ----------------------------------------------------------
 
 std::string_view command_batch::read(std::string_view body,
                                      std::string_view as) {
-  // `decode_frame` finds flaws that concern only one of the commands.
+  // Ignore `flaws` here: `decode_frame` reports them for the individual
+  // command.
   json_flaws flaws;
   if (!json_fault(body, limits::json_depth_max + 1, flaws).empty())
     return "the body must be a JSON object or an array of objects";
@@ -247,7 +250,7 @@ void command_batch::add(json_value command, std::string_view as) {
   item.command.push_back('}');
 }
 
-/// Answers the last command.
+/// Fails the most recently added command with `bad_request`.
 void command_batch::refuse(std::string_view why) {
   const auto rid = http_command::rid + items_.size() - 1;
   take(read_reply(encode_failure(rid, {errc::bad_request, std::string{why}})));
@@ -311,12 +314,12 @@ http_response command_batch::response() const {
   if (err.empty())
     return http_json(answer);
   auto result = http_failure(err);
-  result.body.back() = ','; // adds the answer's fields to the problem document
+  result.body.back() = ','; // append the reply's fields to the problem document
   result.body.append(answer, 1);
   return result;
 }
 
-// -- the session of a request -------------------------------------------------
+// -- running a request --------------------------------------------------------
 
 http_call::http_call(http_command command, on_response done, defer later)
   : command_(std::move(command)), done_(std::move(done)),
@@ -381,14 +384,15 @@ void http_call::answered(const reply_view& reply) {
 }
 
 void http_call::answered_page(std::string_view page) {
-  // An open message ends the wait only after an event, or pollers would spin.
+  // A message that is still being streamed ends a long poll only after a new
+  // event. Otherwise clients would poll in a busy loop.
   if (command_.wait.count() == 0 || !is_empty_page(page, page_.empty()))
     return finish(http_json(std::string{page}));
   page_ = page;
   if (hooks_)
     hooks_->update_charge();
   asking_ = false;
-  // The answer may lack changes that arrived after the command.
+  // Repeat the `sync` if events arrived while it was in flight.
   if (std::exchange(has_changes_, false))
     ask();
 }
@@ -416,7 +420,8 @@ void http_call::finish(http_response response) {
   std::exchange(done_, nullptr)(std::move(response));
   if (!owner_)
     return;
-  // This runs inside a call of the owner's actor, so end the session later.
+  // This code runs inside a handler of the connection actor, so defer the
+  // close.
   later_([owner = std::exchange(owner_, nullptr)] {
     owner->on_closed(close_code::normal);
   });

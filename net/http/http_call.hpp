@@ -1,5 +1,5 @@
-// Turns HTTP requests into a client's commands (docs/reference/protocol.md),
-// and runs each as a session that ends with the answer.
+// Converts REST API requests to client commands (docs/reference/protocol.md).
+// Each request runs as a virtual connection that closes after the response.
 #pragma once
 
 #include "net/http/http_message.hpp"
@@ -19,9 +19,9 @@
 
 namespace caucus::net {
 
-/// The parts of a frame from the node. They are views into the frame.
+/// Views into the fields of a server-to-client frame.
 struct reply_view {
-  std::optional<std::uint64_t> re; // none: an event
+  std::optional<std::uint64_t> re; // request id; absent in events
   std::string_view ok;             // an object; empty: the command failed
   std::string_view err;
 };
@@ -29,18 +29,19 @@ struct reply_view {
 /// `frame` must be valid JSON.
 [[nodiscard]] reply_view read_reply(std::string_view frame) noexcept;
 
-/// The commands of one `POST /api/v1/commands`, and their answers. Clients may
-/// leave out the `rid` or repeat one, so each command gets a new one.
+/// The commands of one `POST /api/v1/commands` request, and their responses.
+/// Clients may omit or repeat a `rid`, so each command gets a unique internal
+/// one.
 class command_batch {
 public:
-  /// Returns why the whole request is refused, or nothing (empty).
+  /// Returns an error message for the whole request, or an empty string.
   std::string_view read(std::string_view body, std::string_view as);
 
-  /// The next commands to run, as one frame. Empty: there is none, or the next
-  /// one is a page that must wait for an answer to an earlier page.
+  /// Returns the next commands to run, as one frame. Empty if none remain, or
+  /// if the next command must wait for an in-flight paginated command.
   [[nodiscard]] std::string next_frame();
 
-  /// Takes an answer.
+  /// Records the response to one command.
   void take(const reply_view& reply);
 
   [[nodiscard]] bool complete() const noexcept;
@@ -49,17 +50,18 @@ public:
   /// The size of the responses so far.
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
 
-  /// The connection has ended: the other outcomes are unknown.
+  /// Fails all pending commands with `timeout`. Call when the connection has
+  /// closed and their outcomes are unknown.
   void give_up();
 
-  /// One answer for a single command, an array of them for an array.
+  /// The body is an object or an array, matching the request body.
   [[nodiscard]] http_response response() const;
 
 private:
   enum class stage : std::uint8_t { waiting, sent, answered };
 
   struct item {
-    std::string command; // empty: refused without asking the node
+    std::string command; // empty if rejected during parsing
     std::string answer;  // begins with the client's own `rid`
     stage state = stage::waiting;
     bool is_page = false;
@@ -69,7 +71,7 @@ private:
   void refuse(std::string_view why);
 
   std::vector<item> items_;
-  std::size_t bytes_ = 0; // of all answers
+  std::size_t bytes_ = 0; // total response size
   bool is_list_ = false;
   bool reads_feed_ = false;
 };
@@ -80,33 +82,31 @@ struct http_command {
 
   std::string token;
   std::string text; // the command, with `rid`
-  /// Only for `sync`: how long to wait for changes before an empty answer.
+  /// The long-poll timeout. Used only by `sync`.
   std::chrono::milliseconds wait{0};
-  /// In place of `text`: many commands, whose rids begin with `rid`.
+  /// Replaces `text` for a batch. Its request ids count up from `rid`.
   std::optional<command_batch> batch{};
   bool reads_feed = false;
 };
 
-/// A command, or the reason for refusing it. Both are empty if the request is
-/// not a command.
+/// A parsed command, or an error response. Both are empty if the request does
+/// not match a command route.
 struct asked_command {
   std::optional<http_command> command{};
   std::optional<http_response> refusal{};
 };
 
-/// Reads a request for a command: `/api/v1/commands`, or a route that a
-/// command declares.
+/// Parses a request to `/api/v1/commands`, or to a command's own REST route.
 [[nodiscard]] asked_command read_http_command(const http_request& request);
 
-/// Whether a page of `sync` has nothing new.
+/// Whether a `sync` response contains no changes.
 [[nodiscard]] bool is_empty_page(std::string_view page,
                                  bool ignores_unfinished = false) noexcept;
 
-/// For the actors this object is a client's socket. It sends `hello`, then the
-/// command, and turns the reply into an HTTP response. A `sync` without changes
-/// waits for changes if the client asked for it.
-///
-/// Thread: the request's I/O thread. Calls `done` once, unless abandoned.
+/// Presents an HTTP request to the connection actor as if it were a WebSocket:
+/// sends `hello` and the command, and converts the reply to an HTTP response.
+/// Also implements long polling for `sync`. Runs on the request's I/O thread.
+/// Calls `done` once, unless abandoned.
 class http_call final : public frame_sink,
                         public std::enable_shared_from_this<http_call> {
 public:
@@ -114,8 +114,8 @@ public:
   /// Runs a function later on the same thread.
   using defer = std::function<void(std::function<void()>)>;
 
-  /// Let the connection charge this call to the buffer budget. They are not
-  /// called after `done` or `abandon`.
+  /// Callbacks that count this call's memory against the buffer budget. They
+  /// are not called after `done` or `abandon`.
   struct buffer_hooks {
     std::function<std::shared_ptr<buffer_account>(const user_id&)> charge_user;
     std::function<void()> update_charge; // `waiting_bytes` has changed
@@ -125,27 +125,29 @@ public:
 
   void set_buffer_hooks(buffer_hooks hooks) { hooks_ = std::move(hooks); }
 
-  /// `owner`: the new session's. Null if the node is full or stopping.
+  /// `owner` receives the commands. It is null if the node is at capacity or
+  /// shutting down.
   void start(std::shared_ptr<session_events> owner);
 
-  /// Ends the wait for changes: answers with the last page.
+  /// Ends a long poll, and responds with the latest empty `sync` result.
   void time_is_up();
 
-  /// The client has gone. Returns true if `done` will never be called.
+  /// Call when the client disconnects. Returns true if this cancelled `done`.
   bool abandon();
 
   [[nodiscard]] std::chrono::milliseconds wait() const noexcept {
     return command_.wait;
   }
 
-  // frame sink
+  // frame_sink overrides
   void push(const outgoing& outgoing) override;
   void close(close_code code) override;
   void identified(std::chrono::milliseconds) override {}
   std::shared_ptr<buffer_account> charge_user(const user_id& user) override {
     return owner_ && hooks_ ? hooks_->charge_user(user) : nullptr;
   }
-  /// A reader of the feed may wait for long, so a revocation must reach it.
+  /// Event feed requests can be long-running, so they must receive token
+  /// revocations.
   [[nodiscard]] bool wants_events() const noexcept override {
     return command_.wait.count() > 0 || command_.reads_feed;
   }
@@ -164,10 +166,11 @@ private:
   on_response done_;
   defer later_;
   std::optional<buffer_hooks> hooks_;
-  std::shared_ptr<session_events> owner_; // null before and after the session
-  std::string page_;                      // the last page without changes
-  bool asking_ = false;                   // the command awaits its reply
-  bool has_changes_ = false;              // since the command was sent
+  std::shared_ptr<session_events> owner_; // null unless running
+  std::string page_;                      // latest empty `sync` result
+  bool asking_ = false;                   // a command is in flight
+  /// An event arrived since the command was sent.
+  bool has_changes_ = false;
 };
 
 } // namespace caucus::net

@@ -32,7 +32,7 @@ std::string cache_rule_of(const http_response& answer) {
   return answer.etag.empty() ? "no-store" : "no-cache";
 }
 
-/// Beast has the reason phrases from before RFC 9110.
+/// Beast's reason phrases predate RFC 9110.
 std::string_view phrase_of(unsigned status) {
   namespace http = boost::beast::http;
   return http::obsolete_reason(http::int_to_status(status));
@@ -191,7 +191,7 @@ bool fits_path(std::string_view pattern, std::string_view path) noexcept {
   return true;
 }
 
-// -- answers ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
 http_response http_bad_method(std::string_view allow) {
   auto result
@@ -215,7 +215,7 @@ http_response http_json(std::string body) {
 }
 
 http_response http_error(errc code, std::string_view text) {
-  if (code == errc::overloaded) // no client knows that code
+  if (code == errc::overloaded) // internal code, unknown to clients
     code = errc::unavailable;
   return http_problem(http_status_of(code), code, text);
 }

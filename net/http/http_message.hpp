@@ -40,14 +40,14 @@ struct http_request {
   std::string_view origin;        // empty: none
   std::string_view if_none_match; // empty: none
   std::string_view authorization; // empty: none
-  std::string_view as;            // `Caucus-User`: for whom a service acts
+  std::string_view as;            // `Caucus-User`: the user to act on behalf of
   std::string_view body;
   caller from{};
   std::string_view accept_encoding{};
-  bool is_body_cut = false; // the node has not read all of it
+  bool is_body_cut = false; // the body was truncated
 };
 
-/// A header of a response: its name and its value.
+/// A response header's name and value.
 using http_header = std::pair<std::string_view, std::string_view>;
 
 struct http_response {
@@ -55,16 +55,17 @@ struct http_response {
   std::string_view content_type = "text/plain; charset=utf-8";
   /// The body, unless `file` is set.
   std::string body{};
-  /// A body that is compiled into the program, so it is never copied.
+  /// A body that is embedded in the binary, so it is never copied.
   std::string_view file{};
   std::string_view etag{};    // empty: none
   std::string allow{};        // for 405: the allowed methods
   unsigned retry_after_s = 0; // 0: no header
   bool is_gzipped = false;
-  bool is_immutable = false;  // browsers may keep it without asking again
-  unsigned private_for_s = 0; // how long a browser, but no proxy, may keep it
-  std::vector<std::pair<std::string_view, std::string>> headers{}; // others
-  /// The size of a body that comes in pieces. Then `body` is the first one.
+  bool is_immutable = false;  // cacheable without revalidation
+  unsigned private_for_s = 0; // max-age for `Cache-Control: private`
+  /// Additional headers.
+  std::vector<std::pair<std::string_view, std::string>> headers{};
+  /// The total size of a streamed body. If set, `body` is the first chunk.
   std::optional<std::uint64_t> length{};
 
   [[nodiscard]] std::string_view bytes() const noexcept {
@@ -74,25 +75,26 @@ struct http_response {
 
 // -- requests -----------------------------------------------------------------
 
-/// The subprotocols. They carry the same objects, as text or binary messages.
+/// The WebSocket subprotocols. Both carry the same objects, in text and binary
+/// messages respectively.
 inline constexpr std::string_view json_subprotocol = "caucus.v1.json";
 inline constexpr std::string_view cbor_subprotocol = "caucus.v1.cbor";
 
-/// Whether a page from `origin` may talk to `host`. True for the same host and
-/// port, and without `Origin` (not a browser). RFC 6455, section 10.2.
+/// Whether the `Origin` header matches the host and port in `Host`. Also true
+/// without `Origin`, as for non-browser clients (RFC 6455, section 10.2).
 [[nodiscard]] bool same_origin(std::string_view origin,
                                std::string_view host) noexcept;
 
-/// `asked`: the value of `Sec-WebSocket-Protocol`, a list with commas. Returns
-/// the first known one, which the response must repeat. Returns an empty string
-/// if the client asked for none, and nothing if it asked only for unknown ones.
+/// Returns the first supported subprotocol in `asked`, the comma-separated
+/// `Sec-WebSocket-Protocol` header. Returns an empty string if the client
+/// requested none, and nullopt if it requested only unsupported ones.
 [[nodiscard]] std::optional<std::string_view>
 choose_subprotocol(std::string_view asked) noexcept;
 
 /// Whether a value of `Accept-Encoding` names gzip with a weight above zero.
 [[nodiscard]] bool accepts_gzip(std::string_view accept_encoding) noexcept;
 
-/// Returns the token in `Bearer TOKEN` (RFC 6750), or nothing (empty).
+/// Extracts the token from `Bearer TOKEN` (RFC 6750). Empty if there is none.
 [[nodiscard]] std::string_view
 bearer_token(std::string_view authorization) noexcept;
 
@@ -103,11 +105,11 @@ bearer_token(std::string_view authorization) noexcept;
 /// Whether the query has the field, even without a value.
 [[nodiscard]] bool query_has(std::string_view target, std::string_view name);
 
-/// Resolves `%XX` in a part of a path. Empty if it is malformed.
+/// Percent-decodes a path segment. Returns nothing if it is malformed.
 [[nodiscard]] std::optional<std::string> path_decoded(std::string_view text);
 
-/// Resolves `%XX` and `+` in a query (application/x-www-form-urlencoded). Empty
-/// if it is malformed.
+/// Decodes `%XX` and `+` in a query (application/x-www-form-urlencoded).
+/// Returns nothing if it is malformed.
 [[nodiscard]] std::optional<std::string> url_decoded(std::string_view text);
 
 [[nodiscard]] std::string_view method_name(http_method method) noexcept;
@@ -122,13 +124,13 @@ inline constexpr std::string_view downloads_prefix = "/api/v1/files/";
 [[nodiscard]] bool is_upload_path(std::string_view target) noexcept;
 [[nodiscard]] bool is_download_path(std::string_view target) noexcept;
 
-/// Whether `path` has the form `pattern`. A part in braces fits any text.
+/// Whether `path` matches `pattern`, where `{name}` matches any one segment.
 [[nodiscard]] bool fits_path(std::string_view pattern,
                              std::string_view path) noexcept;
 
-/// Finds the entry for a request in a table with a `method` and a `path` each.
-/// If there is none, returns null and adds the methods of this path to
-/// `allowed`. That stays empty if the path is unknown.
+/// Finds the route in `table` that matches `method` and `path`. If there is
+/// none, returns null and appends the methods that the path supports to
+/// `allowed`.
 auto find_resource(const auto& table, http_method method, std::string_view path,
                    std::string& allowed) -> decltype(&table[0]) {
   for (const auto& entry : table) {
@@ -142,19 +144,19 @@ auto find_resource(const auto& table, http_method method, std::string_view path,
   return nullptr;
 }
 
-// -- answers ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
 [[nodiscard]] unsigned http_status_of(errc code) noexcept;
 
-/// A problem document with the member `code`. If `text` is empty, it has the
-/// default text of `code`.
+/// Builds an RFC 9457 problem document with a `code` field. An empty `text`
+/// selects the default message for `code`.
 [[nodiscard]] http_response http_error(errc code, std::string_view text);
 
-/// The same, with another status than that of `code`.
+/// Like `http_error`, with an explicit HTTP status.
 [[nodiscard]] http_response http_problem(unsigned status, errc code,
                                          std::string_view text);
 
-/// 429: too many requests from one address. `wait_ms`: when to retry.
+/// A 429 response for a throttled IP address, with the retry delay `wait_ms`.
 [[nodiscard]] http_response http_limited(std::uint32_t wait_ms);
 
 /// 405 as a problem document, for the API. `allow`: the allowed methods.
@@ -163,14 +165,14 @@ auto find_resource(const auto& table, http_method method, std::string_view path,
 /// 404 as a problem document, for the API.
 [[nodiscard]] http_response http_no_endpoint();
 
-/// Plain text for people and proxies. A 503 asks them to retry after a second.
+/// A plain-text response. A 503 includes `Retry-After: 1`.
 [[nodiscard]] http_response http_text(unsigned status, std::string text);
 
-/// A success with JSON.
+/// A 200 response with a JSON body.
 [[nodiscard]] http_response http_json(std::string body);
 
-/// The status line and the headers of an answer, with the empty line after
-/// them.
+/// Serialises a response's status line and headers, including the final blank
+/// line.
 [[nodiscard]] std::string head_of(const http_response& answer, bool keep_alive,
                                   const std::vector<http_header>& others);
 

@@ -1,5 +1,5 @@
-// Answers HTTP requests for operations, hooks, probes and the files of the
-// page.
+// Routes requests for HTTP-only operations, incoming webhooks, health probes
+// and the web client's static files.
 #include "net/http/http_router.hpp"
 
 #include "model/integrations/hook.hpp"
@@ -34,7 +34,8 @@ void answer_hook(http_service& service, const http_request& request,
                        std::move(done));
 }
 
-/// A privilege works neither for a user, nor from a page of any other site.
+/// Rejects a privileged request that is cross-origin, or is made on behalf of a
+/// user.
 std::optional<http_response> refuse_privilege(const http_request& request) {
   if (!same_origin(request.origin, request.host))
     return http_error(errc::forbidden, origin_mismatch_text);
@@ -81,7 +82,7 @@ allowed_origins http_router::origins_for(std::string_view origin,
   auto result = origins_.get();
   if (!same_origin(origin, host)
       && other_nodes{service_.client_urls(), host}.has_origin(origin))
-    (void)result.add(origin); // `has_origin` knows only well-formed ones
+    (void)result.add(origin); // cannot fail: `has_origin` matched
   return result;
 }
 

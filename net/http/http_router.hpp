@@ -1,4 +1,4 @@
-// Decides how to answer each HTTP request.
+// Routes HTTP requests to their handlers.
 #pragma once
 
 #include "net/http/allowed_origins.hpp"
@@ -15,17 +15,18 @@ namespace caucus::net {
 
 inline constexpr std::string_view admin_prefix = "/api/v1/admin/";
 
-/// The price of the request's operation. Any other path has `price::request`.
+/// The rate-limit cost of the requested operation. Defaults to
+/// `price::request`.
 [[nodiscard]] http_ops::price
 declared_cost(const http_request& request) noexcept;
 
-/// Whether a request with this head may exceed limits::small_body_bytes_max.
+/// Decides from the headers whether the request body may exceed
+/// limits::small_body_bytes_max.
 [[nodiscard]] bool may_have_large_body(const http_request& head) noexcept;
 
-/// Answers requests that are neither an upgrade nor a client's command. Errors
-/// of the API are problem documents (RFC 9457) with `http_status_of` as status.
-///
-/// Thread safe: it has no state. `service` must outlive it.
+/// Handles all requests except WebSocket upgrades and client commands. API
+/// errors are problem documents (RFC 9457), with the status from
+/// `http_status_of`. Thread safe. `service` must outlive the router.
 class http_router {
 public:
   using on_response = http_service::on_response;
@@ -33,17 +34,17 @@ public:
   http_router(http_service& service, static_files files,
               allowed_origins origins = {});
 
-  /// Any thread.
+  /// Thread safe.
   void set_origins(allowed_origins origins) {
     origins_.set(std::move(origins));
   }
 
-  /// The origins that are allowed for a request with these headers: those of
-  /// the operator, and `origin` if it is that of another node.
+  /// Returns the configured origin allowlist, plus `origin` if it belongs to
+  /// another node of the cluster.
   [[nodiscard]] allowed_origins origins_for(std::string_view origin,
                                             std::string_view host) const;
 
-  /// Tells the operator if pages of `origin` may not use the node at `host`.
+  /// Logs a warning if `origin` is not allowed to use the node at `host`.
   void report_if_refused(std::string_view origin, std::string_view host) const;
 
   /// See `http_service::warn_once`.
@@ -51,7 +52,7 @@ public:
     service_.warn_once(event, {}, text);
   }
 
-  /// The Content-Security-Policy of the answer from `target` at `host`.
+  /// The Content-Security-Policy header for a request to `target` at `host`.
   [[nodiscard]] std::string content_policy(std::string_view target,
                                            std::string_view host) const;
 

@@ -1,5 +1,5 @@
-// The interface through which HTTP requests reach the node. `net` parses and
-// writes HTTP; the node does what a request asks for.
+// The interface between the HTTP layer, which parses requests and writes
+// responses, and the node, which executes the requests.
 #pragma once
 
 #include "net/http/account_requests.hpp"
@@ -20,13 +20,13 @@ namespace caucus::net {
 
 class file_service;
 
-/// Views that live as long as the program.
+/// A static asset. The views are valid for the lifetime of the process.
 struct static_file {
   std::string_view content_type;
   std::string_view etag; // quotes included
   std::string_view bytes;
-  std::string_view gzipped{}; // empty: the file has no such form
-  bool is_immutable = false;  // its path changes with its bytes
+  std::string_view gzipped{}; // empty if there is no gzipped variant
+  bool is_immutable = false;  // the path changes with the content
 };
 
 /// Returns the file at a URL path (with a leading slash, without a query), or
@@ -41,44 +41,44 @@ public:
 
   using on_response = std::function<void(http_response)>;
 
-  /// Checks the sender's token, and runs the operation. It may have a `mistake`
-  /// only if it needs a privilege.
+  /// Verifies the caller's token, and runs the operation. Only privileged
+  /// operations can arrive with a validation error (`mistake`).
   virtual void run(std::shared_ptr<const http_ops::call> request,
                    on_response done)
     = 0;
 
-  /// Answers `ok` once the message is stored.
+  /// Responds with `ok` once the message is stored.
   virtual void post_to_hook(hook_request /*request*/, on_response done) {
     done(http_error(errc::conv_not_found, {}));
   }
 
-  /// Answers with all metrics in Prometheus' text format. `token` is that for
-  /// the metrics, or one with `access::admin_keys`.
+  /// Responds with all metrics in the Prometheus text format. `token` must be
+  /// the metrics token, or grant `access::admin_keys`.
   virtual void read_metrics(std::string_view /*token*/, on_response done) {
     done(http_error(errc::bad_token, {}));
   }
 
-  /// Logs a warning, unless the last one of this `event` had the same
-  /// `subject`. `event` is a fixed name, and `text` is safe for the log. Thread
-  /// safe, cheap.
+  /// Logs a warning, unless the previous warning for `event` had the same
+  /// `subject`. `event` must be a constant, and `text` safe to log. Thread safe
+  /// and cheap.
   virtual void warn_once(std::string_view /*event*/,
                          std::string_view /*subject*/,
                          std::string_view /*text*/) {}
 
-  /// Whether this node should get clients. Thread safe, cheap.
+  /// Whether this node is ready for client traffic. Thread safe and cheap.
   [[nodiscard]] virtual bool ready() const noexcept = 0;
 
-  /// Why the node is not ready, and what it cannot do at present, as one line
-  /// for people. May be empty. Thread safe, cheap.
+  /// A human-readable line that explains why the node is not ready or is
+  /// degraded. May be empty. Thread safe and cheap.
   [[nodiscard]] virtual std::string limitation() const { return {}; }
 
-  /// Where the clients of the cluster's nodes connect, this node first. Thread
-  /// safe.
+  /// The client URLs of all nodes, starting with this node. Thread safe.
   [[nodiscard]] virtual std::vector<std::string> client_urls() const {
     return {};
   }
 
-  /// Null: this server has no files, or is stopping. Thread safe.
+  /// Null if file uploads are disabled or the node is shutting down. Thread
+  /// safe.
   [[nodiscard]] virtual std::shared_ptr<file_service> file_transfers() const {
     return {};
   }

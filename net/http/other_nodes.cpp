@@ -1,4 +1,5 @@
-// Picks the client URLs that a browser may use, and writes their policy.
+// Selects the web client's failover URLs, and adds them to its
+// Content-Security-Policy.
 #include "net/http/other_nodes.hpp"
 
 #include "model/limits.hpp"
@@ -12,8 +13,8 @@ namespace caucus::net {
 
 namespace {
 
-/// Empty if the URL has no origin that a policy can name, such as one with an
-/// IPv6 address.
+/// Returns the URL's origin, or an empty string if a Content-Security-Policy
+/// cannot express it, as with an IPv6 literal.
 std::string policy_origin(std::string_view url) {
   return origin_in(origin_of_url(url));
 }
@@ -27,7 +28,8 @@ other_nodes::other_nodes(const std::vector<std::string>& client_urls,
   const auto own = policy_origin(client_urls.front());
   if (own.empty() || !same_origin(own, host))
     return;
-  // With the same scheme, no token of a page with TLS travels without it.
+  // Require the same scheme, so that an HTTPS page never sends its token in
+  // plaintext.
   const auto scheme = own.substr(0, own.find("//"));
   for (const auto& url : client_urls)
     if (url != client_urls.front() && policy_origin(url).starts_with(scheme))

@@ -1,5 +1,5 @@
-// Decides to which other nodes the page may move when its own node is dead, and
-// whose pages may move here (decision 0051).
+// Decides which nodes the web client may fail over to, and which nodes' web
+// clients may fail over to this node (decision 0051).
 #pragma once
 
 #include <string>
@@ -8,26 +8,25 @@
 
 namespace caucus::net {
 
-/// The other nodes of the cluster, for one request.
-///
-/// There are none unless the browser has used this node's own client URL.
-/// Behind a proxy, an address such as 10.0.0.2 may be a stranger's machine in
-/// the browser's network, which must neither get a token nor be trusted.
+/// The other cluster nodes that one request's browser may use. The list is
+/// empty unless the request was sent to this node's own client URL. Behind a
+/// proxy, a node address such as 10.0.0.2 may belong to an unrelated machine on
+/// the browser's network, which must not be trusted or receive tokens.
 class other_nodes {
 public:
-  /// `client_urls`: of all nodes, this node's first. `host`: the request's
-  /// header `Host`.
+  /// `client_urls` lists all nodes, starting with this one. `host` is the
+  /// request's `Host` header.
   other_nodes(const std::vector<std::string>& client_urls,
               std::string_view host);
 
-  /// Whether one of them serves its page from `origin`.
+  /// Whether another node serves the web client from `origin`.
   [[nodiscard]] bool has_origin(std::string_view origin) const;
 
-  /// The addresses that this node's page tries: limits::page_other_nodes_max.
+  /// The web client's failover URLs, at most limits::page_other_nodes_max.
   [[nodiscard]] std::vector<std::string> fallback_urls() const;
 
-  /// Returns this Content-Security-Policy, but lets the page connect to
-  /// `fallback_urls`, and show their files.
+  /// Extends a Content-Security-Policy to allow connections, images and media
+  /// from `fallback_urls`.
   [[nodiscard]] std::string extend_policy(std::string policy) const;
 
 private:

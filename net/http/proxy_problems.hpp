@@ -1,4 +1,4 @@
-// Recognizes a misconfigured reverse proxy by the requests that it forwards.
+// Detects a misconfigured reverse proxy from the requests that it forwards.
 #pragma once
 
 #include "net/admission/client_address.hpp"
@@ -21,13 +21,14 @@ inline constexpr std::string_view missing_upgrade_text
 
 struct proxy_facts {
   std::string peer;      // the IP address of the TCP peer
-  std::string_view host; // the header
+  std::string_view host; // the `Host` header
   bool has_forwarded_for = false;
   bool has_websocket_key = false; // proxies forward it, unlike `Upgrade`
   bool is_upgrade = false;
 };
 
-/// Any client can forge these, so they go to the log and never to the status.
+/// Any client can fake a proxy problem, so problems are only logged and never
+/// affect the cluster status.
 struct proxy_problem {
   std::string_view event;
   std::string text; // safe for the log

@@ -64,7 +64,7 @@ std::string host_of_url(const std::string& url) {
   return resolve_url(url).value_or({}).host;
 }
 
-/// Only Google, Apple, Mozilla and Microsoft can make names in these domains.
+/// Only Google, Apple, Mozilla and Microsoft control hosts in these domains.
 std::string find_push_service(const std::string& url) {
   const auto parsed = parse_url(url);
   if (parsed && is_plain_name(parsed->host) && parsed->port.empty())
@@ -101,7 +101,8 @@ std::optional<web_address> resolve_link(const std::string& link,
   if (!url || !url->is_http() || url->has_credentials || !url->port.empty())
     return std::nullopt;
   const auto host = url->bracketed_host();
-  // The card shows the host, so it must not have letters that look like others.
+  // Link previews display the host, so reject non-ASCII names (homograph
+  // attacks).
   const bool is_readable = is_plain_name(host) || url->is_ipv6();
   if (!is_readable || host.size() > host_bytes_max)
     return std::nullopt;

@@ -1,5 +1,5 @@
-// Sends push requests with libcurl. One thread sends many at the same time, so
-// a slow one does not delay others.
+// Sends outbound HTTP requests with libcurl. One thread multiplexes all
+// requests, so a slow server does not delay the others.
 #include "model/limits.hpp"
 #include "model/time.hpp"
 #include "net/outbound/sender.hpp"
@@ -40,8 +40,8 @@ struct transfer {
     nullptr, curl_slist_free_all};
 };
 
-/// Checks the address that libcurl connects to, not the host name: a name could
-/// resolve to another address a moment later.
+/// Validates the IP address that libcurl actually connects to. Checking the
+/// host name in advance would be open to DNS rebinding.
 curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* where) {
   auto& call = *static_cast<transfer*>(data);
   if (call.proxy.empty()
@@ -54,7 +54,8 @@ curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* where) {
                   where->protocol);
 }
 
-/// Keeps a short answer. Returning 0 ends the transfer of a longer one.
+/// Buffers the response body. Aborts the transfer (returns 0) at the size
+/// limit.
 std::size_t keep_body(char* bytes, std::size_t, std::size_t count, void* data) {
   auto& call = *static_cast<transfer*>(data);
   auto& text = call.result.text;
@@ -78,8 +79,8 @@ int abort_if_flooded(void* data, curl_off_t, curl_off_t, curl_off_t,
                              + limits::answer_framing_bytes_max;
 }
 
-/// Throws if libcurl refuses an option, for example because it was built
-/// without HTTP/2, or because a device's URL is malformed.
+/// Throws if libcurl rejects an option, for example because it was built
+/// without HTTP/2, or because a push endpoint's URL is malformed.
 template <class T>
 void set(transfer& call, CURLoption option, T value) {
   const auto code = curl_easy_setopt(call.handle.get(), option, value);
@@ -88,7 +89,7 @@ void set(transfer& call, CURLoption option, T value) {
 }
 
 void set_headers(transfer& call) {
-  // Else libcurl may wait for a `100 Continue` before it sends the body.
+  // Prevents libcurl from waiting for `100 Continue` before sending the body.
   call.http_request.headers.emplace_back("Expect:");
   for (const auto& line : call.http_request.headers) {
     auto* longer = curl_slist_append(call.headers.get(), line.c_str());
@@ -117,8 +118,9 @@ void set_trusted_authorities(transfer& call) {
     set(call, CURLOPT_CAPATH, folder);
 }
 
-/// libcurl keeps any number of trailers, and skips chunk extensions of any
-/// length. Only its debug callback sees all bytes, but cannot end a transfer.
+/// Limits the response size, including trailers and chunk extensions, which
+/// libcurl does not bound. Only the debug callback sees every byte. It cannot
+/// abort a transfer, so the progress callback does that.
 void limit_answer(transfer& call) {
   set(call, CURLOPT_WRITEFUNCTION, keep_body);
   set(call, CURLOPT_WRITEDATA, &call);
@@ -143,7 +145,8 @@ void prepare(transfer& call) {
   }
   set(call, CURLOPT_FOLLOWLOCATION, 0L);
   set(call, CURLOPT_PROXY, call.proxy.c_str());
-  // The variable `no_proxy` would skip the check of the address.
+  // Ignore the `no_proxy` environment variable. It could cause a direct
+  // connection whose IP address `open_socket` does not validate.
   set(call, CURLOPT_NOPROXY, "");
   set(call, CURLOPT_NOSIGNAL, 1L);
   set(call, CURLOPT_QUICK_EXIT, 1L); // do not wait for DNS when the node stops
@@ -180,14 +183,15 @@ void read_result(transfer& call, CURLcode code) {
   curl_off_t wait = 0;
   curl_easy_getinfo(call.handle.get(), CURLINFO_RESPONSE_CODE, &status);
   curl_easy_getinfo(call.handle.get(), CURLINFO_RETRY_AFTER, &wait);
-  // The status counts even if the text was too long, but not after a timeout.
+  // Report the HTTP status even if the body was truncated, but not after a
+  // timeout.
   const bool whole = code == CURLE_OK || code == CURLE_WRITE_ERROR;
   call.result.status = whole ? static_cast<int>(status) : 0;
   call.result.is_cut = code == CURLE_WRITE_ERROR;
   call.result.content_type = read_header(call, "Content-Type");
   call.result.location = read_header(call, "Location");
   if (!whole)
-    call.result.text.clear(); // half an answer does not say why it failed
+    call.result.text.clear(); // report the error instead of a partial body
   constexpr curl_off_t day_s = 24 * 60 * 60;
   call.result.retry_after_s
     = static_cast<std::uint32_t>(std::clamp<curl_off_t>(wait, 0, day_s));
@@ -202,7 +206,8 @@ void read_result(transfer& call, CURLcode code) {
     call.result.text = describe_curl_error(call, code);
 }
 
-/// Owns the thread. All calls of libcurl run there, except the wakeup.
+/// Runs all libcurl transfers on a dedicated thread. Other threads only enqueue
+/// requests and call `curl_multi_wakeup`.
 class curl_sender final : public sender {
 public:
   explicit curl_sender(sender_options options) : options_(std::move(options)) {
@@ -269,7 +274,7 @@ private:
       begin(std::move(call));
   }
 
-  /// Reports a request that cannot start, and continues with the next one.
+  /// Starts a transfer. If that fails, reports the error through its callback.
   void begin(std::unique_ptr<transfer> call) {
     std::string fault;
     try {

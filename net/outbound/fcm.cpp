@@ -1,4 +1,4 @@
-// Reads an account of Google's push service and gets its access tokens.
+// Parses an FCM service account, and obtains OAuth access tokens for it.
 #include "net/outbound/fcm.hpp"
 
 #include <nlohmann/json.hpp>
@@ -53,7 +53,8 @@ public:
 
   void send(request request, on_answer done) override {
     const auto account = account_();
-    // Exact, because users may name a similar URL.
+    // Require an exact match, or a user could register a similar URL and
+    // receive the access token.
     if (!account || request.url != account->send_url)
       return below_->send(std::move(request), std::move(done));
     std::unique_lock lock{mutex_};
@@ -63,7 +64,7 @@ public:
       return pass_on({std::move(request), std::move(done)}, token);
     }
     waiting_.push_back({std::move(request), std::move(done)});
-    if (waiting_.size() > 1) // the first one has asked for a token
+    if (waiting_.size() > 1) // a token request is already in flight
       return;
     lock.unlock();
     ask(account);
@@ -77,7 +78,8 @@ private:
     on_answer done;
   };
 
-  /// Answers all waiting requests even if this fails. The next one asks again.
+  /// Requests an access token. On failure, all queued requests fail, and the
+  /// next `send` tries again.
   void ask(const account_ptr& account) {
     request question;
     try {
@@ -110,7 +112,7 @@ private:
     std::unique_lock lock{mutex_};
     token_ = token;
     token_account_ = account;
-    // Renew a minute early, because requests may be under way at the end.
+    // Renew a minute early, so that the token does not expire mid-request.
     const auto life_s = life != said.end() && life->is_number_integer()
                           ? life->get<unix_ms>()
                           : hour_s;

@@ -20,15 +20,16 @@ struct fcm_account {
   std::string send_url;
 };
 
-/// `json`: the file's text. `base`: the service's URL; empty: Google's.
+/// Parses a service account file. `base` overrides the FCM URL if it is not
+/// empty.
 [[nodiscard]] std::optional<fcm_account> read_fcm_account(std::string_view json,
                                                           std::string base);
 
-/// Returns the account that holds now, or null. Thread safe.
+/// Returns the currently configured account, or null. Thread safe.
 using fcm_source = std::function<std::shared_ptr<const fcm_account>()>;
 
-/// Returns a sender that passes all requests to `below`. Requests for the
-/// account's `send_url` wait until it has a valid token, which it adds.
+/// Wraps the sender `below`, and adds an OAuth access token to requests for the
+/// account's `send_url`. Those requests are queued while a token is fetched.
 [[nodiscard]] std::unique_ptr<sender>
 with_fcm_tokens(fcm_source account, std::unique_ptr<sender> below,
                 wall_clock now);

@@ -1,4 +1,4 @@
-// Keys that sign and encrypt, by OpenSSL.
+// Signing and encryption, implemented with OpenSSL.
 #include "net/outbound/keys.hpp"
 
 #include "support/encoding/base64.hpp"
@@ -28,7 +28,8 @@ using owned = std::unique_ptr<T, freed_by<Free>>;
 using pkey_ptr = owned<EVP_PKEY, EVP_PKEY_free>;
 using context_ptr = owned<EVP_PKEY_CTX, EVP_PKEY_CTX_free>;
 
-/// Throws if `ok` is false: memory is short, or OpenSSL lacks an algorithm.
+/// Throws if an OpenSSL call failed: out of memory, or an unsupported
+/// algorithm.
 void need(bool ok) {
   if (!ok)
     throw std::runtime_error{"an OpenSSL call failed"};
@@ -46,7 +47,7 @@ EVP_PKEY* raw(const std::shared_ptr<void>& key) {
   return static_cast<EVP_PKEY*>(key.get());
 }
 
-/// Converts OpenSSL's DER signature to the form in tokens: r followed by s.
+/// Converts a DER-encoded ECDSA signature to the JWT format: r followed by s.
 std::string to_raw(const std::string& der) {
   constexpr int half_bytes = 32;
   const auto* at = bytes_of(std::string_view{der});
@@ -106,7 +107,7 @@ std::optional<signing_key> signing_key::read(std::string_view pem) {
   const owned<BIO, BIO_free> from{
     BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
   need(from != nullptr);
-  // OpenSSL would ask for a passphrase on the terminal.
+  // This callback stops OpenSSL from prompting for a passphrase.
   const auto none = [](char*, int, int, void*) { return -1; };
   std::shared_ptr<EVP_PKEY> key{
     PEM_read_bio_PrivateKey(from.get(), nullptr, none, nullptr), EVP_PKEY_free};
@@ -166,7 +167,8 @@ std::optional<curve_key> curve_key::of(std::string_view scalar) {
   return curve_key{key};
 }
 
-/// Each push to a browser needs one. This is much faster than `of`.
+/// Every Web Push message needs an ephemeral key. Generating it directly is
+/// much faster than calling `of`.
 curve_key curve_key::random() {
   const std::shared_ptr<EVP_PKEY> key{EVP_EC_gen("P-256"), EVP_PKEY_free};
   need(key != nullptr);

@@ -1,5 +1,4 @@
-// Keys that identify us to push services, and that encrypt messages to
-// browsers. Signs tokens (RFC 7519) with them.
+// Keys for signing push service JWTs (RFC 7519), and for Web Push encryption.
 #pragma once
 
 #include <memory>
@@ -12,7 +11,7 @@ namespace caucus::outbound {
 [[nodiscard]] std::string hmac_sha256(std::string_view key,
                                       std::string_view text);
 
-/// Returns the encrypted text, followed by its tag.
+/// Returns the ciphertext, followed by the authentication tag.
 [[nodiscard]] std::string
 aes128gcm(std::string_view key, std::string_view nonce, std::string_view text);
 
@@ -23,11 +22,11 @@ aes128gcm(std::string_view key, std::string_view nonce, std::string_view text);
 /// Immutable, so it is thread safe.
 class signing_key {
 public:
-  /// Reads a PEM file. Empty if the text is no such key, or if it has a
-  /// passphrase.
+  /// Parses a PEM private key. Returns nothing if the key is invalid,
+  /// unsupported or protected by a passphrase.
   [[nodiscard]] static std::optional<signing_key> read(std::string_view pem);
   [[nodiscard]] std::string_view algorithm() const noexcept { return name_; }
-  /// Returns the signature in the form that tokens need.
+  /// Returns the signature in the format that JWTs use.
   [[nodiscard]] std::string sign(std::string_view text) const;
 
 protected:
@@ -40,17 +39,18 @@ protected:
 /// A private key on the curve P-256, and its public key.
 class curve_key : public signing_key {
 public:
-  /// Empty if these 32 bytes are no valid key: 1 of 2^32 random values is not.
+  /// Creates a key from a 32-byte scalar. Returns nothing if the scalar is
+  /// invalid, as about 1 in 2^32 random values are.
   [[nodiscard]] static std::optional<curve_key> of(std::string_view scalar);
-  /// Creates a random key.
   [[nodiscard]] static curve_key random();
-  /// Always the same key for the same arguments, on all nodes of a cluster.
+  /// Derives a key deterministically, so that all nodes get the same key.
   [[nodiscard]] static curve_key derived(std::string_view secret,
                                          std::string_view purpose);
 
   /// The public key: an uncompressed point of 65 bytes.
   [[nodiscard]] const std::string& point() const noexcept { return point_; }
-  /// The secret shared with the owner of `point` (ECDH). Empty if not valid.
+  /// The ECDH shared secret for the public key `point`. Empty if `point` is
+  /// invalid.
   [[nodiscard]] std::string shared_with(std::string_view point) const;
 
 private:
@@ -59,7 +59,7 @@ private:
   std::string point_;
 };
 
-/// Creates a signed token. `head` and `claims` are JSON.
+/// Creates a signed JWT from its JSON header and claims.
 [[nodiscard]] std::string make_jwt(const signing_key& key,
                                    std::string_view head,
                                    std::string_view claims);

@@ -1,4 +1,4 @@
-// Builds the request that notifies a device.
+// Builds push notification requests for Web Push, APNs, FCM and webhooks.
 #include "net/outbound/request_maker.hpp"
 
 #include "net/outbound/web_push.hpp"
@@ -16,7 +16,7 @@ namespace {
 
 using nlohmann::json;
 
-/// Replaces broken characters instead of throwing.
+/// Serialises JSON, and replaces invalid UTF-8 instead of throwing.
 std::string dump_sanitized(const json& value) {
   return value.dump(-1, ' ', false, json::error_handler_t::replace);
 }
@@ -46,7 +46,8 @@ std::string to_json(const notice& notice, bool is_encrypted = false) {
   return dump_sanitized(out);
 }
 
-/// May be empty, as for a test. Phones then show only the app's name.
+/// The title may be empty, as in a test notification. Phones then show only the
+/// app's name.
 std::string title_of(const notice& notice) {
   if (!notice.title.empty())
     return notice.title;
@@ -66,7 +67,7 @@ std::string body_of(const push_device& device, const notice& notice) {
   return notice.unread == 1 ? "1 new message" : unread + " new messages";
 }
 
-/// For push services that show the notification themselves.
+/// The title and body for APNs and FCM, where the OS displays the notification.
 json notification_for(const push_device& device, const notice& notice) {
   json notification{{"body", body_of(device, notice)}};
   if (const auto title = title_of(notice); !title.empty())
@@ -74,13 +75,15 @@ json notification_for(const push_device& device, const notice& notice) {
   return notification;
 }
 
-/// A push service keeps only the newest notification of each topic while a
-/// device is offline. At most 32 characters (RFC 8030, section 5.4).
+/// The collapse key: while a device is offline, its push service keeps only the
+/// newest notification per topic. At most 32 characters (RFC 8030, section
+/// 5.4).
 std::string topic_of(const conv_id& conv) {
   return to_base64url(hmac_sha256("topic", conv.value()).substr(0, 24));
 }
 
-// The signature covers the time, so receivers can refuse repeated requests.
+// The signature covers the timestamp, so receivers can reject replayed
+// requests.
 request to_webhook(const push_device& device, const notice& notice,
                    unix_ms now) {
   request out{
@@ -113,12 +116,13 @@ request to_fcm(const fcm_account& account, const push_device& device,
 std::string apns_maker::token(unix_ms now) {
   constexpr unix_ms renewal_ms = 40 * 60 * 1000;
   const std::lock_guard lock{mutex_};
-  // A clock that was set back must not keep a token from the future.
+  // Also renew the token if the clock has moved backwards.
   if (token_.empty() || now < made_ms_ || now - made_ms_ >= renewal_ms) {
     token_ = make_jwt(account_.key,
                       json{{"alg", "ES256"}, {"kid", account_.key_id}}.dump(),
                       json{{"iss", account_.team}, {"iat", now / 1000}}.dump());
-    made_ms_ = now; // last: if make_jwt throws, the next call tries again
+    // Set last, so that the next call retries if make_jwt throws.
+    made_ms_ = now;
   }
   return token_;
 }
@@ -187,7 +191,7 @@ std::optional<request> request_maker::make(const push_device& device,
   }
   return std::nullopt;
 } catch (const std::exception&) {
-  // For example, OpenSSL refuses the device's key.
+  // For example, OpenSSL rejected the device's key.
   return std::nullopt;
 }
 

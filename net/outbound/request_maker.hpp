@@ -1,5 +1,4 @@
-// The content of a push notification, and the request that brings it to each
-// kind of device.
+// Push notification payloads, and the HTTP requests that deliver them.
 #pragma once
 
 #include "model/notifications/attention.hpp"
@@ -16,32 +15,32 @@
 
 namespace caucus::outbound {
 
-/// `clear`: the conversation's notification is out of date.
+/// `clear` dismisses the conversation's existing notification.
 enum class notice_type : std::uint8_t { message, clear, test, last = test };
 
-/// The state of a conversation for a user who is away.
+/// The content of a push notification about one conversation.
 struct notice {
   user_id user{};
   conv_id conv{};
   conv_kind kind = conv_kind::direct;
   std::string title{};
-  /// The newest message that is meant for the user, and its author.
+  /// The latest message that the user is notified of, and its author.
   message_seq seq{};
   user_id from{};
   std::uint64_t unread = 0;
   std::string from_name{}; // empty: unknown, or the same as `from`
   notice_type type = notice_type::message;
   attention reason = attention::message;
-  message_seq cause{};  // as in `alert`
-  message_seq thread{}; // 0: the message is in the room
-  std::string text{};   // only Web Push has it, because that is encrypted
+  message_seq cause{};  // see `alert::cause`
+  message_seq thread{}; // thread root; 0 for the main timeline
+  std::string text{};   // sent only by Web Push, which encrypts it
 };
 
-/// Has no header `Authorization`: `with_fcm_tokens` adds it.
+/// Builds an FCM request. `with_fcm_tokens` adds the `Authorization` header.
 [[nodiscard]] request to_fcm(const fcm_account& account,
                              const push_device& device, const notice& notice);
 
-/// The credentials of an app's server at Apple.
+/// Credentials for APNs token-based authentication.
 struct apns_account {
   signing_key key;
   std::string key_id;
@@ -59,8 +58,8 @@ public:
                              unix_ms now);
 
 private:
-  /// Reuses a token for 40 minutes. Apple refuses tokens older than an hour,
-  /// and servers that create a new one for each request.
+  /// Caches the provider token for 40 minutes. APNs rejects tokens that are
+  /// older than an hour, and also servers that create a token per request.
   std::string token(unix_ms now);
 
   const apns_account account_;
@@ -71,9 +70,9 @@ private:
 
 /// Our credentials for the push services.
 struct accounts {
-  /// The cluster's secret.
+  /// The cluster-wide secret from which the VAPID key is derived.
   std::string secret;
-  /// The operator's address, as in `vapid`.
+  /// The operator's contact URI for VAPID (see `vapid`).
   std::string contact;
   /// If an account is missing, that service's devices cannot be notified.
   std::optional<fcm_account> fcm;
@@ -85,7 +84,7 @@ class request_maker {
 public:
   explicit request_maker(accounts accounts);
 
-  /// The key that browsers need to subscribe, in base64url.
+  /// The VAPID public key, in base64url. Browsers need it to subscribe.
   [[nodiscard]] std::string public_key() const;
 
   /// Empty if this device cannot be notified.

@@ -1,5 +1,5 @@
-// Sends HTTP requests to push services, webhooks, identity providers and linked
-// sites. Includes no header of libcurl.
+// The outbound HTTP client for push services, webhooks, identity providers and
+// link previews. Keeps libcurl's headers out of its callers.
 #pragma once
 
 #include "model/limits/push.hpp"
@@ -18,7 +18,7 @@ struct sockaddr;
 
 namespace caucus::outbound {
 
-/// An HTTP request: a POST, unless it says otherwise.
+/// An outbound HTTP request. The method is POST unless `is_get` is set.
 struct request {
   std::string url;
   std::vector<std::string> headers{}; // "Name: value"
@@ -27,21 +27,22 @@ struct request {
   bool http2 = false;
   bool is_get = false;
   std::chrono::milliseconds timeout = limits::push_timeout;
-  /// A longer answer is cut off.
+  /// A longer response body is truncated.
   std::size_t answer_bytes_max = limits::push_answer_bytes_max;
 };
 
 struct answer {
-  /// The HTTP status. 0 if there was no answer: `text` says why.
+  /// The HTTP status, or 0 if there was no response. `text` then holds the
+  /// error.
   int status = 0;
   /// The service's `Retry-After`, in seconds. 0 if it sent none.
   std::uint32_t retry_after_s = 0;
-  /// Requests to this address are not allowed, so do not retry.
+  /// The destination is blocked, so the caller should not retry.
   bool forbidden = false;
-  std::string text;    // the beginning of the body
+  std::string text;    // the response body, possibly truncated
   bool is_cut = false; // the body was longer than `answer_bytes_max`
   std::string content_type{};
-  std::string location{}; // of a redirect, which the sender never follows
+  std::string location{}; // redirect target; never followed automatically
 };
 
 using on_answer = std::function<void(answer)>;
@@ -56,43 +57,45 @@ public:
 };
 
 struct sender_options {
-  /// Allows addresses of this machine and of private networks, for tests and
-  /// for push services that the operator runs. Asked for each request.
+  /// Whether to allow loopback and private addresses, as for tests and
+  /// self-hosted push services. Evaluated for each request.
   std::function<bool()> private_addresses = [] { return false; };
   outbound_proxy proxy{};
-  /// No user can choose a URL.
+  /// True if only operators, and never users, choose this sender's URLs.
   bool has_operator_urls = false;
   /// Allows http:// at public addresses too.
   bool allows_plain_http = false;
-  /// Denies further IP addresses, given as by `destination_of`. Runs on the
-  /// sender's thread before each connection that does not use the proxy.
+  /// An additional deny list for IP addresses, formatted by `destination_of`.
+  /// Called on the sender's thread before each unproxied connection.
   std::function<bool(const std::string&)> is_denied
     = [](const std::string&) { return false; };
 };
 
-/// Whether a request goes through the proxy. A proxy resolves names itself, so
-/// it would lead a user's URL into the private network.
+/// Whether a request goes through the outbound proxy. Arbitrary user-supplied
+/// URLs never do: the proxy resolves host names itself, which would bypass the
+/// SSRF checks.
 [[nodiscard]] bool uses_proxy(const sender_options& options,
                               const std::string& url);
 
-/// Whether this is an address of the public internet. False for this machine,
-/// private networks, links, and tunnels such as 6to4. Also false for ranges
-/// that we do not know.
+/// Whether the address is on the public internet. False for loopback, private,
+/// link-local, tunnel (such as 6to4) and unrecognised ranges.
 [[nodiscard]] bool is_public(const sockaddr& where) noexcept;
 
-/// The IP address as text. IPv4-mapped and NAT64 addresses give the IPv4
-/// address that they lead to. Empty for other address families.
+/// Formats the IP address. IPv4-mapped and NAT64 addresses yield the embedded
+/// IPv4 address. Empty for non-IP address families.
 [[nodiscard]] std::string destination_of(const sockaddr& where);
 
-/// In lower case, without port and brackets. Empty if the URL is malformed.
+/// The URL's host in lower case, without port or brackets. Empty if the URL is
+/// malformed.
 [[nodiscard]] std::string host_of_url(const std::string& url);
 
-/// The domain of the well-known push service at this URL. Empty if it is none.
+/// If the URL belongs to a well-known push service, returns that service's
+/// domain. Otherwise returns an empty string.
 [[nodiscard]] std::string find_push_service(const std::string& url);
 
-/// Says why requests must not go to this URL, in one line. Empty if they may.
-/// Knows private addresses, but not what a name resolves to: the sender checks
-/// that.
+/// Validates an outbound URL. Returns an error message, or an empty string if
+/// the URL is allowed. Checks only literal IP addresses: the sender checks host
+/// names after resolving them.
 [[nodiscard]] std::string url_fault(const std::string& url,
                                     bool private_addresses);
 
@@ -101,8 +104,8 @@ struct web_address {
   std::string host{}; // in lower case
 };
 
-/// Where a link leads, which may be relative to the URL `base`. Nothing unless
-/// that is HTTP or HTTPS at its standard port, without a login.
+/// Resolves `link` against the URL `base`. Returns nothing unless the result is
+/// an HTTP or HTTPS URL with the default port and no credentials.
 [[nodiscard]] std::optional<web_address>
 resolve_link(const std::string& link, const std::string& base = {});
 

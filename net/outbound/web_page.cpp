@@ -1,5 +1,5 @@
-// Parses pages with the SAX interface of libxml2, which builds no tree and
-// loads nothing.
+// Parses HTML for link previews with libxml2's SAX interface, which builds no
+// DOM and fetches no resources.
 #include "net/outbound/web_page.hpp"
 
 #include "model/limits/link_previews.hpp"
@@ -18,14 +18,15 @@ namespace caucus::outbound {
 
 namespace {
 
-/// What is kept of each value, before it is cut to its number of characters.
+/// The byte limit for each extracted value. Character limits apply afterwards.
 constexpr std::size_t page_value_bytes_max = 4096;
-/// Open elements, as in Chromium. Beyond: the page ends within 4 kB.
+/// The maximum element nesting depth, as in Chromium. Parsing stops within 4 kB
+/// of exceeding it.
 constexpr int page_depth_max = 512;
 
-/// The converter for a charset, as browsers choose it
-/// (https://encoding.spec.whatwg.org). A page cannot name any other, because
-/// rare converters have had overflows. Empty: UTF-8, or an unknown label.
+/// Maps a charset label to a converter as browsers do
+/// (https://encoding.spec.whatwg.org). This is an allowlist, because obscure
+/// converters have had buffer overflows. Empty for UTF-8 and unknown labels.
 std::string find_converter(const std::string& label) {
   static const std::map<std::string_view, std::string_view> converters{
     {"shift_jis", "windows-31j"},
@@ -55,7 +56,7 @@ std::string find_converter(const std::string& label) {
   return {};
 }
 
-/// "utf-8" of `text/html; charset="UTF-8"`.
+/// Extracts the charset: `text/html; charset="UTF-8"` yields `utf-8`.
 std::string charset_in(std::string_view content_type) {
   constexpr std::string_view key = "charset=";
   const auto text = ascii_lowercase(content_type);
@@ -98,17 +99,17 @@ std::string_view find_attribute(const xmlChar** attributes,
   return {};
 }
 
-/// One pass over a page.
+/// Extracts metadata from HTML in a single pass.
 class page_reader {
 public:
-  /// By the name of its <meta>, or "title" or "charset". The first one counts.
+  /// Keyed by <meta> name, "title" or "charset". The first occurrence wins.
   using values = std::map<std::string, std::string, std::less<>>;
 
   /// `deadline` is a `thread_cpu_time`.
   static values read(std::string_view html, const std::string& encoding,
                      std::chrono::nanoseconds deadline) {
     [[maybe_unused]] static const bool is_ready = (xmlInitParser(), true);
-    // Else libxml2 prints the errors of conversions. This is for one thread.
+    // Stop libxml2 from printing conversion errors. The setting is per thread.
     xmlSetGenericErrorFunc(nullptr, ignore_parser_error);
     const std::unique_ptr<htmlParserCtxt, freed_by<&htmlFreeParserCtxt>> parser{
       htmlNewParserCtxt()};
@@ -132,9 +133,10 @@ private:
   page_reader(std::string_view html, std::chrono::nanoseconds deadline)
     : rest_(html), deadline_(deadline) {}
 
-  /// libxml2 takes quadratic time for many attributes or open elements. It asks
-  /// for 4 kB at a time, so the page can end when the time is up. That alone is
-  /// too late for elements: they open cheaply, and each end tag searches all.
+  /// libxml2 takes quadratic time in the number of attributes or open elements.
+  /// It reads 4 kB at a time through this callback, which signals end of input
+  /// at the CPU deadline. Nesting needs its own limit, because start tags are
+  /// cheap, but every later end tag searches all open elements.
   static int give_input(void* data, char* buffer, int size) {
     auto& self = *static_cast<page_reader*>(data);
     if (thread_cpu_time() > self.deadline_ || self.depth_ > page_depth_max)
@@ -213,13 +215,14 @@ page_reader::values read_in_own_charset(std::string_view html,
                                 "iso-8859-1", deadline)["charset"];
   if (const auto converter = find_converter(charset); !converter.empty())
     return page_reader::read(html, converter, deadline);
-  // After one broken character, libxml2 would read the rest as Latin-1.
+  // After an invalid UTF-8 sequence, libxml2 would read the rest as Latin-1.
   return valid_utf8(html)
            ? page_reader::read(html, "utf-8", deadline)
            : page_reader::read(repair_utf8(html), "utf-8", deadline);
 }
 
-/// Without characters that break the line or turn the text around.
+/// Sanitises text for display on one line: replaces line breaks and
+/// bidirectional controls with spaces, and truncates.
 std::string make_line(std::string_view text, std::size_t characters_max) {
   std::string plain;
   while (!text.empty()) {

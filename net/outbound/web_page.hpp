@@ -1,5 +1,4 @@
-// Reads what a link's card shows from a page and its picture. All input comes
-// from strangers.
+// Extracts link preview metadata from untrusted HTML.
 #pragma once
 
 #include <string>
@@ -7,7 +6,8 @@
 
 namespace caucus::outbound {
 
-/// All are valid UTF-8, and may be empty. The texts are single lines.
+/// All fields are valid UTF-8 and may be empty. The title and the description
+/// are single lines.
 struct page_summary {
   std::string title{};
   std::string description{};

@@ -1,4 +1,4 @@
-// Signs webhooks as the Standard Webhooks specification says.
+// Signs webhook requests according to the Standard Webhooks specification.
 #include "net/outbound/webhook_signature.hpp"
 
 #include "net/outbound/keys.hpp"

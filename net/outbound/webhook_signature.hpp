@@ -1,4 +1,4 @@
-// Signs webhooks as the Standard Webhooks specification says
+// Signs webhook requests according to the Standard Webhooks specification
 // (https://www.standardwebhooks.com).
 #pragma once
 
@@ -13,11 +13,11 @@ namespace caucus::outbound {
 /// A random secret, `whsec_...`. The receiver needs it to check signatures.
 [[nodiscard]] std::string new_webhook_secret();
 
-/// A random id for a message. Use the same id for its retries.
+/// Generates a random `webhook-id`. Reuse the id when retrying a delivery.
 [[nodiscard]] std::string new_webhook_id();
 
-/// The headers for the message: its id, the time, and a signature for each of
-/// the `secrets`, which spaces separate.
+/// Builds the id, timestamp and signature headers. `secrets` is a
+/// space-separated list, and each secret contributes one signature.
 [[nodiscard]] std::vector<std::string> webhook_headers(std::string_view secrets,
                                                        std::string_view id,
                                                        unix_ms now,

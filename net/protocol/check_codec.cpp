@@ -1,4 +1,4 @@
-// Writes the request to a check, and reads its answer.
+// Encodes moderation webhook requests, and decodes the responses.
 #include "net/protocol/check_codec.hpp"
 
 #include "model/limits/checks.hpp"

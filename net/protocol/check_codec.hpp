@@ -1,4 +1,4 @@
-// The JSON that a check gets and answers: docs/reference/protocol/feed.md.
+// The JSON format of moderation webhooks (docs/reference/protocol/feed.md).
 #pragma once
 
 #include "model/frames/frame.hpp"
@@ -8,20 +8,22 @@
 
 namespace caucus::net {
 
-/// `files` has the rows of the message's files. One without a row shows only
-/// its id, and so does one that the sender may not attach here.
+/// `files` holds the metadata of the message's attachments. Only the id is sent
+/// for a file that is missing there, or that the sender may not attach.
 [[nodiscard]] std::string encode_check_request(const append_message& command,
                                                const frame::file_page& files
                                                = {});
 [[nodiscard]] std::string encode_check_request(const edit_message& command);
-/// These two look like a message, so that any check of `body.text` covers them.
+/// Reactions and conversation updates are encoded like messages, so that a
+/// moderation webhook that inspects `body.text` covers them too.
 [[nodiscard]] std::string encode_check_request(const react_message& command);
 [[nodiscard]] std::string
 encode_check_request(const update_conversation& command);
 
-/// Reads any bytes. Returns the verdict, or why they are none. A refusal stays
-/// one if its reason is unusable, and a replacement with an unusable body
-/// becomes one: `on_failure` must not allow what the check did not want.
+/// Parses a moderation webhook's untrusted response into a verdict or an error.
+/// A rejection with an invalid reason, and a replacement with an invalid body,
+/// both count as rejections. If they were errors, `on_failure` could allow a
+/// message that the webhook objected to.
 [[nodiscard]] expected<check_verdict>
 decode_check_answer(std::string_view text);
 

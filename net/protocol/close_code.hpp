@@ -1,6 +1,7 @@
-// The reasons for closing a WebSocket. docs/reference/protocol/errors.md lists
-// the same codes. 4000-4099: reconnect and resume. 4100-4199: log in again and
-// start fresh. 4200-4299: do not reconnect.
+// WebSocket close codes, also listed in docs/reference/protocol/errors.md.
+//
+// 4000-4099: reconnect and resume. 4100-4199: log in again and start fresh.
+// 4200-4299: do not reconnect.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +20,7 @@ enum class close_code : std::uint16_t {
   too_big = 1009,
   /// The node has an internal error.
   internal = 1011,
-  /// The node is stopping. Resume after the delay that `goaway` gave.
+  /// The node is shutting down. Resume after the delay in the `goaway` event.
   going_away = 4000,
   /// The client read nothing for `limits::stalled_reader_timeout`. Resume.
   stalled = 4001,

@@ -19,8 +19,9 @@ std::optional<json_value> find_body_text(std::string_view body) {
   return std::nullopt;
 }
 
-/// Go and .NET read `TEXT` as `text`, so a check could judge another text than
-/// the members get.
+/// Rejects duplicate `text` keys, ignoring case. Go and .NET match JSON keys
+/// case-insensitively, so a moderation webhook could otherwise inspect
+/// different text from what members receive.
 void refuse_second_text(field_reader& in, std::string_view body) {
   std::size_t texts = 0;
   for (json_walk walk{json_root(body)}; walk.next();)
@@ -28,8 +29,9 @@ void refuse_second_text(field_reader& in, std::string_view body) {
       in.fail(errc::bad_request, "`body` has a duplicate `text` key");
 }
 
-/// Refuses a body that has only a text, of which people see nothing. An empty
-/// text is fine: it removes the caption of a picture.
+/// Rejects a body whose only field is a `text` of invisible characters. An
+/// empty string is allowed, because that is how clients remove an image's
+/// caption.
 void refuse_invisible_text(field_reader& in, std::string_view body) {
   json_walk walk{json_root(body)};
   if (!walk.next() || !json_key_is(walk.key(), "text"))
@@ -39,12 +41,14 @@ void refuse_invisible_text(field_reader& in, std::string_view body) {
     in.fail(errc::bad_request, "This message has only invisible characters.");
 }
 
-// The first text always fits: escaping it again at most triples it.
+// A stream's initial text always fits: re-escaping at most triples its size.
 static_assert(3 * limits::body_bytes_max < limits::stream_body_bytes_max);
 
-/// Moves the text out of the body, so that apply reads no JSON.
+/// Extracts a streamed message's text from its body, so that the state machine
+/// does not need to parse JSON.
 void begin_stream(field_reader& in, frame::msg_send& send) {
-  in.refuse_half_characters("body"); // mending them would move the offsets
+  // Replacing unpaired surrogates would shift the stream offsets.
+  in.refuse_half_characters("body");
   auto& body = send.body;
   if (!find_body_text(body))
     body.insert(1, json_walk{json_root(body)}.next() ? R"("text":"",)"
@@ -90,8 +94,8 @@ void apply_rules(field_reader& in, frame::msg_append& append) {
 }
 
 void apply_rules(field_reader& in, frame::msg_react& react) {
-  // 1.0.0-rc.1 has stored blanks that `reaction_form` now drops. People must be
-  // able to take such a reaction off.
+  // 1.0.0-rc.1 stored reactions with whitespace that `reaction_form` now
+  // strips. Skip normalisation on removal, so that users can still remove them.
   if (react.on || !has_blanks(react.text))
     react.text = reaction_form(in.label("reaction", api::reaction.max));
 }
@@ -125,7 +129,8 @@ void apply_rules(field_reader& in, frame::conv_roles&) {
 }
 
 void apply_rules(field_reader& in, frame::push_register& push) {
-  if (disturbs_line(push.device.device)) // operators see it in their terminal
+  // The device name is printed in operators' terminals.
+  if (disturbs_line(push.device.device))
     in.wrong("device", "has control characters");
   if (push.device.kind == push_kind::apns) // the token becomes part of a URL
     in.hex("token", limits::push_secret_bytes_max);

@@ -1,5 +1,5 @@
-// What the decoder does after it has read a command's fields: the rules that
-// need more than `describe` can say, because they read JSON or Unicode.
+// Validation that runs after a command's fields are decoded. These rules
+// inspect JSON or Unicode content, which `describe` cannot express.
 #pragma once
 
 #include "net/protocol/field_reader.hpp"

@@ -1,5 +1,5 @@
-// Decodes what clients send. Each command's `describe` says which fields it
-// has, and `field_reader` writes the texts of `bad_request`.
+// Decodes client frames. Each command's `describe` method defines its fields,
+// and `field_reader` produces the `bad_request` messages.
 #include "net/protocol/command_rules.hpp"
 #include "net/protocol/field_decoder.hpp"
 #include "net/protocol/frame_codec.hpp"
@@ -26,9 +26,10 @@ frame::op read_declared(field_reader& in) {
 
 struct command_entry {
   std::string_view name;
-  /// Afterwards `in` has the first error.
+  /// Decodes the command, and records the first error in `in`.
   frame::op (*read)(field_reader& in);
-  /// Not empty: the entry before has the same name, and this field decides.
+  /// If set, this command shares its name with the previous entry, and is
+  /// selected when the request contains the field named here.
   std::string_view chosen_by{};
 };
 
@@ -45,7 +46,7 @@ constexpr auto make_entries(type_list<Commands...>) {
   return std::array{make_entry<Commands>()...};
 }
 
-/// Null: there is no such command.
+/// Returns null for an unknown command.
 const command_entry* find_command(std::string_view name,
                                   const field_reader& in) {
   static constexpr auto all = make_entries(frame::op::types{});
@@ -66,7 +67,7 @@ element bad(std::optional<std::uint64_t> rid, errc code, std::string text) {
   return frame::bad_command{rid, code, std::move(text)};
 }
 
-/// Reads only the `rid`, for the error reply to a command that is refused.
+/// Reads only the `rid`, for the error response to a rejected command.
 std::optional<std::uint64_t> rid_of(json_value command) {
   std::optional<std::uint64_t> rid;
   for (json_walk walk{command}; walk.next();)
@@ -85,7 +86,8 @@ element read_command(json_value command) {
   auto as = in.has("as") ? in.user("as") : user_id{};
   if (const auto* entry = find_command(name, in)) {
     auto op = entry->read(in);
-    // A newer client's field must not be dropped from what this node confirms.
+    // Reject unknown fields in writes. Otherwise the node would acknowledge a
+    // newer client's command while silently dropping part of it.
     if (const auto& declared = frame::declaration_of(op);
         declared.does != effect::reads && declared.where != runs_at::session)
       in.refuse_unknown();
@@ -93,7 +95,7 @@ element read_command(json_value command) {
       return frame::command{rid, std::move(op), std::move(as)};
   } else {
     in.fail(errc::unknown_op,
-            "unknown `op`"); // unless there was an error before
+            "unknown `op`"); // an earlier error wins
   }
   return bad(rid, in.code(), std::move(in.why()));
 }
@@ -106,7 +108,7 @@ bool is_list(std::string_view frame) noexcept {
   return start != std::string_view::npos && frame[start] == '[';
 }
 
-/// Returns the first flaw inside `command`, or nothing (empty).
+/// Returns the first encoding error within `command`, or an empty string.
 std::string_view flaw_of(json_value command, std::string_view json,
                          const json_flaws& flaws) {
   const auto start = static_cast<std::size_t>(command.raw.data() - json.data());
@@ -116,8 +118,8 @@ std::string_view flaw_of(json_value command, std::string_view json,
            : std::string_view{};
 }
 
-/// Refuses a command beyond the limit. There may be thousands, so all without a
-/// `rid` share one error. Each command with a `rid` gets its own.
+/// Rejects a command beyond the per-frame limit. There may be thousands, so
+/// consecutive commands without a `rid` share one error.
 void refuse_further(json_value command, frame::incoming& out) {
   const auto rid = rid_of(command);
   const auto* last = std::get_if<frame::bad_command>(&out.back());
@@ -129,7 +131,7 @@ void refuse_further(json_value command, frame::incoming& out) {
 } // namespace
 
 frame::incoming decode_frame(std::string_view text) {
-  // Inside an array, a command may nest as deep as on its own.
+  // The enclosing array does not count towards a command's nesting limit.
   const auto depth_max = limits::json_depth_max + (is_list(text) ? 1 : 0);
   std::string json;
   json_flaws flaws;

@@ -1,5 +1,5 @@
-// Encodes replies and events as their functions `describe` say. Only messages
-// are written by hand, because each send pays for them.
+// Encodes replies and events through their `describe` methods. Chat messages
+// have a hand-written encoder, because they are on the hot path.
 #include "model/contract/entries.hpp"
 #include "net/protocol/field_encoder.hpp"
 #include "net/protocol/frame_codec.hpp"
@@ -70,7 +70,8 @@ void write(std::string& out, const tombstone_entry& tombstone) {
     write(put, *tombstone.thread);
 }
 
-/// In a page, a message has no `ev`.
+/// Writes a conversation log entry. Messages get an `ev` field only if
+/// `as_event`, and not in history pages.
 void write_entry(std::string& out, const conv_id& conv, const conv_entry& entry,
                  bool as_event) {
   visit(
@@ -95,7 +96,7 @@ void write_entry(std::string& out, const conv_id& conv, const conv_entry& entry,
     entry.content);
 }
 
-/// Room for the fields of a message, so that its event is one allocation.
+/// Estimates a message's encoded size, so that encoding allocates only once.
 std::size_t size_hint(const conv_id& conv, const conv_entry& entry) {
   const auto* message = entry.as<message_entry>();
   if (message == nullptr)
@@ -113,9 +114,9 @@ std::size_t size_hint(const conv_id& conv, const conv_entry& entry) {
   return size;
 }
 
-/// The size of the row's object, with a comma behind it.
+/// The row's size as a JSON object, including a trailing comma.
 std::size_t measure(const conv_id& conv, const auto& row) {
-  thread_local std::string text; // keeps its memory for the next row
+  thread_local std::string text; // reused to avoid allocations
   text = '{';
   field_encoder encoder{text};
   encoder.entries_of(conv);
@@ -156,7 +157,8 @@ void field_encoder::write_text(std::string_view text,
 
 void field_encoder::write(double value, const api::schema&) {
   char digits[32];
-  const auto finite = std::isfinite(value) ? value : 0; // JSON has no others
+  // JSON cannot represent NaN or infinity.
+  const auto finite = std::isfinite(value) ? value : 0;
   out_.append(digits, std::to_chars(digits, std::end(digits), finite).ptr);
 }
 
@@ -234,7 +236,8 @@ std::string encode_failure(std::optional<std::uint64_t> rid,
 std::vector<std::string_view> feed_event_names() {
   std::vector<std::string_view> names;
   describe_entry_events<event_namer>([&names](const event_namer& kind) {
-    if (std::ranges::count(names, kind.name) == 0) // kinds may share one
+    // Several entry kinds may share an event name.
+    if (std::ranges::count(names, kind.name) == 0)
       names.push_back(kind.name);
   });
   names.insert(names.end(), other_feed_events.begin(), other_feed_events.end());

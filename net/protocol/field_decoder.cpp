@@ -1,4 +1,4 @@
-// Chooses the function of `field_reader` for each type and schema.
+// Dispatches to the `field_reader` method for each field type and schema.
 #include "net/protocol/field_decoder.hpp"
 
 #include "net/protocol/frame_codec.hpp"
@@ -21,10 +21,11 @@ void field_decoder::exclusive(const char* one, const char* other) {
 bool field_decoder::is_present(const api::field& field) {
   return has(field.name)
          || (field.shape.kind == api::form::data
-             && in_.data(field.name)); // null
+             && in_.data(field.name)); // explicit null
 }
 
-/// For `field_reader`, a required text or list is neither absent nor empty.
+/// `need::required` rejects both absent and empty values. So a field that may
+/// be empty is read as optional if it is present.
 field_reader::need field_decoder::need_of(const api::field& field,
                                           std::uint64_t size_min) {
   return size_min > 0 || !has(field.name) ? field_reader::need::required

@@ -1,4 +1,5 @@
-// Fills a struct from a JSON object, as the struct's `describe` says.
+// Decodes a JSON object into a struct, driven by the struct's `describe`
+// method.
 #pragma once
 
 #include "model/contract/visitor.hpp"
@@ -12,7 +13,7 @@ class field_decoder : public api::visitor<field_decoder> {
 public:
   explicit field_decoder(field_reader& in) noexcept : in_(in) {}
 
-  /// Not inline: there are hundreds of calls, and only a few types.
+  /// Not inlined, because hundreds of call sites share a few instantiations.
   [[gnu::noinline]] void visit(const api::field& field, auto& value) {
     if (field.is_required || is_present(field))
       read(field, value);
@@ -29,7 +30,7 @@ public:
   void exclusive(const char* one, const char* other);
 
 private:
-  // Each fails if the field is absent.
+  // Each overload fails if the field is absent.
   void read(const api::field& field, bool& value);
   void read(const api::field& field, std::string& value);
   void read(const api::field& field, user_id& value);
@@ -73,8 +74,9 @@ private:
   field_reader& in_;
 };
 
-/// Afterwards `in` has the first error. Refuses unknown fields only in nested
-/// objects: for the others, call `in.refuse_unknown()`.
+/// Decodes into `out`, and records the first error in `in`. Rejects unknown
+/// fields only in nested objects. For the top level, call
+/// `in.refuse_unknown()`.
 void decode_fields(field_reader& in, auto& out) {
   field_decoder{in}.include(out);
 }

@@ -1,4 +1,4 @@
-// Writes a struct as a JSON object, as the struct's `describe` says.
+// Encodes a struct as a JSON object, driven by the struct's `describe` method.
 #pragma once
 
 #include "model/contract/visitor.hpp"
@@ -6,12 +6,12 @@
 
 namespace caucus::net {
 
-/// Appends fields to an object whose braces are the caller's.
+/// Appends fields to a JSON object. The caller writes the braces.
 class field_encoder : public api::visitor<field_encoder> {
 public:
   explicit field_encoder(std::string& out) noexcept : out_(out) {}
 
-  /// Not inline: there are hundreds of calls, and only a few types.
+  /// Not inlined, because hundreds of call sites share a few instantiations.
   [[gnu::noinline]] void visit(const api::field& field, const auto& value) {
     if (field.is_required || is_set(value)) {
       start(field.name);
@@ -28,7 +28,7 @@ public:
   }
 
   using visitor::include;
-  /// A row of a page, where a message has no `ev`.
+  /// Encodes an entry for a history page, where messages have no `ev` field.
   void include(const conv_entry& entry);
 
 private:

@@ -1,4 +1,4 @@
-// Checks the fields of a command, and writes the texts of `bad_request`.
+// Validates a command's fields, and builds the `bad_request` messages.
 #include "net/protocol/field_reader.hpp"
 
 #include "model/limits/directory.hpp"
@@ -21,8 +21,8 @@ bool printable(std::string_view text) noexcept {
   });
 }
 
-/// Fields that decide who may do what. `null` is an error there, not an absent
-/// field: a program with a bug would get or give more rights than it meant to.
+/// Access control fields. Here `null` is an error instead of meaning "absent",
+/// so that a buggy client cannot gain or grant more permissions than intended.
 constexpr std::string_view access_fields[] = {
   "as",        "conversations", "disabled", "expires_s", "from",   "open",
   "origin",    "password_hash", "role",     "ttl_s",     "rights", "restricted",
@@ -157,7 +157,8 @@ void field_reader::refuse_half_characters(std::string_view name) {
 
 std::string field_reader::text(std::string_view name, std::size_t bytes_max,
                                need how) {
-  // Mending could make two different identifiers equal, so refuse broken ones.
+  // Reject unpaired surrogates: replacing them could make two distinct ids
+  // equal.
   refuse_half_characters(name);
   return prose(name, bytes_max, how);
 }
@@ -174,7 +175,8 @@ std::string field_reader::label(std::string_view name, std::size_t bytes_max,
                                 need how) {
   const auto sent = prose(name, bytes_max, how);
   auto result = line_form(sent);
-  // NFC makes a few letters longer, which is not the sender's fault.
+  // NFC normalisation lengthens a few characters. Truncate instead of
+  // rejecting, because the input was within the limit.
   if (result.size() > bytes_max) {
     auto size = bytes_max;
     while ((result[size] & 0xC0) == 0x80)
@@ -188,7 +190,7 @@ std::string field_reader::label(std::string_view name, std::size_t bytes_max,
 
 std::string field_reader::line(std::string_view name,
                                std::size_t characters_max, need how) {
-  constexpr std::size_t character_bytes_max = 16; // before it is composed
+  constexpr std::size_t character_bytes_max = 16; // before NFC composition
   const auto sent = prose(name, characters_max * character_bytes_max, how);
   auto result = line_form(sent, characters_max);
   if (!sent.empty() && !shows_something(sent))
@@ -317,13 +319,13 @@ std::string field_reader::object(std::string_view name, std::size_t bytes_max) {
   }
   auto result = json_sanitized(found->raw);
   if (result.size() > bytes_max) {
-    // The web page shows this text to the author of the message.
+    // The web client shows this error to the message's author.
     fail(errc::too_large, "This is too long: `" + std::string{name}
                             + "` may have at most " + std::to_string(bytes_max)
                             + " bytes.");
     return {};
   }
-  // After mending, because that can make two keys equal.
+  // Check after sanitising, which can make two distinct keys equal.
   if (json_repeats_key(json_root(result)))
     wrong(name, "has a duplicate key");
   return result;

@@ -1,4 +1,4 @@
-// Cleans the name and the media type that a client gives a file.
+// Sanitises client-supplied file names and media types.
 #include "net/protocol/file_fields.hpp"
 
 #include "model/limits/files.hpp"
@@ -22,7 +22,7 @@ std::string drop_name_controls(std::string_view text) {
   return result;
 }
 
-/// Cuts out whole characters before the last bytes, which have the extension.
+/// Shortens a name at UTF-8 boundaries, and keeps its end for the extension.
 void shorten_file_name(std::string& name) {
   constexpr std::size_t tail_bytes = 16;
   const auto is_inside

@@ -1,4 +1,4 @@
-// Cleans the name and the media type that a client gives a file.
+// Sanitises client-supplied file names and media types.
 #pragma once
 
 #include <string>
@@ -11,8 +11,8 @@ namespace caucus::net {
 /// limits::file_name_bytes_max bytes.
 [[nodiscard]] std::string make_file_name(std::string_view text);
 
-/// `type/subtype` in lower case and without parameters, or else
-/// application/octet-stream.
+/// Normalises a media type to lower-case `type/subtype`, without parameters.
+/// Returns application/octet-stream if the type is invalid.
 [[nodiscard]] std::string make_file_type(std::string_view text);
 
 } // namespace caucus::net

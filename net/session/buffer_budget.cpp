@@ -1,4 +1,4 @@
-// Keeps the accounts of the buffer budget.
+// Tracks buffer memory per user and per IP prefix.
 #include "net/session/buffer_budget.hpp"
 
 namespace caucus::net {

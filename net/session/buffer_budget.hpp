@@ -20,7 +20,7 @@ using buffer_account_ptr = std::shared_ptr<buffer_account>;
 enum class buffer_kind : std::uint8_t {
   /// Input and output of a connection. Closing the connection frees it.
   socket,
-  /// Commands in flight, and the room that is reserved for their responses.
+  /// In-flight commands, and the memory reserved for their responses.
   command,
 };
 
@@ -34,7 +34,7 @@ class buffer_budget : public std::enable_shared_from_this<buffer_budget> {
 public:
   explicit buffer_budget(std::size_t size = SIZE_MAX) : size_(size) {}
 
-  /// Finds or creates an account. It exists as long as somebody refers to it.
+  /// Finds or creates a reference-counted account.
   [[nodiscard]] buffer_account_ptr account_of(const std::string& name);
 
   [[nodiscard]] std::size_t size() const noexcept { return size_; }
@@ -55,7 +55,8 @@ private:
   std::unordered_map<std::string, std::weak_ptr<buffer_account>> accounts_;
 };
 
-/// The bytes of one user or IP prefix, over all its connections. Thread safe.
+/// The buffer usage of one user or IP prefix across all its connections. Thread
+/// safe.
 class buffer_account {
 public:
   buffer_account(std::shared_ptr<buffer_budget> budget, std::string name)
@@ -83,8 +84,8 @@ private:
   buffer_usage usage_;
 };
 
-/// Counts bytes against an account until it is destroyed. Without an account,
-/// it has no limit. Only one thread may use it.
+/// Counts bytes against an account until destroyed. Without an account, no
+/// limit applies. Not thread safe.
 class buffer_charge {
 public:
   explicit buffer_charge(buffer_kind kind) : kind_(kind) {}

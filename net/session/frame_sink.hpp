@@ -16,15 +16,16 @@ namespace caucus::net {
 
 class buffer_account;
 
-/// What happens to a frame when the socket is slow.
+/// A frame's traffic class determines how it is handled under backpressure.
 enum class traffic : std::uint8_t {
-  /// Replies and `goaway`: always queued. The client's own commands limit them.
+  /// Replies and `goaway`. Always queued, since their volume is bounded by the
+  /// client's own commands.
   control = 0,
-  /// Messages and other log entries. Beyond the byte credit, one `heads` event
-  /// with the newest seq of each conversation replaces them.
+  /// Messages and other log entries. If the write queue is full, one `heads`
+  /// event with the latest seq of each conversation replaces them.
   message = 1,
-  /// Marks, typing and presence. Beyond the byte credit, only the newest frame
-  /// of each topic is kept. A frame without a topic is dropped.
+  /// Receipts, typing and presence. If the write queue is full, only the newest
+  /// frame per topic is kept, and frames without a topic are dropped.
   ephemeral = 2,
   last = ephemeral,
 };
@@ -33,17 +34,16 @@ enum class traffic : std::uint8_t {
 struct outgoing {
   shared_bytes frame;
   traffic kind = traffic::control;
-  conv_id conv;    // empty: a reply, a session's own event, or presence
+  conv_id conv;    // empty for replies, connection events and presence
   message_seq seq; // traffic::message only
-  /// With traffic::ephemeral, a frame replaces waiting ones with the same topic
-  /// (`topic_of`). 0: no other frame can replace this one. With
-  /// traffic::message, it is 0 or `membership_topic`.
+  /// For traffic::ephemeral: a coalescing key from `topic_of`, or 0 for none. A
+  /// newer frame replaces a held frame with the same key. For traffic::message:
+  /// 0 or `membership_topic`.
   std::uint64_t topic = 0;
 };
 
-/// Marks `conv.added` and `conv.removed`, which are queued beyond the byte
-/// credit. It is no value of `traffic`, because frames also go to 1.0.0's
-/// nodes.
+/// Tags `conv.added` and `conv.removed`, which are queued even if the write
+/// queue is full. A new `traffic` value would be incompatible with 1.0.0 nodes.
 inline constexpr std::uint64_t membership_topic = 2;
 
 /// The topic of an ephemeral frame, e.g. one user's typing in one conversation.
@@ -55,11 +55,11 @@ topic_of(std::string_view kind, std::string_view about, std::string_view user) {
   return stable_hash(name) | 1;
 }
 
-/// The write side of one client's socket.
+/// The write side of a client's socket. Use it only on the socket's I/O thread.
 ///
-/// Thread: only the I/O thread that owns the socket. Frames leave in the order
-/// of `push`. The thread first handles every event that is ready. Then it sends
-/// the waiting frames of each socket together (`write_queue::take`).
+/// Frames are sent in `push` order. The thread first handles all ready events,
+/// and then writes each socket's queued frames as a batch
+/// (`write_queue::take`).
 class frame_sink {
 public:
   virtual ~frame_sink() = default;
@@ -68,13 +68,14 @@ public:
   /// `limits::write_queue_bytes_max`. Does nothing after `close`.
   virtual void push(const outgoing& outgoing) = 0;
 
-  /// Sends the queued frames and a close frame, and then ends the session. In
-  /// any case, a call of `session_events::on_closed` follows.
+  /// Sends the queued frames and a close frame, then closes the connection.
+  /// `session_events::on_closed` always follows.
   virtual void close(close_code code) = 0;
 
-  /// Call this when a token was accepted that expires after `left`. Then the
-  /// session closes with `close_code::unauthorized`, unless a newer token came.
-  /// Without any call it closes with `hello_timeout` after that limit.
+  /// Call after accepting a token that expires in `left`. On expiry, the
+  /// connection closes with `close_code::unauthorized`, unless the token was
+  /// renewed. A connection that never authenticates closes with
+  /// `hello_timeout`.
   virtual void identified(std::chrono::milliseconds left) = 0;
 
   /// Charges the connection's buffers to this user instead of its IP prefix.
@@ -83,20 +84,23 @@ public:
     return nullptr;
   }
 
-  /// Makes the client's site pay for input that its user has not paid for.
+  /// Charges input that the user's rate limit did not cover to the client's IP
+  /// prefix.
   virtual void charge_ip_prefix(std::size_t /*bytes*/) {}
 
-  /// Stops reading once `session_events::on_message` was called `messages`
-  /// times in all. A read that has begun goes on. At first there is no limit.
+  /// Flow control: pauses reading once `session_events::on_message` has been
+  /// called `messages` times in total. Does not cancel a pending read.
+  /// Initially unlimited.
   virtual void set_read_limit(std::uint64_t /*messages*/) {}
 
-  /// False: the session ends after its commands, and waits for no event.
+  /// False for a connection that only runs commands and needs no events.
   [[nodiscard]] virtual bool wants_events() const noexcept { return true; }
 
-  /// The number of bytes that wait for the socket.
+  /// The number of bytes queued for sending.
   [[nodiscard]] virtual std::size_t waiting_bytes() const noexcept = 0;
 
-  /// The client's `address_key`, also behind a trusted proxy. 0: unknown.
+  /// The client's `address_key`, resolved through trusted proxies. 0 if
+  /// unknown.
   [[nodiscard]] std::uint64_t address() const noexcept { return address_; }
   void set_address(std::uint64_t address) noexcept { address_ = address; }
 

@@ -1,4 +1,4 @@
-// The calls that a socket makes to its owner.
+// Callbacks from a WebSocket connection to its owner.
 #pragma once
 
 #include "net/protocol/close_code.hpp"
@@ -9,27 +9,27 @@
 
 namespace caucus::net {
 
-/// The owner of one WebSocket session. Every call comes on the socket's I/O
-/// thread. The session keeps its owner alive until `on_closed` has returned.
+/// The owner of one WebSocket connection. All callbacks run on the socket's I/O
+/// thread. The connection keeps its owner alive until `on_closed` returns.
 class session_events {
 public:
   virtual ~session_events() = default;
 
-  /// The session is open. `out` works until `on_closed`. Calls after that do
-  /// nothing, so drop the pointer there.
+  /// Called when the connection opens. Release `out` in `on_closed`, after
+  /// which its methods do nothing.
   virtual void on_open(std::shared_ptr<frame_sink> out) = 0;
 
   /// One complete message of at most `limits::frame_bytes_max` bytes: UTF-8, or
   /// CBOR (`is_cbor_frame`). The view is valid only during the call.
   virtual void on_message(std::string_view text) = 0;
 
-  /// The session has ended. This is the last call and comes exactly once, even
-  /// if the upgrade failed before `on_open`. `code` was sent or received; it is
-  /// `internal` if the socket failed. Never called from inside another call.
+  /// The final callback. Called exactly once, even if the upgrade failed before
+  /// `on_open`, and never re-entrantly. `code` is the close code that was sent
+  /// or received, or `internal` after a socket error.
   virtual void on_closed(close_code code) = 0;
 };
 
-/// Creates an owner for each new session. There is one per I/O thread.
+/// Creates the owner of each new connection. Each I/O thread has one acceptor.
 class session_acceptor {
 public:
   virtual ~session_acceptor() = default;

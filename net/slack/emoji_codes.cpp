@@ -1,5 +1,5 @@
-// Finds emoji codes in a text. The build makes their table from the
-// page's emoji data (docs/internals/decisions/0038).
+// Replaces emoji shortcodes in text. The lookup table is generated from the web
+// client's emoji data (docs/internals/decisions/0038).
 #include "net/slack/emoji_codes.hpp"
 
 #include "support/encoding/utf8.hpp"
@@ -43,7 +43,7 @@ std::string find_emoji(std::string_view code) {
 
 struct emoji_match {
   std::string emoji{};
-  std::size_t size = 0; // of the code with its colons; 0 if there is none
+  std::size_t size = 0; // shortcode length with colons; 0 if no match
 };
 
 emoji_match match_code(std::string_view text) {
@@ -54,7 +54,7 @@ emoji_match match_code(std::string_view text) {
   return emoji.empty() ? emoji_match{} : emoji_match{std::move(emoji), end + 1};
 }
 
-/// The code at the start of `text`, together with a skin tone behind it.
+/// Matches the shortcode at the start of `text`, and an optional skin tone.
 emoji_match match_emoji(std::string_view text) {
   auto match = match_code(text);
   text.remove_prefix(match.size);
@@ -73,7 +73,8 @@ emoji_match match_emoji(std::string_view text) {
   return match;
 }
 
-/// Whether a code between these texts is part of `10:100:45` or `std::a::b`.
+/// Whether a shortcode between `before` and `after` is really part of a word,
+/// as in `10:100:45` or `a::b`.
 bool is_inside_word(std::string_view before, std::string_view after) {
   if (before.empty() || match_code(after).size > 0)
     return false;
@@ -83,8 +84,8 @@ bool is_inside_word(std::string_view before, std::string_view after) {
          && !after.empty() && is_letter_or_digit(after.front());
 }
 
-/// The size of the text in backticks, or of the rest of a web address, at the
-/// start of `text`. 1 for any other character.
+/// The number of leading bytes to copy unchanged: a code span, the rest of a
+/// URL, or otherwise 1.
 std::size_t verbatim_size(std::string_view text) {
   constexpr std::string_view fence = "```";
   if (text.starts_with(fence)) {

@@ -6,9 +6,8 @@
 
 namespace caucus::net {
 
-/// `:+1::skin-tone-3:` becomes one emoji. These stay as they are: unknown
-/// codes, text in backticks, web addresses, and parts of a word such as
-/// `10:100:45`.
+/// Converts shortcodes such as `:+1::skin-tone-3:` to Unicode. Skips unknown
+/// codes, code spans, URLs, and matches inside a word such as `10:100:45`.
 [[nodiscard]] std::string replace_emoji_codes(std::string_view text);
 
 } // namespace caucus::net

@@ -13,7 +13,7 @@ namespace caucus::net {
 namespace {
 
 constexpr std::string_view code_fence = "```";
-/// Precedes a literal character. Unicode reserves it for internal use.
+/// A Unicode noncharacter that marks the next character as literal.
 constexpr std::string_view literal_mark = "\uFDD2";
 
 bool is_letter_or_digit(char next) {
@@ -28,7 +28,7 @@ bool is_quote_or_item(std::string_view line) {
          || (digits > 0 && line.substr(digits).starts_with(". "));
 }
 
-/// Slack's emphasis never spans lines.
+/// Translates one line at a time, because Slack's emphasis never spans lines.
 class line_translator {
 public:
   explicit line_translator(std::string_view line) : rest_(line) {}
@@ -44,7 +44,8 @@ public:
   }
 
 private:
-  /// Slack has bullets as characters, and neither headings nor rules.
+  /// Converts bullet characters to list items. Escapes what Markdown would
+  /// parse as a heading or a horizontal rule, because Slack has neither.
   void take_line_start() {
     keep(rest_.find_first_not_of("> "));
     for (const std::string_view bullet : {"\u2022 ", "\u25E6 "})
@@ -71,25 +72,27 @@ private:
     else if (sign == '\\' && std::ispunct(static_cast<unsigned char>(next)))
       replace(1, "\\\\");
     else if ((sign == '*' || sign == '~') && next == sign)
-      keep(rest_.find_first_not_of(sign)); // programs write Markdown anyway
+      // Doubled delimiters are already Markdown, which bots often send.
+      keep(rest_.find_first_not_of(sign));
     else if (sign == '*' || sign == '~' || sign == '_')
       take_emphasis(sign, next);
     else
       keep(1);
   }
 
-  /// Signs belong to the address, unless they close an emphasis behind it.
+  /// Copies a URL verbatim, except for trailing punctuation and delimiters that
+  /// close an open emphasis.
   void take_address() {
     const auto word = rest_.substr(0, rest_.find(' '));
     std::string trailing = ".,:;!?";
     for (const auto& [sign, piece] : open_)
       trailing += sign;
     keep(word.find_last_not_of(trailing) + 1);
-    previous_ = 'a';   // a final slash makes no wildcard of the next sign
-    open_bracket_ = 0; // that of a link ends with the address
+    previous_ = 'a';   // a `*` after the URL's final slash is not a glob
+    open_bracket_ = 0; // a link's parenthesis ends with the URL
   }
 
-  /// A sign is plain text until another one closes it.
+  /// An emphasis delimiter stays literal until a matching delimiter closes it.
   void take_emphasis(char sign, char next) {
     const bool is_in_path
       = previous_ == '\\' || previous_ == '/'
@@ -103,7 +106,7 @@ private:
       pieces_[open_.extract(sign).mapped()] = markdown;
       return replace(1, markdown);
     }
-    // A wildcard in a pattern or in `count(*)` opens nothing.
+    // The `*` in a glob, a regex or `count(*)` does not start emphasis.
     if (may_format && next != ' ' && next != ')' && previous_ != '.'
         && !is_letter_or_digit(previous_))
       open_[sign] = pieces_.size();
@@ -130,8 +133,10 @@ private:
   std::string_view rest_;
   char previous_ = ' ';
   std::vector<std::string_view> pieces_;
-  std::map<char, std::size_t> open_; // the piece of each sign that may open
-  std::size_t open_bracket_ = 0;     // its piece, or 0
+  // Index in `pieces_` of each unmatched delimiter.
+  std::map<char, std::size_t> open_;
+  // Index in `pieces_` of the unmatched `(`, or 0.
+  std::size_t open_bracket_ = 0;
 };
 
 void append_prose(std::string& markdown, std::string_view text) {

@@ -1,5 +1,5 @@
-// Makes Markdown of Slack's messages. Blocks first become Slack's own markup,
-// so that one function reads all links, mentions and emoji.
+// Converts Slack messages to Markdown. Blocks are first converted to Slack
+// markup, so that one function handles all links, mentions and emoji.
 #include "net/slack/slack_text.hpp"
 
 #include "net/slack/emoji_codes.hpp"
@@ -15,8 +15,8 @@ namespace caucus::net {
 
 namespace {
 
-/// Two bytes of JSON can become a line of thirty. So each loop that makes more
-/// than it reads asks here before it goes on.
+/// Bounds output amplification: two bytes of JSON can expand to thirty. Every
+/// loop that can expand its input must check `has_room`.
 struct output_limit {
   std::size_t bytes_max = SIZE_MAX;
   bool is_exceeded = false;
@@ -83,8 +83,8 @@ std::string unescape_markup(std::string_view text) {
   return result;
 }
 
-/// The label alone never replaces an address, unless it is all of an e-mail
-/// address or a phone number.
+/// Formats a link. The URL is always kept, unless it is a mailto: or tel: URL
+/// that only repeats the label.
 std::string write_link(const std::string& address, const std::string& label) {
   if (address.empty() || address == "mailto:" + label
       || address == "tel:" + label)
@@ -96,8 +96,8 @@ std::string write_link(const std::string& address, const std::string& label) {
   return (fits_markdown ? '[' + label + "](" : label + " (") + address + ')';
 }
 
-/// Whether the text between `<` and `>` is markup. Programs often forget to
-/// escape these two characters.
+/// Whether the text between `<` and `>` is Slack markup. Bots often fail to
+/// escape literal angle brackets.
 bool is_slack_tag(std::string_view tag) {
   const auto target = take_part(tag, '|');
   if (target.starts_with('!')) { // not <!DOCTYPE html>
@@ -136,7 +136,7 @@ std::string styled_markup(json_view element) {
   constexpr std::pair<std::string_view, char> styles[]{
     {"code", '`'}, {"strike", '~'}, {"italic", '_'}, {"bold", '*'}};
   auto text = escape_markup(value_as_text(element["text"]));
-  // A sign counts only if it touches its words.
+  // Emphasis delimiters must be adjacent to the text, so skip outer whitespace.
   const auto begin = text.find_first_not_of(" \n");
   if (begin == text.npos)
     return text;
@@ -166,7 +166,7 @@ std::string emoji_markup(json_view element) {
          + (tone.empty() ? "" : ":skin-tone-" + tone + ':');
 }
 
-/// Sections, headers, tables, buttons, images, and blocks that Slack will add.
+/// Handles sections, headers, tables, buttons, images and unknown block types.
 std::string other_markup(output_limit& limit, json_view block) {
   std::string result;
   for (const auto* name :
@@ -217,8 +217,8 @@ std::string block_markup(output_limit& limit, json_view block) {
                                   : other_markup(limit, block);
 }
 
-/// Whether `text` has all words and links of a block of rich text, in their
-/// order. Removes them, and what is before them, from `text`.
+/// Whether `text` contains all words and links of a rich text block, in order.
+/// Advances `text` past the matches.
 bool take_words_of(json_view block, std::string_view& text) {
   for (const auto element : block["elements"])
     if (!take_words_of(element, text))
@@ -317,8 +317,9 @@ private:
     return read_markup(is_plain ? mark_as_literal(text) : text);
   }
 
-  /// `text` and `blocks`. Often one repeats the other: Slack adds rich text to
-  /// what people write, and programs add a short `text` for notifications.
+  /// Merges `text` and `blocks`, which often duplicate each other: Slack adds
+  /// rich text to users' messages, and bots add a short `text` for
+  /// notifications.
   std::string read_content(json_view message) {
     const auto markup = value_as_text(message["text"]);
     const auto unescaped = unescape_markup(markup);
@@ -389,7 +390,7 @@ private:
       if (limit_.has_room(result))
         add(file);
     if (const auto file = message["file"]; result.empty() && !file.is_null())
-      add(file); // before 2018
+      add(file); // Slack's format before 2018
     return result;
   }
 
@@ -408,7 +409,7 @@ private:
       const auto name = names_.channel ? names_.channel(id) : "";
       return '#' + (name.empty() ? fallback : name);
     }
-    if (target.starts_with('!')) // `!here`, a group of people, or a date
+    if (target.starts_with('!')) // `!here`, a user group or a date
       return label.empty() || label == id ? '@' + id : label;
     return write_link(target, label);
   }

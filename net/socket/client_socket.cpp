@@ -28,16 +28,16 @@ boost::system::error_code error_of(int why, int number) {
     return asio::error::eof;
   if (why == SSL_ERROR_SYSCALL && number != 0)
     return {number, boost::system::system_category()};
-  // Malformed bytes, no common version, or a connection closed without notice.
+  // Malformed data, no common TLS version, or a close without `close_notify`.
   return asio::error::connection_reset;
 }
 
-/// Returns the same bytes each time for the same buffers, because OpenSSL
-/// requires this when a write is retried.
+/// Builds the payload of the next TLS record. It must be deterministic, because
+/// OpenSSL requires the same bytes when a write is retried.
 asio::const_buffer record_of(const piece_list& all) {
-  // The most bytes in one TLS record (RFC 8446, section 5.1).
+  // The maximum TLS record payload (RFC 8446, section 5.1).
   constexpr std::size_t record_bytes_max = 16 * 1024;
-  // Smaller buffers are copied into one record, which costs some 30 bytes.
+  // Smaller buffers are merged, because each record adds about 30 bytes.
   constexpr std::size_t piece_bytes_min = 4096;
   // One buffer per thread. The next write overwrites its content.
   static thread_local std::array<char, record_bytes_max> scratch;
@@ -63,11 +63,11 @@ client_socket::client_socket(tcp_socket socket, ssl_ctx_st* keys)
   if (keys == nullptr)
     return;
   ssl_.reset(SSL_new(keys));
-  if (!ssl_) { // out of memory: must not go on without TLS
+  if (!ssl_) { // out of memory; never fall back to plaintext
     cut();
     return;
   }
-  // OpenSSL writes with write(2), so the program must ignore SIGPIPE.
+  // OpenSSL calls write(2), so the process must ignore SIGPIPE.
   SSL_set_fd(ssl_.get(), socket_.native_handle());
   SSL_set_accept_state(ssl_.get());
 }
@@ -109,7 +109,7 @@ void client_socket::run(Work work, any_handler handler, bool is_first) {
       });
   if (!is_first)
     return handler(result.error, result.size);
-  // The initiating call must not run the handler.
+  // Asio handlers must not run inside the initiating call.
   asio::post(socket_.get_executor(),
              [result, handler = std::move(handler)]() mutable {
                handler(result.error, result.size);
@@ -194,7 +194,7 @@ void client_socket::say_goodbye() noexcept {
 }
 
 void client_socket::limit_unsent(int bytes) noexcept {
-  // A failure costs only memory.
+  // Ignore errors: without this option the socket only uses more memory.
   ::setsockopt(socket_.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &bytes,
                sizeof bytes);
 }

@@ -1,9 +1,9 @@
-// A client's TCP connection, with or without TLS. One class for both, because
-// the compiler needs half a minute for the sessions of each stream type.
+// A client's TCP connection, with or without TLS. One class handles both,
+// because each additional stream type adds half a minute of compile time.
 //
-// Asio's own TLS stream keeps 70 KB of buffers per connection, even when idle.
-// Here OpenSSL reads and writes the socket itself and frees its buffers between
-// messages. Asio only waits until the socket is ready.
+// Asio's TLS stream keeps 70 KB of buffers per connection, even when idle. Here
+// OpenSSL accesses the socket directly and frees its buffers between messages.
+// Asio only waits for socket readiness.
 #pragma once
 
 #include "net/socket/input_meter.hpp"
@@ -29,7 +29,8 @@ namespace caucus::net {
 
 namespace asio = boost::asio;
 
-/// Has no type-erased executor: smaller, and no virtual call for each handler.
+/// Uses a concrete executor type, which saves memory and a virtual call per
+/// handler.
 using tcp_socket
   = asio::basic_stream_socket<asio::ip::tcp, asio::io_context::executor_type>;
 
@@ -64,8 +65,8 @@ private:
 
 using piece_list = buffer_list<asio::const_buffer, 16>;
 
-/// Calls a handler of any type, once. Asio's code for a pending operation is
-/// then compiled once for all of them.
+/// A type-erased, one-shot completion handler. Avoids instantiating Asio's
+/// operations for every handler type.
 class any_handler {
 public:
   using error_code = boost::system::error_code;
@@ -97,10 +98,9 @@ private:
   std::unique_ptr<callable> held_;
 };
 
-/// The server's end of a connection: an AsyncStream. At most one read and one
-/// write at a time. Move it only while no operation is pending.
-///
-/// Thread: the I/O thread's.
+/// The server side of a connection, as an Asio AsyncStream. Allows one pending
+/// read and one pending write, and must not be moved while either is pending.
+/// Use it only on its I/O thread.
 class client_socket {
 public:
   using executor_type = tcp_socket::executor_type;
@@ -118,20 +118,21 @@ public:
 
   [[nodiscard]] int descriptor() { return socket_.native_handle(); }
 
-  /// Beast reads many times before it calls the session back, so the socket
-  /// keeps the charge of `session` up to date meanwhile.
+  /// Makes the socket update the buffer usage of `session` as input arrives,
+  /// because Beast may read many times before it invokes the session's handler.
   void report_input_to(monitored_connection& session) noexcept {
     session_ = &session;
   }
 
-  /// Grows while the client still reads. Costs a system call.
+  /// Total bytes that the client has acknowledged over TCP. Makes a system
+  /// call.
   [[nodiscard]] std::uint64_t bytes_taken();
 
   /// The handler of each operation is `void(error_code, std::size_t)`.
   void async_handshake(any_handler handler);
 
-  // `handler` is a reference here, because Asio takes the buffers from the same
-  // object. If that moved first, they would be empty.
+  // Takes `handler` by reference, because in Asio's composed operations it also
+  // owns the buffers. Moving it first would leave `into` empty.
   template <class Buffers, class Handler>
   void async_read_some(const Buffers& into, Handler&& handler) {
     report_input();
@@ -146,7 +147,9 @@ public:
     };
     if (ssl_ || !meter_.try_pay())
       read(room, std::move(counted));
-    else // an idle client waits here, so there must be no second allocation
+    // Avoid `any_handler`, which would cost an extra allocation for every idle
+    // connection.
+    else
       socket_.async_read_some(room, std::move(counted));
   }
 
@@ -161,11 +164,11 @@ public:
         return std::move(last)(error, size);
       }
     }
-    // Repeats a failed write and reports its error as usual.
+    // Also retries a failed immediate write, and reports errors asynchronously.
     write(pieces, std::forward<Handler>(handler));
   }
 
-  /// Does not block: fails if the socket has no room.
+  /// Non-blocking. Fails if the send buffer is full.
   template <class Buffers>
   std::size_t write_some(const Buffers& from, error_code& error) {
     return write_now(piece_list{from}, error);
@@ -177,19 +180,20 @@ public:
   template <class Buffers>
   std::size_t read_some(const Buffers&, error_code& = boost::throws());
 
-  /// If the socket takes the next write at once, its handler runs inside the
-  /// call that starts the write. So the caller must do nothing after that call.
-  /// For one write only: else a client that sends many pings could nest calls.
+  /// Lets the next write complete inline: if the socket accepts the data
+  /// immediately, the handler runs inside the initiating call, so that call
+  /// must be the caller's last action. Applies to one write only, because a
+  /// ping flood could otherwise cause unbounded recursion.
   ///
-  /// Asio queues the handler of every other write. In a fan-out to a thousand
-  /// sockets, this was a fifth of the cost of each write (5.0 us with it, 3.9
-  /// us without).
+  /// Bypassing Asio's handler queue reduced the cost per write from 5.0 us to
+  /// 3.9 us in a fan-out to a thousand sockets.
   void end_next_write_at_once() noexcept { at_once_ = true; }
 
-  /// Without it, the kernel takes megabytes for a client that does not read.
+  /// Sets TCP_NOTSENT_LOWAT. Otherwise the kernel buffers megabytes for a
+  /// client that does not read.
   void limit_unsent(int bytes) noexcept;
 
-  /// Closes the sending direction. With TLS, says so to the client first.
+  /// Shuts down the sending side, after sending `close_notify` if TLS is used.
   void end_output() noexcept;
 
   /// If much output is unsent, the close will reset the connection. Otherwise
@@ -211,7 +215,7 @@ public:
   friend void beast_close_socket(client_socket& stream) { stream.cut(); }
 
 private:
-  /// The state of the socket that OpenSSL needs before the next call.
+  /// The socket readiness that OpenSSL needs before the call can be retried.
   enum class wants : std::uint8_t { nothing, read, write };
 
   /// The result of one OpenSSL call.
@@ -229,7 +233,7 @@ private:
   tls_step step(Call call) noexcept;
   tls_step write_record(const piece_list& from) noexcept;
 
-  /// Calls OpenSSL until it has nothing to wait for.
+  /// Retries an OpenSSL call on socket readiness until it completes or fails.
   template <class Work>
   void run(Work work, any_handler handler, bool is_first = true);
 
@@ -243,7 +247,7 @@ private:
   tcp_socket socket_;
   std::unique_ptr<ssl_st, free_ssl> ssl_; // null: no TLS
   input_meter meter_;
-  std::unique_ptr<asio::steady_timer> pause_; // null until a read must wait
+  std::unique_ptr<asio::steady_timer> pause_; // null until reads are throttled
   monitored_connection* session_ = nullptr;
   std::size_t unreported_bytes_ = 0;
   bool at_once_ = false;

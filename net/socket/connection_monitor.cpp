@@ -77,12 +77,13 @@ std::size_t connection_monitor::sweep() {
   while (!due.empty()) {
     auto& connection = due.front();
     due.pop_front();
-    connection.check_connection(); // adds it again if it needs another visit
+    connection.check_connection(); // re-registers the connection if needed
   }
   return budget_->needs_eviction() ? evict() : 0;
 }
 
-/// Starts with the largest connection of the largest account.
+/// Evicts connections, starting with the largest connection of the user or IP
+/// prefix that buffers the most.
 std::size_t connection_monitor::evict() {
   std::vector<std::tuple<std::size_t, std::size_t, monitored_connection*>> all;
   for (auto& connection : connections_)

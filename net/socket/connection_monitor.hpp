@@ -1,5 +1,6 @@
-// Charges the buffers of connections to the node's budget, evicts connections
-// when it runs out, and detects closed connections that nobody reads from.
+// Counts connection buffers against the node's memory budget, evicts
+// connections when the budget is exhausted, and detects disconnects while reads
+// are paused.
 #pragma once
 
 #include "net/session/buffer_budget.hpp"
@@ -18,10 +19,9 @@ using monitor_hook = boost::intrusive::list_base_hook<
   boost::intrusive::tag<connection_monitor>,
   boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
 
-/// The base of HTTP and WebSocket sessions. The monitor visits a connection
-/// only while it buffers bytes or does not read, so idle ones cost no CPU.
-///
-/// Thread: the I/O thread's.
+/// Base class of HTTP and WebSocket connections. The monitor checks a
+/// connection only while it buffers data or has paused reading, so idle
+/// connections cost no CPU. Use it only on its I/O thread.
 class monitored_connection : public monitor_hook {
 public:
   explicit monitored_connection(connection_monitor& monitor)
@@ -47,10 +47,11 @@ protected:
   /// Closes the connection, discards its output, and calls `stop_monitoring`.
   /// Must not destroy any other connection.
   virtual void drop_connection() = 0;
-  /// Called at each visit, because the quota may have room again.
+  /// Called on each monitor sweep, so that a throttled connection can resume.
   virtual void on_buffers_measured() {}
 
-  /// Moves the charge to the account with this name, and returns that account.
+  /// Attributes this connection's buffers to the named budget account, and
+  /// returns the account.
   buffer_account_ptr open_account(const std::string& name);
 
   /// Call this when the kernel has accepted `bytes` of output.
@@ -59,7 +60,8 @@ protected:
   /// Pass true while no pending read or write would notice a disconnect.
   void poll_for_close(bool is_enabled);
 
-  /// Releases the charge for good.
+  /// Permanently removes this connection from the monitor and the buffer
+  /// budget.
   void stop_monitoring();
 
   [[nodiscard]] const buffer_charge& charge() const noexcept { return charge_; }
@@ -75,7 +77,7 @@ private:
   connection_monitor& monitor_;
   buffer_charge charge_{buffer_kind::socket};
   tcp_buffers kernel_;               // at the last measurement
-  std::size_t unmeasured_bytes_ = 0; // written since then
+  std::size_t unmeasured_bytes_ = 0; // written since the last measurement
   std::optional<std::uint8_t> sweeps_until_poll_;
   bool is_stopped_ = false;
 };

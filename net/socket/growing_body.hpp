@@ -11,8 +11,8 @@
 
 namespace caucus::net {
 
-/// Like Beast's `string_body`, but reserves no memory for `Content-Length`. An
-/// upload takes the string away piece by piece.
+/// Like Beast's `string_body`, but does not preallocate `Content-Length` bytes.
+/// Uploads drain the string chunk by chunk.
 struct growing_body {
   using value_type = std::string;
 

@@ -1,4 +1,5 @@
-// What the server needs to start HTTP sessions. Without Beast's slow headers.
+// Lets the server start HTTP connections without including Beast's
+// slow-to-compile HTTP headers.
 #pragma once
 
 #include "net/admission/address_guard.hpp"
@@ -10,16 +11,16 @@
 
 namespace caucus::net {
 
-/// Objects that all HTTP sessions of a thread share. Must outlive them.
+/// State shared by all HTTP connections of an I/O thread. Must outlive them.
 struct http_context {
   const http_router& router;
   io_thread& io;
   session_acceptor& acceptor;
   address_guard& guard;
-  bool is_https = false; // for browsers, even if a proxy ends their TLS
+  bool is_https = false; // also true if a reverse proxy terminates TLS
 };
 
-/// Answers the requests of this connection until it ends.
+/// Serves HTTP requests on this connection until it closes.
 void serve_http(client_socket socket, http_context& context,
                 connection_slot slot);
 

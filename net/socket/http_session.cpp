@@ -1,5 +1,5 @@
-// Compiles the sessions of real clients. Both are in one file, because Beast's
-// headers alone take six seconds.
+// Instantiates `http_session` and `ws_session` for real sockets. They share one
+// file, because Beast's headers alone take six seconds to compile.
 #include "net/socket/http_session.ipp"
 
 namespace caucus::net {

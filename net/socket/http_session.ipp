@@ -1,5 +1,5 @@
-// A client's connection before it is a WebSocket. Reads and answers HTTP
-// requests one by one. `/ws` hands the socket over.
+// Serves a connection's HTTP requests one at a time. A request to `/ws`
+// upgrades the connection to a WebSocket.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -37,14 +37,12 @@ namespace caucus::net {
 
 namespace http = boost::beast::http;
 
-/// One HTTP connection.
+/// One HTTP connection. Pending handlers keep it alive, as does `self_` while a
+/// request is being processed.
 ///
-/// Lifetime: pending handlers keep it alive. While the service works on an
-/// answer, `self_` does. A request must arrive within
-/// `limits::http_timeout`, and an answer must leave within the same time. A
-/// transfer must only make progress in that time.
-///
-/// Thread: the I/O thread's. The service's answers are posted to it.
+/// Reading a request and writing a response must each complete within
+/// `limits::http_timeout`. A file transfer only needs to make progress in that
+/// time. Runs on its I/O thread, to which the service's responses are posted.
 template <class Stream>
 class http_session final
   : public timer_entry,
@@ -59,7 +57,8 @@ public:
   void start();
 
   void on_timer(mono_ms) override {
-    // The service always answers, however long that takes, so wait for it.
+    // Do not time out a request that is being processed: the service always
+    // responds eventually.
     if (self_ && !transfer_) {
       if (call_)
         call_->time_is_up();
@@ -88,7 +87,8 @@ private:
     return boost::beast::bind_front_handler(method, this->shared_from_this());
   }
 
-  /// A chunk's data has the price of a body. Its framing stays on the meter.
+  /// Exempts chunk data from the input meter, because it is charged as part of
+  /// the body. Chunk framing remains metered.
   struct chunk_handler {
     input_meter& meter;
 
@@ -127,8 +127,9 @@ private:
     on_shutdown();
   }
 
-  /// Many clients, each within its quota, could fill the budget with large
-  /// pieces and be evicted. So large pieces get only half of it.
+  /// Allows large file chunks only while less than half of the buffer budget is
+  /// used. Otherwise many clients, each within its quota, could exhaust the
+  /// budget and be evicted.
   bool has_buffer_room() const override {
     const auto& budget = context_.io.monitor().budget();
     return charge().has_room() && budget.used() < budget.size() / 2;
@@ -166,7 +167,8 @@ private:
                             bound(&http_session::on_header));
   }
 
-  /// Every request passes here, so a new route has its bounds without asking.
+  /// Applies admission control and size limits to every request, so new routes
+  /// are covered automatically.
   void on_header(error_code error, std::size_t size) {
     if (error || over_)
       return on_request(error, 0);
@@ -190,7 +192,8 @@ private:
     if (admitted_.wait_ms == 0
         && count_header_lines() > limits::http_header_lines_max)
       return on_request(http::error::header_limit, 0);
-    // The price of a request covers an ordinary head, and the body.
+    // The request's rate-limit cost already covers normal-sized headers and the
+    // body.
     stream_.meter().exempt(std::min(size, limits::unpaid_input_bytes_max));
     stream_.meter().exempt(parser_->content_length().value_or(0));
     if (admitted_.wait_ms != 0 || !reads_body)
@@ -221,15 +224,14 @@ private:
                      bound(&http_session::on_request));
   }
 
-  /// Reads ahead while the service works on an answer. Only a read can detect
-  /// that the client has disconnected. Then its password need not be hashed,
-  /// and its pages need not be read.
+  /// Keeps a read pending while the request is processed, to detect a
+  /// disconnect and cancel work such as password hashing or history reads.
   ///
-  /// Stops when there is a part of the next request: the client may send
-  /// nothing more before it is answered, and `parse` waits for a pending read.
+  /// Stops once part of a pipelined request arrives. The client may then send
+  /// nothing until it gets a response, and a pending read would block `parse`.
   void watch() {
-    // A client that has closed only its sending side still wants its responses,
-    // so only a long poll is cut short.
+    // A half-closed client still expects its responses, so abort only long
+    // polls.
     if (buffer_.size() != 0)
       return poll_for_close(call_ && call_->wants_events());
     watching_ = true;
@@ -297,7 +299,7 @@ private:
       return respond_and_end(http_text(431, "header too large\n"));
     if (error == http::error::body_limit
         && parser_->get().target().starts_with(hooks_prefix))
-      return route(); // the hook's owner must learn of it
+      return route(); // report the error to the incoming webhook's owner
     if (error == http::error::body_limit)
       return respond_and_end(http_error(errc::too_large, "body too large"));
     if (error == http::error::end_of_stream
@@ -334,8 +336,8 @@ private:
     request.if_none_match = header(http::field::if_none_match);
     request.accept_encoding = header(http::field::accept_encoding);
     request.authorization = header(http::field::authorization);
-    // No name, or two, must not mean the service or the first of them. `?` is
-    // no user's id.
+    // An empty or repeated `Caucus-User` header must fail, not default to the
+    // backend or to the first value. `?` is never a valid user id.
     if (const auto as = message.find("Caucus-User"); as != message.end())
       request.as = as->value().empty() || message.count("Caucus-User") > 1
                      ? "?"
@@ -350,9 +352,9 @@ private:
     request.is_body_cut = !parser_->is_done();
     if (is_upload_path(request.target) || is_download_path(request.target))
       return start_transfer(std::move(request));
-    // Another thread may build the answer, but must never hold the last
-    // reference to the session. So the session refers to itself until the
-    // answer is back.
+    // Another thread may build the response, but must never hold the last
+    // reference to this object. So hold a self-reference until the response
+    // arrives.
     self_ = this->shared_from_this();
     auto done = [this,
                  executor = stream_.get_executor()](http_response response) {
@@ -363,7 +365,7 @@ private:
         respond(std::move(response));
       });
     };
-    // A browser asks whether another site's page may send its request.
+    // A CORS preflight request.
     if (request.method == http_method::options
         && origins().may_read(request.origin, request.target))
       return done({});
@@ -388,7 +390,7 @@ private:
             std::string{agent.substr(0, limits::login_agent_bytes_max)}};
   }
 
-  /// Counts the request against its address's limit of logins, then routes it.
+  /// Applies the per-IP login rate limit, then routes the request.
   void change_account(http_request& request, http_call::on_response done) {
     const auto wait
       = context_.guard.login(stream_.address(), forwarded_for(), now());
@@ -426,7 +428,7 @@ private:
     return context_.io.draining() ? nullptr : context_.acceptor.accept();
   }
 
-  /// Joins all lines of this header, because each proxy may have added one.
+  /// Joins all `X-Forwarded-For` headers, because each proxy may add its own.
   std::string forwarded_for() const {
     std::string result;
     const auto [first, last] = parser_->get().equal_range("X-Forwarded-For");
@@ -444,7 +446,7 @@ private:
     if (!choose_subprotocol(header(http::field::sec_websocket_protocol)))
       return http_text(
         400, "unsupported subprotocol; use caucus.v1.json or caucus.v1.cbor\n");
-    // A client must wait for the answer (RFC 6455, section 4.1).
+    // Clients must wait for the handshake response (RFC 6455, section 4.1).
     if (buffer_.size() != 0)
       return http_text(
         400, "received data before the WebSocket handshake completed\n");
@@ -454,7 +456,8 @@ private:
   void upgrade() {
     if (auto fault = upgrade_fault())
       return respond_and_end(std::move(*fault));
-    if (admitted_.held) // else it already counts as a connection
+    // Set only for proxied clients. Direct connections were counted on accept.
+    if (admitted_.held)
       slot_.count(std::move(admitted_.held));
     if (auto owner = accept())
       return hand_over(std::move(owner));
@@ -497,8 +500,9 @@ private:
     transfer->start();
   }
 
-  /// A write ends only when much of the kernel's buffer is free. For a slow
-  /// client that can take minutes.
+  /// Detects progress from TCP acknowledgements. A write completes only when
+  /// much of the kernel's buffer is free, which can take minutes for a slow
+  /// client.
   bool has_download_advanced() {
     if (!transfer_ || asio::buffer_size(unsent_) == 0)
       return false;
@@ -538,7 +542,7 @@ private:
                                       parser_->is_done());
   }
 
-  // -- answers ----------------------------------------------------------------
+  // -- responses --------------------------------------------------------------
 
   void respond_and_end(http_response response) {
     keep_alive_ = false;
@@ -570,11 +574,12 @@ private:
     stream_.async_write_some(unsent_, bound(&http_session::on_written));
   }
 
-  /// The next request on a proxy's connection may have another payer.
+  /// Charges the metered input now, because the next request on a proxy's
+  /// connection may come from a different client.
   void settle_input() {
     auto& meter = stream_.meter();
-    // A head that was never admitted must not add to a debt,
-    // which could then grow without end.
+    // Do not charge for the headers of a rejected request. Otherwise a
+    // throttled client's retries could extend its throttling indefinitely.
     if (admitted_.payer == 0)
       meter.reset();
     else if (const auto lines = count_header_lines();
@@ -585,8 +590,9 @@ private:
     meter.add(buffer_.size());
   }
 
-  /// A user pays for a command, unless its token was refused. The bytes of a
-  /// transfer take turns instead.
+  /// Charges the request to the client's IP prefix, except for authenticated
+  /// commands, which count against the user's rate limit. File transfer bytes
+  /// are not charged, because transfers are scheduled round-robin.
   void charge_address() {
     settle_input();
     if (has_session_ && answer_.status != 401)
@@ -595,8 +601,8 @@ private:
     context_.guard.charge(admitted_, transfer_ ? 0 : bytes, now());
   }
 
-  /// The origin of the page that causes the request. A request for a frame has
-  /// no Origin header.
+  /// The origin of the requesting web page. Iframe requests have no `Origin`
+  /// header, so they use `Referer`.
   std::string page_origin() const {
     if (path_of(parser_->get().target()) != "/embed.html")
       return std::string{header(http::field::origin)};
@@ -604,7 +610,8 @@ private:
   }
 
   std::string make_head() {
-    // The unread rest of a body must not pass for the next request.
+    // Close if the body was not fully read, or its remainder would be parsed as
+    // the next request.
     keep_alive_ = keep_alive_ && parser_->is_done() && !context_.io.draining();
     const auto& request = parser_->get();
     const auto target = request.target();
@@ -643,7 +650,8 @@ private:
     head_.reset();
     transfer_ = nullptr;
     self_ = nullptr;
-    // A rejected request would linger beyond its address's share.
+    // Close a rate-limited connection immediately. Lingering would let the
+    // client exceed its connection quota.
     if (has_input_ended_ || admitted_.wait_ms != 0)
       return cut();
     if (!keep_alive_)
@@ -651,8 +659,9 @@ private:
     read();
   }
 
-  /// If a socket closes with unread bytes, the kernel resets the connection and
-  /// the client may lose the answer. So read until the client closes its side.
+  /// Lingering close: reads until the client closes its side. Closing with
+  /// unread input would send a TCP reset, and the client could lose the
+  /// response.
   void linger() {
     stream_.end_output();
     wake_after(limits::close_timeout);
@@ -666,7 +675,8 @@ private:
       return;
     if (error)
       return cut();
-    // Nothing parses these bytes, and they may be an honest but refused upload.
+    // Charge discarded bytes at a reduced rate. They are not parsed, and may
+    // belong to a legitimate upload that was rejected.
     constexpr auto discount
       = read_bytes_per_unit / limits::input_bytes_per_unit;
     stream_.meter().exempt(size - size / discount);
@@ -689,7 +699,7 @@ private:
       return;
     over_ = true;
     client_.leave();
-    // The service will not answer any more, so `self_` must be released here.
+    // A cancelled call or transfer never responds, so release `self_` here.
     std::shared_ptr<http_session> self;
     if (auto call = std::exchange(call_, nullptr); call && call->abandon())
       self = std::exchange(self_, nullptr);
@@ -709,25 +719,26 @@ private:
   const mono_ms opened_ = context_.io.now();
   connection_slot slot_;
   const address_key peer_ = context_.guard.payer_of(stream_.address());
-  chunk_handler on_chunk_{stream_.meter()}; // the parser only refers to it
-  address_guard::admission admitted_;       // of the current request
+  // The parser holds a reference to this handler.
+  chunk_handler on_chunk_{stream_.meter()};
+  address_guard::admission admitted_; // for the current request
   boost::beast::flat_buffer buffer_;
   std::optional<parser> parser_;
   http_response answer_;
   std::optional<std::string> head_;    // set while `answer_` is sent
-  std::shared_ptr<http_session> self_; // set while the service works
+  std::shared_ptr<http_session> self_; // set while a request is processed
   std::shared_ptr<http_call> call_;    // set while a client's command runs
-  cancel_token client_;                // set while the accounts work
+  cancel_token client_;                // set during an account request
   std::array<asio::const_buffer, 2> unsent_; // of `head_` and `answer_`
   std::shared_ptr<http_transfer> transfer_;
   on_piece on_piece_;
   std::chrono::milliseconds piece_due_{0};
   std::function<void()> on_piece_written_;
-  std::uint64_t bytes_taken_ = 0; // by the client, at the last timeout
-  std::size_t piece_bytes_ = 0;   // on their way to or from the file store
+  std::uint64_t bytes_taken_ = 0; // TCP-acknowledged at the last timer check
+  std::size_t piece_bytes_ = 0;   // in flight to or from the file store
   bool has_input_ended_ = false;
   bool has_asked_for_body_ = false;
-  bool has_session_ = false; // the current request has begun one
+  bool has_session_ = false; // the current request started a connection actor
   bool reading_ = false;
   bool watching_ = false; // a read is pending that only detects a disconnect
   bool lingering_ = false;
@@ -736,7 +747,8 @@ private:
   bool over_ = false;
 };
 
-// These two are not inline, so that only http_session.cpp compiles the session.
+// The constructor and `start` are not inline, so that only http_session.cpp
+// instantiates the class.
 template <class Stream>
 http_session<Stream>::http_session(Stream&& stream, http_context& context,
                                    connection_slot slot)

@@ -1,4 +1,5 @@
-// The price of input that no user pays for (docs/internals/entry_points.md).
+// Rate-limits socket input that no other limit covers
+// (docs/internals/entry_points.md).
 #pragma once
 
 #include "net/admission/address_guard.hpp"
@@ -9,12 +10,13 @@
 
 namespace caucus::net {
 
-/// The socket adds every byte that it reads, and its session exempts those that
-/// have another price. The client's site pays for the rest, so input that
-/// nobody has thought of is not free.
+/// The socket counts every byte that it reads, and the HTTP or WebSocket layer
+/// exempts the bytes that are charged elsewhere. The remainder is charged to
+/// the client's IP prefix, so unforeseen kinds of input are rate-limited by
+/// default.
 class input_meter {
 public:
-  /// While `payer` is 0, bytes are only counted.
+  /// Sets the IP address to charge. With 0, bytes are counted but not charged.
   void set_payer(address_guard& guard, const io_thread& io, address_key payer) {
     guard_ = &guard;
     io_ = &io;
@@ -23,7 +25,8 @@ public:
 
   void add(std::size_t bytes) { unpaid_ += static_cast<std::int64_t>(bytes); }
 
-  /// The bytes may be yet to come, and a client may announce any number.
+  /// Exempts bytes that may not have arrived yet. The count is clamped, because
+  /// it can come from a client-supplied length.
   void exempt(std::uint64_t bytes) {
     constexpr std::uint64_t bytes_max = 1ULL << 60;
     unpaid_ -= static_cast<std::int64_t>(std::min(bytes, bytes_max));
@@ -31,7 +34,8 @@ public:
 
   void reset() { unpaid_ = 0; }
 
-  /// False: a payment is due and the site has no units, so reading must wait.
+  /// Charges the accumulated bytes once they reach a threshold. Returns false
+  /// if the IP prefix is throttled, in which case reading must pause.
   [[nodiscard]] bool try_pay() {
     if (payer_ == 0 || unpaid_ < std::int64_t{limits::unpaid_input_bytes_max})
       return true;
@@ -41,7 +45,8 @@ public:
     return true;
   }
 
-  /// Pays even if that leaves the site in debt, and ends all exemptions.
+  /// Charges the accumulated bytes even if that exceeds the rate limit, and
+  /// discards unused exemptions.
   void settle() {
     if (payer_ != 0 && units() != 0)
       guard_->owe(payer_, units(), now());

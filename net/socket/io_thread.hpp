@@ -26,14 +26,14 @@ namespace caucus::net {
 
 namespace asio = boost::asio;
 
-/// Has no type-erased executor, which is slow to compile.
+/// Uses a concrete executor type, because the type-erased one compiles slowly.
 using io_timer
   = asio::basic_waitable_timer<std::chrono::steady_clock,
                                asio::wait_traits<std::chrono::steady_clock>,
                                asio::io_context::executor_type>;
 
-/// The buffers of one write in flight. Idle sockets have none: the I/O thread
-/// lends them.
+/// The buffers of one in-flight write. They are pooled per I/O thread, so idle
+/// sockets hold none.
 struct write_state {
   std::vector<shared_bytes> frames;
   std::string joined; // small frames, as one array
@@ -41,22 +41,22 @@ struct write_state {
   std::vector<asio::const_buffer> buffers; // the pieces, for Asio
 };
 
-/// An object with bytes to send, such as a session.
+/// An object with queued output, such as a WebSocket connection.
 class flushable {
 public:
   virtual ~flushable() = default;
   virtual void flush() = 0;
 };
 
-/// One thread's io_context and everything its sockets use. Needs no lock and no
-/// strand: only that thread uses it. But any thread may post to `context()`.
+/// An io_context and the state that its sockets share. Only its own thread uses
+/// it, so it needs no lock or strand. Any thread may post to `context()`.
 class io_thread {
 public:
-  /// `seed`: for the jitter of pings. `now`: the monotonic clock, in ms.
+  /// `seed` seeds the ping jitter. `now` is the monotonic time in milliseconds.
   io_thread(std::uint64_t seed, mono_ms now,
             std::shared_ptr<buffer_budget> budget
             = std::make_shared<buffer_budget>())
-    : context_(1), // 1: a single thread runs it
+    : context_(1), // concurrency hint: single-threaded
       ticker_(context_), sweep_timer_(context_),
       monitor_(std::move(budget), [this] { schedule_sweep(); }), wheel_(now),
       random_(static_cast<std::minstd_rand::result_type>(seed)) {}
@@ -67,17 +67,17 @@ public:
   [[nodiscard]] cbor_frames& cbor() noexcept { return cbor_; }
   [[nodiscard]] server_counters& counters() noexcept { return counters_; }
 
-  /// Milliseconds. Updated only every `timer_wheel::step_ms`.
+  /// The cached monotonic time, updated every `timer_wheel::step_ms`.
   [[nodiscard]] mono_ms now() const noexcept { return wheel_.now(); }
 
-  /// A random time from 0 to `max` ms, both included.
+  /// A random delay from 0 to `max` milliseconds, inclusive.
   [[nodiscard]] mono_ms jitter(mono_ms max) {
     return std::uniform_int_distribution<mono_ms>{0, max}(random_);
   }
 
-  /// Calls `flush` after all handlers that are ready now. So each socket is
-  /// written once per burst: the system call is most of a delivery's cost. Call
-  /// this at most once per burst for each object.
+  /// Schedules `flush` to run after all currently ready handlers. This batches
+  /// each socket's writes, since the system call dominates delivery cost. Do
+  /// not schedule an object again before it has been flushed.
   void flush_later(std::shared_ptr<flushable> dirty) {
     dirty_.push_back(std::move(dirty));
     if (dirty_.size() == 1)
@@ -120,24 +120,27 @@ public:
     });
   }
 
-  /// Whether the input of a connection that began at `opened` may have waited
-  /// for limits::hang_time_max. Its client has long gone on at another node, so
-  /// a command could undo a newer one, such as a lock-out.
+  /// Whether this thread has stalled for more than limits::hang_time_max since
+  /// the time `opened`. Input on older connections may be stale: the client has
+  /// failed over to another node, so a buffered command could undo a newer one,
+  /// such as disabling an account.
   [[nodiscard]] bool has_hung_since(mono_ms opened) const {
     return opened < hang_end_ || (is_ticking_ && is_after_hang(monotonic_ms()));
   }
 
-  /// Ends HTTP connections: idle ones now, the others after their next answer.
+  /// Closes idle HTTP connections now, and the others after their next
+  /// response.
   void drain() {
     draining_ = true;
     wheel_.drain();
   }
   [[nodiscard]] bool draining() const noexcept { return draining_; }
 
-  /// True: no new connection may start on this I/O thread.
+  /// If true, no new connection may start on this I/O thread.
   [[nodiscard]] bool stopping() const noexcept { return stopping_; }
 
-  /// Cuts every connection. Their owners are told before this returns.
+  /// Forcibly closes all connections, and notifies their owners before
+  /// returning.
   void shutdown() {
     draining_ = stopping_ = true;
     ticker_.cancel();
@@ -174,7 +177,8 @@ private:
     flushing_.clear();
   }
 
-  // Declared before the context: handlers that it destroys may return some.
+  // Must outlive `context_`, whose handlers may return buffers to this pool
+  // when they are destroyed.
   std::vector<std::unique_ptr<write_state>> spare_writes_;
   cbor_frames cbor_;
   server_counters counters_;
@@ -186,8 +190,8 @@ private:
   std::vector<std::shared_ptr<flushable>> flushing_;
   timer_wheel wheel_;
   std::minstd_rand random_;
-  mono_ms hang_end_ = INT64_MIN; // of the last hang
-  bool is_ticking_ = false;      // tests move the wheel themselves
+  mono_ms hang_end_ = INT64_MIN; // when the last stall ended
+  bool is_ticking_ = false;      // false in tests that advance time manually
   bool draining_ = false;
   bool stopping_ = false;
 };

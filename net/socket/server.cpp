@@ -53,7 +53,7 @@ struct serving_thread {
     : io(std::random_device{}(), io_thread::monotonic_ms(), std::move(budget)) {
   }
 
-  /// Call it on this thread.
+  /// Must be called on this object's I/O thread.
   void serve(tcp_socket socket, connection_slot slot) {
     if (tls)
       return tls->take(std::move(socket), std::move(slot));
@@ -70,18 +70,17 @@ struct serving_thread {
 
 using serving_threads = std::vector<std::unique_ptr<serving_thread>>;
 
-/// One acceptor on the first I/O thread. It gives sockets to all I/O threads in
-/// turn. SO_REUSEPORT would choose by a hash: uneven if there are few clients.
-///
-/// Thread: the first I/O thread's. `open` and the first `accept` are called
-/// before that thread runs.
+/// Accepts connections and distributes them round-robin over the I/O threads.
+/// SO_REUSEPORT would distribute by hash, which is uneven with few clients.
+/// Runs on the first I/O thread, except that `open` and the first `accept` are
+/// called before that thread starts.
 class listener {
 public:
   using error_code = boost::system::error_code;
 
-  /// `max`: open connections. Beyond it, a client gets HTTP 503. If its
-  /// address exceeds the limits in `guard`, it gets 429. With TLS, it sees a
-  /// failed handshake instead.
+  /// `max` limits open connections, and further clients get HTTP 503. Clients
+  /// that exceed the per-IP limits in `guard` get 429. TLS clients see a failed
+  /// handshake in both cases.
   listener(const serving_threads& threads, connection_gauge& gauge,
            address_guard& guard, std::size_t max)
     : threads_(threads), io_(threads.front()->io), gauge_(gauge), guard_(guard),
@@ -100,7 +99,7 @@ public:
     return error;
   }
 
-  /// Instead of `open`: takes connections from the queue of `owner`.
+  /// An alternative to `open` that shares the listening socket of `owner`.
   [[nodiscard]] error_code share(listener& owner) {
     error_code error;
     const auto where = owner.acceptor_.local_endpoint(error);
@@ -145,7 +144,8 @@ private:
   void hand_over(serving_thread& thread, tcp_socket socket) {
     auto& counters = io_.counters();
     counters.accepted.add();
-    // The kernel goes on taking connections and requests while a node hangs.
+    // Drop connections that the kernel queued while this process was stalled,
+    // because their requests are stale.
     if (io_.has_hung_since(io_thread::monotonic_ms()
                            - tcp_silence_ms(socket.native_handle())))
       return;
@@ -163,7 +163,7 @@ private:
                     seconds_of(admitted.wait_ms));
     }
     slot.count(std::move(admitted.held));
-    // The node already combines frames, so the kernel must not delay writes.
+    // Disable Nagle's algorithm, because the node already batches frames.
     socket.set_option(tcp::no_delay{true}, ignored);
     if (&thread.io == &io_)
       return thread.serve(std::move(socket), std::move(slot));
@@ -185,7 +185,8 @@ private:
     socket.shutdown(asio::socket_base::shutdown_send, ignored);
   }
 
-  /// The process is out of files or memory: retrying at once would only spin.
+  /// Backs off after an accept error, such as exhausted file descriptors or
+  /// memory, to avoid a busy loop.
   void pause() {
     pause_.expires_after(limits::accept_backoff);
     pause_.async_wait([this](error_code) {
@@ -195,7 +196,7 @@ private:
   }
 
   const serving_threads& threads_;
-  io_thread& io_; // of the first thread
+  io_thread& io_; // the first I/O thread
   connection_gauge& gauge_;
   address_guard& guard_;
   std::size_t max_;
@@ -254,8 +255,8 @@ struct server::impl {
   void launch(std::size_t index) {
     auto& serving = *threads[index];
     serving.work.emplace(serving.io.context().get_executor());
-    // The wheel's time is old if the node was busy since it created the I/O
-    // thread.
+    // Refresh the timer wheel's cached time, because startup may have taken a
+    // while.
     serving.io.wheel().advance(io_thread::monotonic_ms());
     serving.io.start_ticker();
     serving.thread = std::thread([&io = serving.io, index] {

@@ -1,5 +1,5 @@
-// The client port. `apps/caucusd/` starts and stops it through this header,
-// which includes nothing of Boost.
+// The HTTP and WebSocket server for clients. This header includes no Boost
+// headers.
 #pragma once
 
 #include "model/limits.hpp"
@@ -31,28 +31,29 @@ struct server_options {
   std::uint16_t port = 8080;
   /// Each thread has its own io_context and its own sockets. At least 1.
   std::size_t io_threads = 1;
-  /// Open connections. Further ones get HTTP 503 and are closed.
+  /// The connection limit. Further connections get HTTP 503 and are closed.
   std::size_t connections_max = limits::connections_max;
-  /// If no certificate is named, clients use plain HTTP and WebSocket.
+  /// Without a certificate, the server uses plain HTTP and WebSocket.
   tls_files tls{};
   client_limits limits{};
   address_rules addresses{};
   allowed_origins origins{};
-  /// People reach the node by HTTPS, perhaps through a proxy.
+  /// True if users reach the node over HTTPS, possibly through a reverse proxy.
   bool has_https_url = false;
   /// The size of the `buffer_budget`.
   std::size_t buffered_bytes_max = SIZE_MAX;
 };
 
-/// Owns the listener, its I/O threads and every client socket.
+/// Owns the listener, the I/O threads and all client sockets. Lifecycle:
 ///
-/// Call in this order: the constructor (creates the io_contexts), `bind`, pin
-/// actors to the io_contexts, `start`, `stop_accepting`, let the owners close
-/// their sessions, `stop` (joins all threads). The destructor then destroys the
-/// io_contexts and the handlers that are still queued there. By then
-/// `service` must have answered every request.
+/// 1. Construct the server, which creates the io_contexts, and call `bind`.
+/// 2. Pin actors to the io_contexts, and call `start`.
+/// 3. Call `stop_accepting`, and let the actors close their connections.
+/// 4. Call `stop`, which joins all threads.
 ///
-/// Thread: only the main thread may call it, except `counts` and `set_rules`.
+/// The destructor destroys the io_contexts and their queued handlers, so
+/// `service` must have responded to every request by then. Only the main thread
+/// may use the server, except for `counts` and `set_rules`.
 class server {
 public:
   server(server_options options, http_service& service, static_files files);
@@ -60,18 +61,17 @@ public:
   server& operator=(const server&) = delete;
   ~server();
 
-  /// Opens the port and returns its number. Clients may connect from now on,
-  /// but wait until `start`. Returns an error if the port is in use, the
-  /// address does not exist, the permission is missing, or the certificate
-  /// cannot be used. With `owner`, shares the port of that server, which has
-  /// not started yet.
+  /// Starts listening, and returns the port number. Connections queue until
+  /// `start`. Fails if the address cannot be bound or the certificate is
+  /// invalid. If `owner` is set, shares the socket of that bound but not yet
+  /// started server.
   [[nodiscard]] expected<std::uint16_t> bind(server* owner = nullptr);
 
-  /// Reads the certificate and key files again, for new connections. If they
-  /// cannot be used, returns one line for people and keeps the old ones.
+  /// Reloads the certificate and key for new connections. On failure, returns
+  /// an error message and keeps the current certificate.
   [[nodiscard]] std::string reload_tls();
 
-  /// Replaces these two options, for the requests from now on. Any thread.
+  /// Updates the limits and allowed origins for future requests. Thread safe.
   void set_rules(const client_limits& limits, allowed_origins origins);
 
   /// Starts the threads and serves clients. Call it after `bind`. `acceptors`
@@ -80,14 +80,14 @@ public:
 
   [[nodiscard]] std::size_t io_threads() const noexcept;
 
-  /// Refuses new connections from now on. Open sessions continue.
+  /// Stops accepting connections. Open WebSockets are unaffected.
   void stop_accepting();
 
-  /// Stops accepting, waits up to `grace` for the last connection to end, cuts
-  /// those that are left (their `on_closed` is called), and joins the threads.
+  /// Stops accepting, waits up to `grace` for connections to close, forcibly
+  /// closes the rest (calling `on_closed`), and joins the threads.
   void stop(std::chrono::milliseconds grace);
 
-  /// Sums over all threads. Any thread may call it.
+  /// The counters, summed over all I/O threads. Thread safe.
   [[nodiscard]] server_counts counts() const;
 
   /// The io_context of one I/O thread, to pin actors to it. Exactly one thread

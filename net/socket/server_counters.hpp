@@ -22,24 +22,24 @@ private:
   std::atomic<std::uint64_t> value_{0};
 };
 
-/// The counters. Messages, frames and bytes count only on WebSockets.
+/// The message, frame and byte counters cover only WebSocket traffic.
 template <class Number>
 struct server_numbers {
   Number accepted{};       // TCP connections
   Number refused{};        // TCP connections beyond connections_max
-  Number limited{};        // connections and logins beyond an address's limits
+  Number limited{};        // rejections by per-IP limits
   Number tls_handshakes{}; // successful TLS handshakes
   Number tls_failed{};     // TLS handshakes that failed or took too long
-  Number http_requests{};  // HTTP requests
-  Number upgrades{};       // WebSocket sessions that opened
-  Number messages_in{};    // messages from clients
-  Number bytes_in{};       // bytes of their payload
-  Number frames_out{};     // frames sent, counted before coalescing
-  Number bytes_out{};      // bytes of their payload
-  Number writes{};         // socket writes that carried these frames
-  Number degraded{}; // times a write queue kept only heads for a slow reader
-  Number dropped{};  // typing, marks and presence not sent to slow readers
-  Number evicted{};  // connections closed because the buffer budget ran out
+  Number http_requests{};
+  Number upgrades{};    // WebSocket connections opened
+  Number messages_in{}; // messages from clients
+  Number bytes_in{};    // payload bytes received
+  Number frames_out{};  // frames sent, counted before coalescing
+  Number bytes_out{};   // payload bytes sent
+  Number writes{};      // batched socket writes
+  Number degraded{};    // times a slow client's write queue filled up
+  Number dropped{};     // ephemeral frames dropped for slow clients
+  Number evicted{};     // connections closed because the buffer budget ran out
 };
 
 /// The counts of one I/O thread.
@@ -47,7 +47,7 @@ using server_counters = server_numbers<counter>;
 
 /// Sums over all I/O threads.
 struct server_counts : server_numbers<std::uint64_t> {
-  std::uint64_t open = 0; // connections right now
+  std::uint64_t open = 0; // currently open connections
   std::uint64_t buffered_bytes = 0;
   std::uint64_t buffered_bytes_max = 0;
 

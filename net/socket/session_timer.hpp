@@ -1,5 +1,5 @@
-// Decides when to ping a session and when its time is up. `ws_session` carries
-// out the decisions.
+// Keepalive and timeout logic for a WebSocket connection. `ws_session` performs
+// the resulting actions.
 #pragma once
 
 #include "model/limits.hpp"
@@ -12,7 +12,6 @@ namespace caucus::net {
 
 enum class timer_action : std::uint8_t {
   none,
-  /// Send a ping.
   ping,
   /// Close: the client sent no `hello` in time.
   hello_timeout,
@@ -20,13 +19,13 @@ enum class timer_action : std::uint8_t {
   ping_timeout,
   /// Close: the client's token has expired.
   token_expired,
-  /// Cut the socket: the client read nothing for too long.
+  /// Abort the connection: the client has read nothing for too long.
   stalled,
-  /// Cut the socket: the close frame did not reach the client in time.
+  /// Abort the connection: the closing handshake timed out.
   close_timeout,
 };
 
-/// The timeouts of one session. All times are `mono_ms`.
+/// The timeouts of one connection. All times are monotonic milliseconds.
 class session_timer {
 public:
   struct verdict {
@@ -37,8 +36,8 @@ public:
 
   static constexpr mono_ms jitter_max = 5000;
 
-  /// `jitter`: 0 to `jitter_max`. Shortens the time between pings, so that
-  /// sessions that opened together do not ping together.
+  /// `jitter` (0 to `jitter_max`) shortens the ping interval, so that
+  /// connections that opened together are not pinged together.
   session_timer(mono_ms now, mono_ms jitter) noexcept
     : opened_(now), heard_(now),
       interval_(static_cast<std::uint32_t>(
@@ -59,10 +58,10 @@ public:
   }
   void write_ended() noexcept { writing_ = false; }
 
-  /// `true`: the node has stopped reading, so the client's silence is no fault.
+  /// Suspends the ping timeout while the node has paused reading.
   void paused(bool value) noexcept { paused_ = value; }
 
-  /// Call this when the node starts to close the session.
+  /// Call this when the node starts to close the connection.
   void close_started(mono_ms now) noexcept {
     is_closing_ = true;
     closing_ = now;
@@ -72,9 +71,10 @@ public:
   [[nodiscard]] bool is_identified() const noexcept { return expires_ != 0; }
   [[nodiscard]] bool writing() const noexcept { return writing_; }
 
-  /// Returns what to do now. `taken`: the bytes that the client has received so
-  /// far; used only during a write. In that time any progress is a sign of life
-  /// and no ping is sent, because a slow client would see it too late.
+  /// Returns the action that is due. `taken` is the total number of bytes that
+  /// the client has acknowledged. During a write, growth of `taken` replaces
+  /// pings as the liveness check, because a slow client would receive a ping
+  /// too late.
   [[nodiscard]] verdict check(mono_ms now, std::uint64_t taken) noexcept {
     if (is_closing_) {
       const auto end = closing_ + close_ms;

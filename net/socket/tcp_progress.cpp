@@ -1,5 +1,5 @@
-// A file of its own, because <linux/tcp.h> clashes with <netinet/tcp.h>. Asio
-// includes the latter, whose `tcp_info` lacks the field we need.
+// This is a separate file because <linux/tcp.h> conflicts with <netinet/tcp.h>.
+// Asio includes the latter, whose `tcp_info` lacks `tcpi_bytes_acked`.
 #include "net/socket/tcp_progress.hpp"
 
 #include <linux/sock_diag.h>

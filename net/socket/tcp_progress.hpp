@@ -1,19 +1,18 @@
-// Asks the kernel about a socket: whether a slow reader still takes bytes, how
-// long a new connection has waited, what it buffers, and whether it is closed.
+// Queries a TCP socket's kernel state: acknowledged bytes, idle time, buffer
+// usage and peer disconnects.
 #pragma once
 
 #include <cstdint>
 
 namespace caucus::net {
 
-/// Bytes that the peer's kernel has acknowledged since the connection opened
-/// (RFC 4898, HCThruOctetsAcked). Grows while the peer still reads. Returns 0
-/// if the kernel cannot tell. Costs a system call.
+/// Total bytes that the peer has acknowledged (RFC 4898, HCThruOctetsAcked), or
+/// 0 on error. Grows as long as the peer keeps reading. Makes a system call.
 [[nodiscard]] std::uint64_t tcp_bytes_acked(int socket) noexcept;
 
-/// Milliseconds since we last sent bytes. For a new socket, that is the age of
-/// its connection, with the time before `accept`. Returns 0 if the kernel
-/// cannot tell. Costs a system call.
+/// Milliseconds since data was last sent, or 0 on error. For a new socket, this
+/// is the connection's age, including time in the accept queue. Makes a system
+/// call.
 [[nodiscard]] std::uint32_t tcp_silence_ms(int socket) noexcept;
 
 /// Bytes of kernel memory, including the overhead of each packet.
@@ -22,7 +21,7 @@ struct tcp_buffers {
   std::uint32_t output = 0; // written, but not acknowledged
 };
 
-/// Returns zeros if the kernel cannot tell. Costs a system call.
+/// Returns zeros on error. Makes a system call.
 [[nodiscard]] tcp_buffers tcp_buffer_bytes(int socket) noexcept;
 
 /// Whether a FIN or a reset has arrived, even behind unread input. Costs a

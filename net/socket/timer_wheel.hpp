@@ -25,10 +25,10 @@ public:
   /// The timer has expired. The entry is no longer in the wheel.
   virtual void on_timer(mono_ms now) = 0;
 
-  /// The node takes no new work: end now if nothing is under way.
+  /// Called when the node stops accepting work. Idle entries should close now.
   virtual void on_drain() {}
 
-  /// The thread is about to end: release everything now.
+  /// Called before the I/O thread exits. Must release all resources.
   virtual void on_shutdown() = 0;
 
 private:
@@ -47,7 +47,7 @@ public:
   explicit timer_wheel(mono_ms now) noexcept
     : now_(now), step_(now / step_ms) {}
 
-  /// Adds `entry`, or moves it to another time.
+  /// Schedules or reschedules `entry`.
   void schedule(timer_entry& entry, mono_ms due_ms) noexcept {
     entry.unlink();
     entry.due_ms_ = due_ms;
@@ -93,7 +93,7 @@ public:
     take_each(all, [](timer_entry& entry) { entry.on_shutdown(); });
   }
 
-  /// The time of the last `advance`. The thread's sessions use it as the clock.
+  /// The time of the last `advance`. Connections use it as a cheap clock.
   [[nodiscard]] mono_ms now() const noexcept { return now_; }
 
 private:
@@ -112,7 +112,8 @@ private:
     return all;
   }
 
-  /// `visit` may destroy any entry, so this looks only at the first one left.
+  /// Pops entries one by one, because `visit` may destroy any entry and
+  /// invalidate iterators.
   template <class Visit>
   static void take_each(list& entries, Visit visit) {
     while (!entries.empty()) {

@@ -14,11 +14,11 @@
 
 namespace caucus::net {
 
-/// Passes on each socket after its TLS handshake. It drops a socket that takes
-/// longer than limits::tls_handshake_timeout, and the oldest one if more than
-/// limits::tls_handshakes_max wait, so silent clients cannot block others.
-///
-/// Thread: the I/O thread's. Must be destroyed before its I/O thread.
+/// Performs TLS handshakes, and passes the established connections to a
+/// callback. To stop idle clients from blocking others, a handshake is aborted
+/// after limits::tls_handshake_timeout, and the oldest is aborted when
+/// limits::tls_handshakes_max are pending. Runs on one I/O thread, and must be
+/// destroyed before that `io_thread`.
 class tls_acceptor {
 public:
   using on_ready = std::function<void(client_socket, connection_slot)>;

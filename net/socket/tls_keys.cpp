@@ -11,7 +11,7 @@ namespace caucus::net {
 
 namespace {
 
-/// Refuses encrypted keys: OpenSSL would ask for a passphrase on the terminal.
+/// Rejects encrypted keys, for which OpenSSL would prompt on the terminal.
 int no_passphrase(char*, int, int, void*) {
   return -1;
 }

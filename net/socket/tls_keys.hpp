@@ -1,4 +1,4 @@
-// Loads the certificate that clients see.
+// Loads the TLS certificate for the client port.
 #pragma once
 
 #include <memory>
@@ -9,23 +9,22 @@ struct ssl_ctx_st;
 
 namespace caucus::net {
 
-/// Paths of PEM files: the server's certificate, followed by the intermediate
-/// ones up to a CA that clients trust, and its private key.
+/// Paths of the PEM certificate chain (leaf first) and its private key.
 struct tls_files {
   std::string certificate; // empty: no TLS
   std::string key;
 };
 
-/// Adds OpenSSL's first error, which is the cause, to `problem`. Then empties
-/// the error queue, or the next call would report the same errors again.
+/// Returns `problem` followed by OpenSSL's first queued error, which is the
+/// root cause. Clears the error queue, so that errors are not reported twice.
 [[nodiscard]] std::string openssl_failure(const std::string& problem);
 
 /// The OpenSSL context for new connections. Thread safe.
 class tls_keys {
 public:
-  /// Reads the files, for new connections. Requires TLS 1.2 or newer, with
-  /// forward secrecy. If the files cannot be used, returns one line for people
-  /// and keeps the previous certificate.
+  /// Loads the certificate and key for new connections, which require TLS 1.2
+  /// or later with forward secrecy. On failure, returns an error message and
+  /// keeps the previous certificate.
   [[nodiscard]] std::string load(const tls_files& files);
 
   /// Null until `load` has succeeded once.

@@ -1,4 +1,4 @@
-// Queues the frames of one socket, and joins them into messages.
+// Queues a socket's outgoing frames, and batches them into WebSocket messages.
 #include "net/socket/write_queue.hpp"
 
 #include "model/limits.hpp"
@@ -33,8 +33,9 @@ write_queue::pushed write_queue::keep_head(const outgoing& outgoing) {
   auto& heads = late().heads;
   auto& head = heads[outgoing.conv];
   head = std::max(head, outgoing.seq);
-  // One page of `sync` can use up the credit of a fast reader. That page may
-  // lack a recent membership change, so the event must still be sent.
+  // A single `sync` page can fill even a fast client's queue. That page may
+  // lack a recent membership change, so the membership event must still be
+  // sent.
   if (outgoing.topic == membership_topic) {
     late_->membership_bytes += outgoing.frame->size();
     if (late_->membership_bytes <= limits::write_queue_membership_bytes)
@@ -58,7 +59,8 @@ write_queue::pushed write_queue::keep_latest(const outgoing& outgoing) {
   return pushed::latest;
 }
 
-/// Puts the heads into `into`, and the kept ephemeral frames into the queue.
+/// Leaves degraded mode: puts a `heads` event into `into`, and queues the
+/// retained ephemeral frames.
 void write_queue::catch_up(std::vector<shared_bytes>& into) {
   if (!late_->heads.empty()) {
     frame::heads_event event{{late_->heads.begin(), late_->heads.end()}};
@@ -97,7 +99,8 @@ void write_queue::take(std::vector<shared_bytes>& into) {
     frames_.clear();
     next_ = 0;
   } else if (next_ > frames_.size() / 2) {
-    // Erases only after half of the frames, so the cost per frame is constant.
+    // Compact only once half of the frames are sent, for amortised constant
+    // cost.
     frames_.erase(frames_.begin(),
                   frames_.begin() + static_cast<std::ptrdiff_t>(next_));
     next_ = 0;
@@ -128,10 +131,10 @@ void join_frames(const std::vector<shared_bytes>& frames, bool cbor,
   for (const auto& frame : frames)
     if (frame->size() < large_frame_bytes)
       room += frame->size();
-  joined.reserve(room); // `pieces` has views of it: it must not move
+  joined.reserve(room); // reallocation would invalidate `pieces`
   std::size_t start = 0;
   const auto end_piece = [&] {
-    if (joined.size() > start) // two large CBOR frames have nothing in between
+    if (joined.size() > start) // CBOR needs no separator between frames
       pieces.push_back(std::string_view{joined}.substr(start));
     start = joined.size();
   };

@@ -1,4 +1,4 @@
-// The frames that wait for one socket, and the message that carries them.
+// The per-connection send queue, with backpressure for slow clients.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -15,54 +15,54 @@
 
 namespace caucus::net {
 
-/// The frames that wait for one socket, in order, within its byte credit.
+/// A FIFO queue of one socket's outgoing frames, with a byte limit.
 ///
-/// Frames beyond the credit are not queued, except control frames. Of messages
-/// the queue then keeps only the newest seq of each conversation, and of
-/// ephemeral frames only the newest one of each topic. This lasts until all
-/// queued frames have been taken. Then one `heads` event names the newest
-/// messages, the kept frames follow, and the credit counts again. So a client
-/// always learns that it has missed messages. Frames with `membership_topic`
-/// have a reserve beyond the credit.
+/// At the limit, the queue enters degraded mode. It still accepts control
+/// frames, but keeps only the latest seq per conversation for messages, and the
+/// newest frame per topic for ephemeral frames. Once drained, it sends a
+/// `heads` event with those seqs, followed by the retained frames, and returns
+/// to normal. A client can therefore always detect missed messages. Frames with
+/// `membership_topic` have an extra allowance above the limit.
 ///
-/// Thread: only one. Allocates nothing while it is empty.
+/// Not thread safe. Allocates nothing while empty.
 class write_queue {
 public:
   enum class pushed {
     queued,
-    /// An ephemeral frame beyond the credit was dropped: it has no topic, or
-    /// there are `limits::write_queue_latest_max` topics already.
+    /// The queue is full, and the ephemeral frame has no topic or would exceed
+    /// `limits::write_queue_latest_max` topics.
     dropped,
-    /// An ephemeral frame beyond the credit was kept until a newer one comes.
+    /// The queue is full. The ephemeral frame is kept as the newest of its
+    /// topic.
     latest,
-    /// A message beyond the credit: only its seq was kept.
+    /// The queue is full. Only the message's seq was recorded.
     degraded,
-    /// There are more heads than `limits::write_queue_heads_max`: close the
-    /// session.
+    /// More than `limits::write_queue_heads_max` conversations have missed
+    /// messages. The caller must close the connection.
     overflow,
   };
 
-  /// `is_throttled`: treats the credit as used up.
+  /// If `is_throttled`, the queue behaves as if it were full.
   pushed push(const outgoing& outgoing, bool is_throttled = false);
 
-  /// Whether there is nothing to take.
+  /// Whether `take` would return no frames.
   [[nodiscard]] bool empty() const noexcept {
     return next_ == frames_.size() && !late_;
   }
 
-  /// Moves out the next frames, which leave in one write: one frame, or more up
-  /// to `limits::coalesce_frames_max` frames and `limits::coalesce_bytes_max`
-  /// bytes. They count as waiting until the caller calls `written`.
+  /// Dequeues the batch for one write: at least one frame, and otherwise up to
+  /// `limits::coalesce_frames_max` frames and `limits::coalesce_bytes_max`
+  /// bytes. The batch counts in `waiting_bytes` until `written` is called.
   void take(std::vector<shared_bytes>& into);
 
-  /// Call this when the socket has taken the frames from the last `take`.
+  /// Call this when the batch from the last `take` has been written.
   void written() noexcept { taken_bytes_ = 0; }
 
   [[nodiscard]] std::size_t waiting_bytes() const noexcept {
     return queued_bytes_ + taken_bytes_;
   }
 
-  /// An estimate that adds the overhead of frames and heads to `waiting_bytes`.
+  /// Estimated memory usage: `waiting_bytes` plus a per-item overhead.
   [[nodiscard]] std::size_t memory_bytes() const noexcept {
     constexpr std::size_t bytes_per_item = 96;
     const auto kept = late_ ? late_->heads.size() + late_->latest.size() : 0;
@@ -71,16 +71,16 @@ public:
 
   [[nodiscard]] bool degraded() const noexcept { return late_ != nullptr; }
 
-  /// Drops everything, because the session has ended.
+  /// Discards all frames. Call when the connection closes.
   void clear() noexcept;
 
-  /// Frees memory if nothing waits.
+  /// Releases memory if the queue is empty.
   void shrink() noexcept;
 
 private:
   using topic_frame = std::pair<std::uint64_t, shared_bytes>;
 
-  /// What the client gets after the queued frames.
+  /// State collected in degraded mode, and sent once the queue has drained.
   struct lateness {
     std::unordered_map<conv_id, message_seq> heads;
     std::vector<topic_frame> latest;
@@ -96,17 +96,17 @@ private:
   std::size_t next_ = 0; // index of the first frame not taken yet
   std::size_t queued_bytes_ = 0;
   std::size_t taken_bytes_ = 0;
-  std::unique_ptr<lateness> late_; // set while the credit is exceeded
+  std::unique_ptr<lateness> late_; // set in degraded mode
 };
 
 /// Frames of this size or more are not copied for each receiver.
 inline constexpr std::size_t large_frame_bytes = 8 * 1024;
 
-/// Sets `pieces` to the bytes of the WebSocket message for `frames`: a single
-/// frame as it is, several as one array. `cbor`: all frames are CBOR.
+/// Builds one WebSocket message from `frames` as a list of `pieces`. Multiple
+/// frames are wrapped in a JSON or CBOR array.
 ///
-/// The pieces are views of `joined` and of large frames. Small frames are
-/// copied to `joined`, because Asio passes at most 16 buffers to a `writev`
+/// The pieces point into `joined` and into large frames. Small frames are
+/// copied to `joined`, because Asio passes at most 16 buffers to `writev`
 /// (asio/detail/consuming_buffers.hpp).
 void join_frames(const std::vector<shared_bytes>& frames, bool cbor,
                  std::string& joined, std::vector<std::string_view>& pieces);

@@ -1,5 +1,5 @@
-// One client's WebSocket. A template over its stream, so that tests can make
-// each operation fail without a network port.
+// A client's WebSocket connection. The stream type is a template parameter, so
+// that tests can inject I/O failures without opening a port.
 #pragma once
 
 #include "model/limits.hpp"
@@ -37,17 +37,15 @@
 
 namespace caucus::net {
 
-/// One client's socket after the upgrade. Its owner sends through the
-/// `frame_sink` and receives events through `session_events`.
+/// A connection after the WebSocket upgrade. Its owner sends through
+/// `frame_sink`, and receives callbacks through `session_events`.
 ///
-/// Lifetime: pending handlers, the flush list and the owner keep it alive; the
-/// timer wheel does not. A session ends only through `finish`, which informs
-/// and releases the owner and cuts the socket. Then all handlers get an error.
+/// Pending handlers, the flush list and the owner keep this object alive, but
+/// the timer wheel does not. Every close goes through `finish`, which notifies
+/// and releases the owner, and closes the socket to abort pending operations.
 ///
-/// At most one read and one write at a time. An idle session has no write
-/// buffer, and no read buffer except `first_`.
-///
-/// Thread: the I/O thread's.
+/// At most one read and one write are pending. An idle connection holds no
+/// buffer except `first_`. Use it only on its I/O thread.
 template <class Stream>
 class ws_session final
   : public frame_sink,
@@ -64,13 +62,14 @@ public:
              std::shared_ptr<session_events> owner);
 
   ~ws_session() override {
-    // The io_context may destroy pending handlers. Then the owner is told here.
+    // Notify the owner if the io_context destroyed the handlers before `finish`
+    // ran.
     if (owner_)
       std::exchange(owner_, nullptr)->on_closed(close_code::internal);
   }
 
-  /// Answers the upgrade. Then `on_open` or `on_closed` follows. `subprotocol`
-  /// is sent back if it is not empty. It must be a string literal.
+  /// Completes the handshake, then calls `on_open` or `on_closed`. A non-empty
+  /// `subprotocol` is echoed to the client, and must have static lifetime.
   void start(const upgrade_request& request, std::string_view subprotocol);
 
   void push(const outgoing& outgoing) override {
@@ -87,7 +86,8 @@ public:
           io_.counters().degraded.add();
         break;
     }
-    // Receivers share an event's bytes, so it counts only once it has to wait.
+    // Recipients share an event's buffer, so count it against the buffer budget
+    // only if it is queued behind a pending write.
     if (writing_ || outgoing.kind == traffic::control)
       update_charge();
     mark_dirty();
@@ -109,7 +109,7 @@ public:
     if (!timer_.is_identified())
       meter().reset();
     timer_.identified(io_.now() + left.count());
-    io_.wheel().schedule(*this, io_.now()); // checks the token's time
+    io_.wheel().schedule(*this, io_.now()); // re-evaluate the token expiry
   }
 
   buffer_account_ptr charge_user(const user_id& user) override {
@@ -166,7 +166,7 @@ private:
   // -- the buffer budget ------------------------------------------------------
 
   std::size_t buffered_bytes() const override {
-    // The buffer for joined frames is a copy of them.
+    // `joined` holds a second copy of the frames that are being written.
     return large_.size() + queue_.memory_bytes()
            + (writing_ ? writing_->joined.size() : 0);
   }
@@ -183,7 +183,8 @@ private:
       resume_reading();
   }
 
-  /// A user's connections that keep up still work when the quota is used up.
+  /// When a user exceeds the buffer quota, only their connections with an
+  /// output backlog are throttled.
   [[nodiscard]] bool is_throttled() const {
     const auto unsent
       = kernel_output_bytes() + (writing_ ? queue_.waiting_bytes() : 0);
@@ -194,7 +195,7 @@ private:
 
   input_meter& meter() { return ws_.next_layer().meter(); }
 
-  /// Of a client's frame below 64 KiB (RFC 6455, section 5.2).
+  /// The header size of a client frame below 64 KiB (RFC 6455, section 5.2).
   static std::size_t header_bytes(std::size_t payload) {
     return payload < 126 ? 6 : 8;
   }
@@ -225,7 +226,7 @@ private:
     filled_ += size;
     io_.counters().bytes_in.add(size);
     if (phase_ == phase::closing) {
-      // Ignore messages now. Read on only to find the client's close frame.
+      // Discard messages, but keep reading to receive the client's close frame.
       filled_ = 0;
       return read();
     }
@@ -234,7 +235,9 @@ private:
       close(close_code::unsupported_data);
       return read();
     }
-    if (timer_.is_identified()) // the user pays, or `charge_ip_prefix` follows
+    // Authenticated input is charged later, to the user's rate limit or through
+    // `charge_ip_prefix`.
+    if (timer_.is_identified())
       meter().exempt(size
                      + (ws_.is_message_done() ? header_bytes(filled_) : 0));
     if (!ws_.is_message_done()) {
@@ -248,7 +251,7 @@ private:
     auto room = large_.empty() ? first_.size() : large_.size();
     if (filled_ < room)
       return;
-    // One byte more than a message may have, so a read always has room.
+    // Allow one byte above the message limit, so the read buffer is never full.
     auto bigger = std::min<std::size_t>(std::max<std::size_t>(room * 2, 2048),
                                         limits::frame_bytes_max + 1);
     if (large_.empty())
@@ -261,19 +264,19 @@ private:
     auto size = std::exchange(filled_, 0);
     io_.counters().messages_in.add();
     std::string_view message{start, size};
-    // Binary JSON must not be accepted, so replace it by invalid CBOR.
+    // JSON in a binary message must be rejected, so substitute invalid CBOR.
     if (cbor_ && !is_cbor_frame(message))
       message = "\xBF";
     ++messages_read_;
     owner_->on_message(message);
-    // Free the large buffer, because the session may be idle now.
+    // Free the large buffer, because the connection may now stay idle.
     std::string{}.swap(large_);
     update_charge();
     read_or_pause(limits::write_queue_pause_bytes);
   }
 
-  /// Commands stay in the socket if the owner wants no more, or if the client
-  /// sends but does not read.
+  /// Applies backpressure: pauses reading if the owner's read limit is reached,
+  /// or if the client is not reading its responses.
   void read_or_pause(std::size_t waiting_bytes_max) {
     const bool is_open = phase_ == phase::open;
     const bool is_busy = is_open
@@ -297,7 +300,7 @@ private:
   // -- writing ----------------------------------------------------------------
 
   void mark_dirty() {
-    // When a write ends, `on_write` handles the queue.
+    // If a write is pending, `on_write` schedules the next flush.
     if (dirty_ || (writing_ && !overflowed_))
       return;
     dirty_ = true;
@@ -321,7 +324,7 @@ private:
     join_frames(frames, cbor_, joined, pieces);
     for (const auto piece : pieces)
       buffers.emplace_back(piece.data(), piece.size());
-    // A view, because Beast copies buffer sequences often.
+    // Pass a span, because Beast copies buffer sequences often.
     const std::span<const asio::const_buffer> bytes{buffers};
     auto& counters = io_.counters();
     counters.frames_out.add(frames.size());
@@ -347,12 +350,14 @@ private:
       mark_dirty(); // may be inside `async_write`, so do not write here
   }
 
-  // -- beginning, timers and end ----------------------------------------------
+  // -- setup, timers and closing ----------------------------------------------
 
   void set_options(std::string_view subprotocol) {
     namespace websocket = boost::beast::websocket;
     ws_.auto_fragment(false);
-    ws_.write_buffer_bytes(64); // unused: servers do not mask; 8 is the least
+    // Keep this small (the minimum is 8): Beast uses the buffer for masking,
+    // which servers do not do.
+    ws_.write_buffer_bytes(64);
     ws_.read_message_max(limits::frame_bytes_max);
     cbor_ = subprotocol == cbor_subprotocol;
     ws_.binary(cbor_);
@@ -397,7 +402,8 @@ private:
   }
 
   void broken(error_code error) {
-    // Aborted: the session is already ending, and the read's error says why.
+    // After an abort, let the pending read report the real close reason. A
+    // paused connection has no pending read.
     if (error != asio::error::operation_aborted || paused_)
       finish(close_code::internal);
   }
@@ -434,11 +440,12 @@ private:
       std::exchange(owner_, nullptr)->on_closed(code);
   }
 
-  // A workaround for Boost 1.81 (websocket/impl/read.hpp at `close:`). If Beast
-  // has sent a close frame and a read finds a bad frame, each operation waits
-  // for the other's lock. Cutting the socket wakes neither, and both would keep
-  // the session alive. Destroying their stream ends them. `finish` posts this
-  // call, so that the operations which the cut has aborted run first.
+  // Works around a deadlock in Boost 1.81 (websocket/impl/read.hpp at
+  // `close:`). If a read finds a bad frame after Beast has sent a close frame,
+  // both operations wait for each other's lock and keep this object alive.
+  // Closing the socket wakes neither, but destroying the stream releases them.
+  // `finish` posts this call, so that the handlers of aborted operations run
+  // first.
   void destroy_stream() { const auto last = std::move(ws_); }
 
   close_code code_of(error_code error) {
@@ -457,7 +464,7 @@ private:
     return static_cast<close_code>(received);
   }
 
-  /// Has no permessage-deflate, which costs hundreds of KB per session.
+  /// Disables permessage-deflate, which costs hundreds of KB per connection.
   boost::beast::websocket::stream<Stream, false> ws_;
   io_thread& io_;
   connection_slot slot_;
@@ -476,12 +483,13 @@ private:
   bool dirty_ = false;
   bool pinging_ = false;
   bool paused_ = false;     // see `read_or_pause`
-  bool overflowed_ = false; // `flush` must end the session: `push` cannot
+  bool overflowed_ = false; // makes the next `flush` close the connection
   bool close_sent_ = false;
   std::array<char, 128> first_; // large enough for most messages
 };
 
-// These two are not inline, so that only http_session.cpp compiles the session.
+// The constructor and `start` are not inline, so that only http_session.cpp
+// instantiates the class.
 template <class Stream>
 ws_session<Stream>::ws_session(Stream&& stream, io_thread& io,
                                connection_slot slot,
@@ -497,9 +505,9 @@ void ws_session<Stream>::start(const upgrade_request& request,
                                std::string_view subprotocol) {
   set_options(subprotocol);
   io_.wheel().schedule(*this, timer_.check(io_.now(), 0).next);
-  // Does not wait: the client has read all earlier answers, so the socket has
-  // room. Beast's `async_accept` would take a third of this file's compile
-  // time.
+  // The synchronous accept does not block: the client has read all earlier
+  // responses, so the send buffer has space. `async_accept` would take a third
+  // of this file's compile time.
   error_code error;
   ws_.accept(request, error);
   if (error)

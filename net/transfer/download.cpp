@@ -1,4 +1,4 @@
-// Sends the file behind a signed address, piece by piece.
+// Streams the file for a signed download URL.
 #include "model/limits/files.hpp"
 #include "net/transfer/file_headers.hpp"
 #include "net/transfer/http_transfer.hpp"
@@ -43,8 +43,9 @@ private:
     return context_.request.method == http_method::head;
   }
 
-  /// Browsers decode an <img> by its content, whatever its declared type is. So
-  /// `?image` gets only files whose header shows that decoding is cheap.
+  /// Guards against decompression bombs. Browsers decode an <img> regardless of
+  /// its declared type, so `?image` serves a file only if its header shows an
+  /// acceptable pixel count.
   [[nodiscard]] bool must_check_image() const {
     return !has_begun_ && !is_head()
            && query_has(context_.request.target, "image");
@@ -64,11 +65,12 @@ private:
     return std::nullopt;
   }
 
-  /// Browsers continue a broken download only if it has one.
+  /// Browsers resume an interrupted download only if it has an ETag.
   [[nodiscard]] std::string etag() const { return '"' + file_.object + '"'; }
 
-  /// The headers wait for the first piece, because the store may fail. For the
-  /// same reason HEAD reads one byte.
+  /// Response headers are sent only after the first chunk has been read, so
+  /// that a file store error can be reported. HEAD reads one byte for the same
+  /// reason.
   void read_next() {
     const auto bytes_max
       = must_check_image() || context_.stream.has_buffer_room()
@@ -101,8 +103,8 @@ private:
   }
 
   [[nodiscard]] http_response make_head() const {
-    // Never the uploader's own type: the page's policy trusts every script and
-    // style sheet of this origin.
+    // Never echo an arbitrary uploaded Content-Type: the web client's CSP
+    // trusts all scripts and style sheets from this origin.
     const auto type = inline_type_of(file_.type);
     const bool is_inline
       = !type.empty() && !query_has(context_.request.target, "download");

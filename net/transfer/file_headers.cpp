@@ -67,7 +67,7 @@ std::string content_disposition(bool is_inline, std::string_view name) {
   std::string result = is_inline ? "inline" : "attachment";
   if (name.empty())
     return result;
-  std::string plain; // for programs that do not know RFC 8187, such as curl
+  std::string plain; // fallback for clients without RFC 8187, such as curl
   std::string encoded;
   for (const char& c : name) {
     const std::string_view byte{&c, 1};

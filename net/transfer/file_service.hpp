@@ -13,7 +13,7 @@
 
 namespace caucus::net {
 
-/// The file behind a signed address.
+/// The file that a signed download URL refers to.
 struct signed_file {
   std::string object; // its name in the file store
   std::uint64_t size = 0;
@@ -31,9 +31,9 @@ struct piece_request {
 
 struct file_answer {
   errc error = errc::none;
-  std::string text{};       // of the error
-  std::uint64_t offset = 0; // only from `call_part`: as in `part_offset`
-  std::string bytes{};      // only from `read_piece`: all that were asked for
+  std::string text{};       // error message
+  std::uint64_t offset = 0; // `call_part` only: see `part_offset`
+  std::string bytes{};      // `read_piece` only: the full requested range
 };
 
 /// Thread safe. Each request calls `done` once, on any thread, unless the node
@@ -46,15 +46,18 @@ public:
 
   [[nodiscard]] virtual std::uint64_t max_file() const = 0;
 
-  /// Empty if the code is forged, or has expired.
+  /// Verifies a download URL's signed code. Returns nothing if it is invalid or
+  /// expired.
   [[nodiscard]] virtual std::optional<signed_file>
   open_address(std::string_view code) const = 0;
 
-  /// errc::conflict: the offset is wrong, or another request uses the part.
-  /// errc::node_not_found: the part is lost, as when its node is out of reach.
+  /// Runs an operation on a partial upload. Fails with errc::conflict if the
+  /// offset is wrong or another request is using the upload, and with
+  /// errc::node_not_found if the upload is lost or its node is unreachable.
   virtual void call_part(part_call call, on_answer done) = 0;
 
-  /// errc::message_not_found: the store does not have the file.
+  /// Reads a byte range. Fails with errc::message_not_found if the file is
+  /// missing.
   virtual void read_piece(piece_request request, on_answer done) = 0;
 };
 

@@ -1,4 +1,4 @@
-// A request whose body, or whose answer, is too large for memory.
+// Streams uploads and downloads, whose bodies are too large to hold in memory.
 #pragma once
 
 #include "model/limits/transfers.hpp"
@@ -10,40 +10,41 @@
 
 namespace caucus::net {
 
-/// What a transfer does with its connection, one thing at a time.
-///
-/// Thread: the I/O thread's. If the client leaves or stalls, the connection
-/// drops the transfer, and calls no handler.
+/// A file transfer's interface to its HTTP connection. Run one operation at a
+/// time, on the I/O thread. If the client disconnects or stalls, the connection
+/// destroys the transfer without calling its handlers.
 class http_stream {
 public:
   virtual ~http_stream() = default;
 
   using on_piece = std::function<void(std::string bytes, bool is_last)>;
 
-  /// A header of the request. Empty: there is none.
+  /// Returns a request header, or an empty string if it is absent.
   [[nodiscard]] virtual std::string_view field(std::string_view name) const = 0;
 
-  /// False: the buffer budget has room only for small pieces.
+  /// If false, buffer memory is low and the transfer must use small chunks.
   [[nodiscard]] virtual bool has_buffer_room() const = 0;
 
-  /// Charges the next piece of the response while the file store reads it.
+  /// Reserves buffer budget for the response chunk that is about to be read.
   virtual void reserve_piece(std::size_t bytes) = 0;
 
-  /// The owner of a new session. Null if the node is full or stopping.
+  /// Creates a connection actor for running commands. Null if the node is at
+  /// capacity or shutting down.
   virtual std::shared_ptr<session_events> accept() = 0;
 
-  /// Reads about limits::upload_piece_bytes of the request's body. Nothing is
-  /// read between two calls, so TCP slows the client down.
+  /// Reads about limits::upload_piece_bytes of the request body. Nothing is
+  /// read between calls, which applies TCP backpressure to the client.
   virtual void read_piece(on_piece then) = 0;
 
-  /// Sends a whole answer, and ends the transfer.
+  /// Sends a complete response, and ends the transfer.
   virtual void respond(http_response response) = 0;
 
-  /// Sends the next piece of an answer: its headers the first time, and its
-  /// `body` each time. Null `then`: it is the last one.
+  /// Sends the next response chunk, preceded by the headers on the first call.
+  /// Pass a null `then` for the last chunk.
   virtual void write_piece(http_response piece, std::function<void()> then) = 0;
 
-  /// Closes the connection: the only way to fail after the headers.
+  /// Closes the connection. This is the only way to signal an error after the
+  /// headers have been sent.
   virtual void cut() = 0;
 };
 
@@ -55,7 +56,8 @@ struct transfer_context {
   http_call::defer post; // any thread may call it
 };
 
-/// Lifetime: only its connection owns it. Thread: the I/O thread's.
+/// An upload or download. Its connection is the sole owner, and runs it on the
+/// I/O thread.
 class http_transfer : public std::enable_shared_from_this<http_transfer> {
 public:
   explicit http_transfer(transfer_context context)
@@ -68,7 +70,7 @@ public:
   virtual void start() = 0;
 
 protected:
-  /// Call it once, before the first piece. False: answer `no_slot()`.
+  /// Call once, before the first chunk. If it fails, respond with `no_slot()`.
   [[nodiscard]] bool acquire_slot() {
     slot_ = context_.slots.acquire(context_.request.from.address);
     return slot_ != nullptr;
@@ -78,8 +80,8 @@ protected:
     return http_error(errc::unavailable, "too many concurrent file transfers");
   }
 
-  /// Returns a function for any thread. It runs `then` later on the I/O thread,
-  /// unless the transfer has ended.
+  /// Returns a thread-safe callback that posts `then` to the I/O thread. `then`
+  /// is skipped if the transfer has ended.
   template <class Answer>
   std::function<void(Answer)> resume_with(std::function<void(Answer)> then) {
     return
@@ -97,11 +99,11 @@ private:
   ip_prefix_slots::slot slot_;
 };
 
-/// For a request that `is_upload_path`: tus 1.0.0.
+/// Creates the tus 1.0.0 handler for a request that matches `is_upload_path`.
 [[nodiscard]] std::shared_ptr<http_transfer>
 make_upload(transfer_context context);
 
-/// For a request that `is_download_path`.
+/// Creates the handler for a request that matches `is_download_path`.
 [[nodiscard]] std::shared_ptr<http_transfer>
 make_download(transfer_context context);
 

@@ -1,5 +1,6 @@
-// Answers one request of tus 1.0.0 (https://tus.io/protocols/resumable-upload).
-// Each begins with a command, which checks the token, the rights and the rates.
+// Handles tus 1.0.0 requests (https://tus.io/protocols/resumable-upload). Each
+// request first runs a client command, which checks the token, permissions and
+// rate limits.
 #include "model/limits.hpp"
 #include "net/protocol/field_reader.hpp"
 #include "net/transfer/file_headers.hpp"
@@ -32,7 +33,7 @@ public:
       return describe_server();
     if (field("Tus-Resumable") != tus_version)
       return refuse_version();
-    // Ignoring `as` would give the service's rights.
+    // Silently ignoring `as` would use the backend's own permissions.
     if (query_has(context_.request.target, "as"))
       return refuse("use the `Caucus-User` header instead of `as`");
     if (id_.empty())
@@ -56,7 +57,7 @@ private:
     return context_.stream.field(name);
   }
 
-  // -- the methods ------------------------------------------------------------
+  // -- HTTP methods -----------------------------------------------------------
 
   void describe_server() {
     http_response answer{.status = 204};
@@ -86,7 +87,7 @@ private:
     if (!metadata->cid.empty())
       put("cid", metadata->cid);
     run("file.begin", std::move(command), [this] {
-      if (size_ == 0 && !is_stored_) // no PATCH will come
+      if (size_ == 0 && !is_stored_) // clients send no PATCH for an empty file
         return call_part(part_op::append, [this] {
           call_part(part_op::finish, [this] { respond_created(); });
         });
@@ -140,8 +141,8 @@ private:
     });
   }
 
-  /// Only for an upload that a command has shown to be the caller's.
-  /// If the part's node does not hear of it, its next check deletes the part.
+  /// Requires that an earlier command has verified the upload's owner. Deleting
+  /// the partial upload is best effort: its node also cleans up periodically.
   void cancel(http_response answer) {
     run_for_id("file.cancel", [this, answer] {
       context_.files->call_part({part_op::remove, file_id{id_}},
@@ -158,7 +159,8 @@ private:
     run(op, std::move(command), std::move(then));
   }
 
-  /// `command` has its own fields, and no closing brace.
+  /// `command` is a JSON object with the op's fields, without the closing
+  /// brace.
   void run(std::string_view op, std::string command, step then) {
     const auto token = bearer_token(context_.request.authorization);
     if (token.empty())
@@ -209,19 +211,22 @@ private:
       }));
   }
 
-  /// A tus client gives up if PATCH gets 404. After 503 it asks with HEAD, and
-  /// a 404 there makes it begin again. The cancellation frees its quota.
+  /// Makes the tus client restart the upload. Clients give up on a 404 for
+  /// PATCH, so respond with 503. They then send HEAD, where a 404 triggers a
+  /// restart. Cancelling the lost upload releases its quota.
   void on_part_lost() {
     if (method_ == "HEAD")
       return cancel(unknown_upload());
     auto answer = http_error(errc::unavailable,
                              "the node that holds this upload is unreachable");
-    if (method_ == "POST") // or a retry with its `cid` would find it again
+    // Cancel, or a retry with the same idempotency key (`cid`) would return the
+    // lost upload.
+    if (method_ == "POST")
       return cancel(std::move(answer));
     respond(std::move(answer));
   }
 
-  // -- answers ----------------------------------------------------------------
+  // -- responses --------------------------------------------------------------
 
   [[nodiscard]] http_response progress(unsigned status) const {
     http_response answer{.status = status};
@@ -233,7 +238,7 @@ private:
     return answer;
   }
 
-  /// The address is relative, so that it is right behind every proxy.
+  /// `Location` is relative, so that it works behind any reverse proxy.
   void respond_created() {
     auto answer = progress(201);
     const bool has_slash = path_of(context_.request.target).ends_with('/');
@@ -261,7 +266,7 @@ private:
   }
 
   void respond(http_response answer) {
-    // After any other error of HEAD, tus-js-client throws its progress away.
+    // tus-js-client discards its progress after any HEAD error except 423.
     if (method_ == "HEAD" && (answer.status == 429 || answer.status >= 500))
       answer.status = 423;
     answer.headers.emplace_back("Tus-Resumable", tus_version);
@@ -272,7 +277,7 @@ private:
   std::string id_;
   std::uint64_t offset_ = 0;
   std::shared_ptr<http_call> call_;
-  // From the answer to the command.
+  // Filled in from the command's response.
   user_id user_;
   std::uint64_t size_ = 0;
   unix_ms expires_ms_ = 0;

@@ -1,5 +1,5 @@
-// How operators give and take access: service keys, reset links and webhooks.
-// Their answers are in apps/caucusd/api/.
+// Admin operations for API keys, password reset links and webhooks. The
+// response types are in apps/caucusd/api/.
 #pragma once
 
 #include "model/integrations/webhook.hpp"
@@ -190,7 +190,9 @@ struct reset_create {
   }
 
   void audit(audit_line& line) const {
-    line.text = "op=user.reset"; // one search finds this and the command
+    // Use the name of the equivalent command, so that one log search finds
+    // both.
+    line.text = "op=user.reset";
     line.add("user", user.value());
   }
 };
@@ -218,7 +220,7 @@ struct named_webhook : webhook {
             "a webhook name may contain only a-z, digits and _ . -");
   }
 
-  /// Has only the host of the address, whose path may be a secret.
+  /// Logs only the URL's host, because the path may contain a secret.
   void audit(audit_line& line) const {
     line.add("webhook", name);
     line.add("host", printable_authority(url));

@@ -1,4 +1,4 @@
-// What people do before they have a session, and with their tokens.
+// Account operations: registration, login, password reset and token renewal.
 #pragma once
 
 #include "model/accounts/registration.hpp"
@@ -9,7 +9,8 @@
 
 namespace caucus::http_ops {
 
-/// Users and passwords that are malformed fail later, like wrong ones.
+/// Deliberately lenient: malformed credentials fail later, with the same error
+/// as incorrect ones.
 inline constexpr auto typed_text = api::opaque(1, limits::http_body_bytes_max);
 inline constexpr auto new_password_rule
   = "The new password, 8 to 256 bytes long. Must not be a common password or "
@@ -17,7 +18,7 @@ inline constexpr auto new_password_rule
 inline constexpr auto card_code = api::opaque(0, limits::token_bytes_max);
 inline constexpr auto oidc_text = api::text(1, limits::oidc_field_bytes_max);
 
-// -- answers ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
 struct account : net::account_answer {
   void describe(auto& d) const {
@@ -177,7 +178,7 @@ struct account_register : net::credentials {
     d.check(activation.empty() ? valid_own_name(user) : valid_user_id(user),
             "`user` must be 1 to 64 characters from a-z 0-9 _ . - and start "
             "with a letter or digit");
-    // The exact limit is on the normalized password, which the accounts check.
+    // The accounts actor checks the exact limit after normalising the password.
     d.check(password.size() >= limits::password_bytes_min
               && password.size() <= limits::password_typed_bytes_max,
             "`password` must be 8 to 256 bytes");
@@ -187,8 +188,8 @@ struct account_register : net::credentials {
   }
 };
 
-/// This and `token_refresh` rewrite the user's list of logins. They are
-/// declared as reads, because they work on a full disk.
+/// Login and `token_refresh` update the user's session list, but are declared
+/// as reads so that they work on a full disk.
 struct account_login : net::credentials {
   static constexpr declaration declared{"account.login", access::visitor,
                                         effect::reads, price::login,
@@ -223,7 +224,8 @@ struct token_refresh {
   }
 };
 
-/// Costs no login, so that strangers at the same address cannot prevent it.
+/// Exempt from the login rate limit, so that other clients at the same IP
+/// address cannot block a logout.
 struct account_logout {
   bool everywhere = false;
 
@@ -321,7 +323,7 @@ struct invite_preview {
 
 struct sign_on_step : net::sign_on_request {
   void describe(auto& d) {
-    // The provider checks it, because only it has the list.
+    // The identity provider validates this URI against its registered list.
     d.required("redirect_uri", redirect_uri, oidc_text);
     d.required("verifier", verifier, api::text(43, 128),
                "The PKCE code verifier (RFC 7636): random letters and digits. "

@@ -1,5 +1,5 @@
-// What operators do with the cluster, its settings and its data. Their answers
-// are in apps/caucusd/api/.
+// Admin operations for the cluster, its settings and its data. The response
+// types are in apps/caucusd/api/.
 #pragma once
 
 #include "model/files/store_layout.hpp"
@@ -251,7 +251,7 @@ struct erasure_list {
   }
 };
 
-// -- diagnosis ----------------------------------------------------------------
+// -- diagnostics --------------------------------------------------------------
 
 enum class activity_period : std::uint8_t { hour, day, last = day };
 
@@ -300,7 +300,7 @@ struct msg_explain {
   }
 
   void audit(audit_line& line) const {
-    line.text += " conv=" + conv.value(); // valid, so it needs no quotes
+    line.text += " conv=" + conv.value(); // a valid id needs no quoting
     line.add("seq", std::to_string(seq.value()));
     line.add("user", user.value());
   }

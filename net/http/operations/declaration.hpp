@@ -1,5 +1,4 @@
-// What an operation that exists only over HTTP declares, besides its
-// `describe`.
+// Metadata of HTTP-only operations: access level, rate-limit cost and auditing.
 #pragma once
 
 #include "model/contract/schemas.hpp"
@@ -7,15 +6,15 @@
 
 namespace caucus::http_ops {
 
-/// Who may send an operation. An admin must not read direct conversations, so
-/// an admin's key gets nothing that leads there: no other key, and no backup.
+/// Who may call an operation. Admins must not read direct conversations, so an
+/// admin API key can neither create other keys nor run backups.
 enum class access : std::uint8_t {
   anybody,
-  visitor, // anybody, but not the page of a foreign site (login CSRF)
-  user,    // a visitor with a token, which the accounts check
+  visitor, // anyone, except disallowed origins (prevents login CSRF)
+  user,    // like `visitor`, but requires a user's token
   operators,
-  admin_keys,   // and operators
-  service_keys, // and operators
+  admin_keys,   // admin API keys and operators
+  service_keys, // service API keys and operators
   last = service_keys,
 };
 
@@ -23,20 +22,20 @@ enum class access : std::uint8_t {
   return sender >= access::operators;
 }
 
-/// What the sender's address pays.
+/// The per-IP limits that an operation counts against.
 enum class price : std::uint8_t {
   request,
-  login,   // also one of its few logins per minute
-  sign_on, // a login, and a slot while it waits for the provider
+  login,   // also the login rate limit
+  sign_on, // like `login`, plus the limit on concurrent SSO requests
   last = sign_on,
 };
 
-/// Whether the operation leaves a line in the audit log.
+/// Whether and when the operation is written to the audit log.
 enum class logged : std::uint8_t {
-  no, // it needs no privilege, or monitors ask all the time and it names nobody
-  yes,        // before it runs, with the fields that its `audit` adds
-  by_handler, // once that has checked the request, and taken out the secrets
-  afterwards, // a login or a change of one's own account: one line
+  no,         // unprivileged, or polled by monitoring and free of user data
+  yes,        // before it runs, with the fields from its `audit` method
+  by_handler, // by the handler, after validation and redaction
+  afterwards, // once, on completion: logins and changes to one's own account
   last = afterwards,
 };
 
@@ -48,16 +47,16 @@ struct declaration {
   logged audit;
 };
 
-/// Such as `op=key.add key=shop`.
+/// An audit log line, such as `op=key.add key=shop`.
 struct audit_line {
   std::string text;
 
-  /// Leaves out an empty value. Quotes one that is no plain id, so that no
-  /// request can forge a field or a line.
+  /// Omits an empty value. Quotes any value that is not a plain id, to prevent
+  /// log injection.
   void add(std::string_view key, std::string_view value);
 };
 
-/// Where a page begins, in a list that is ordered by user.
+/// The pagination cursor for lists that are sorted by user id.
 inline constexpr auto after_user = api::after(limits::user_bytes_max);
 
 } // namespace caucus::http_ops

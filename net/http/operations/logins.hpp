@@ -1,4 +1,4 @@
-// People list their own logins, and end them.
+// Operations with which users list and log out their own sessions.
 #pragma once
 
 #include "net/http/operations/accounts.hpp"
@@ -45,7 +45,8 @@ struct listed_logins : net::account_answer {
   }
 };
 
-/// Like a logout, these two do not count as logins of the address.
+/// Like logout, `login.list` and `login.end` are exempt from the login rate
+/// limit.
 struct login_list {
   static constexpr declaration declared{
     "login.list", access::user, effect::reads, price::request, logged::no};

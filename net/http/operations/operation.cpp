@@ -31,8 +31,8 @@ constexpr auto kinds_of(type_list<Ops...>) {
 
 constexpr auto operation_kinds = kinds_of(operation::types{});
 
-/// Proxies log queries, so a request with a body may have only its cursor
-/// there.
+/// Rejects unknown query parameters. Proxies log query strings, so methods
+/// other than GET may pass only the `after` cursor there.
 void check_query(std::string_view target, const net::command_route& route,
                  net::field_reader& in) {
   take_part(target, '?');
@@ -46,7 +46,8 @@ void check_query(std::string_view target, const net::command_route& route,
   }
 }
 
-/// These queries have user ids, where a `+` is never a space.
+/// Escapes `+`, which is a literal character in user ids, so that query
+/// decoding does not turn it into a space.
 std::string escape_plus(std::string_view target) {
   std::string result;
   for (const char c : target) {

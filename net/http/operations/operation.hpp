@@ -27,9 +27,9 @@ using operation = large_variant<type_list<
 struct call {
   operation op;
   declaration declared{};
-  unsigned status = 200; // of a success
+  unsigned status = 200; // HTTP status on success
   audit_line line{};
-  /// Why the fields are refused. Only a sender with the right gets this answer.
+  /// The validation error, if any. It is returned only to an authorised caller.
   std::optional<net::http_response> mistake{};
   std::string token{};
   std::string host{};
@@ -42,18 +42,20 @@ struct call {
 [[nodiscard]] const declaration&
 declaration_of(const net::command_route& route);
 
-/// Reads the path, the query and the body. An unknown field is a mistake.
+/// Decodes the path, query and body. An unknown field is a validation error.
 [[nodiscard]] std::shared_ptr<const call>
 read_call(const net::http_request& request, const net::command_route& route);
 
-/// Replaces bytes that are not UTF-8: an address or an error may have any.
+/// Builds a JSON response. Replaces invalid UTF-8, which addresses and error
+/// messages in `json` may contain.
 [[nodiscard]] net::http_response make_success(unsigned status,
                                               std::string_view json);
 
 [[nodiscard]] net::http_response
 make_refusal(const net::account_answer& answer);
 
-/// The answer to a token that does not give `needed`.
+/// The error response for a token that does not grant the access level
+/// `needed`.
 [[nodiscard]] net::http_response refuse_token(errc code, access needed);
 
 } // namespace caucus::http_ops

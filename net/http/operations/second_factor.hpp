@@ -1,11 +1,11 @@
-// How people set up a second factor, and how an operator takes one off.
+// Operations for two-factor authentication (2FA), for users and operators.
 #pragma once
 
 #include "net/http/operations/accounts.hpp"
 
 namespace caucus::http_ops {
 
-// -- answers ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
 struct second_factor_state : net::account_answer {
   void describe(auto& d) const {
@@ -120,7 +120,7 @@ struct second_factor_start {
   }
 };
 
-/// Each change needs the same proof as a login.
+/// Every 2FA change requires the same credentials as a login.
 template <net::second_factor_change::kind Action>
 struct proven_change : net::second_factor_change {
   proven_change() { action = Action; }
