@@ -1,4 +1,4 @@
-// The program caucusd: runs one node until a signal stops it.
+// The caucusd main loop: runs one node until a signal stops it.
 #include "apps/caucusd/app.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -42,18 +42,17 @@ sigset_t set_of(std::initializer_list<int> signals) {
 
 /// The signals that stop the node.
 const sigset_t stop_signals = set_of({SIGTERM, SIGINT, SIGQUIT});
-/// The signals that the main thread waits for: the stop signals, and those from
-/// a closing terminal or from tools such as systemctl, logrotate and certbot,
-/// which ask a program to read or open its files again.
+/// The signals that the main thread handles: the stop signals, and those that a
+/// closing terminal, systemctl, logrotate or certbot may send.
 const sigset_t taken_signals
   = set_of({SIGTERM, SIGINT, SIGQUIT, SIGHUP, SIGUSR1, SIGUSR2});
 
-/// By default each of these signals ends or stops a program. Call this before
-/// the first thread starts, because threads inherit the settings.
+/// Blocks or ignores signals whose default action would kill or suspend the
+/// process. Call before starting threads, which inherit the signal mask.
 void take_signals() {
   pthread_sigmask(SIG_BLOCK, &taken_signals, nullptr);
-  // A signal with a cause, such as a closed socket or a file that grew too
-  // large, also makes the system call fail, and the caller handles that.
+  // Signals such as SIGPIPE and SIGXFSZ are safe to ignore, because the system
+  // call also returns an error.
   for (const int one : {SIGPIPE, SIGXFSZ, SIGXCPU, SIGALRM, SIGVTALRM, SIGPROF,
                         SIGIO, SIGPWR, SIGSTKFLT, SIGTTOU})
     std::signal(one, SIG_IGN);
@@ -76,8 +75,8 @@ int report_dry_run(const config& settings) {
   return 0;
 }
 
-/// Waits for a signal. Meanwhile prints the setup link, as soon as the node
-/// knows whether it has been used.
+/// Waits for a signal. Until the cluster's setup state is known, also polls it
+/// in order to log the setup link.
 int await_signal(const node& self, bool& has_announced) {
   constexpr timespec look_again{.tv_sec = 0, .tv_nsec = 20'000'000};
   for (;;) {
@@ -89,8 +88,8 @@ int await_signal(const node& self, bool& has_announced) {
   }
 }
 
-/// Tells the operator's commands and systemd that the client port answers. Call
-/// it only once.
+/// Writes the address file for `caucus admin`, and notifies systemd that the
+/// client port is open. Call only once.
 void announce_port(const node& self, const config& settings) {
   const auto here = join_address({reachable_host(settings.host), self.port()});
   if (const auto why = leave_address(settings.data, self.scheme() + here);
@@ -115,9 +114,9 @@ void serve(node& self, const config& settings, bool has_waited) {
     else if (!self.reload())
       spdlog::info("msg=nothing_to_reload signal={}", signal);
   spdlog::info("msg=stopping signal={}", signal);
-  // A second signal ends a slow stop at once. That is safe: what was
-  // acknowledged is on disk. But an operator who removes a node may also stop
-  // it, and this must not count as the second signal.
+  // A second signal kills the process during a slow shutdown. That is safe,
+  // because acknowledged writes are on disk. A removed node has signalled
+  // itself, so the operator's first signal must not count as the second.
   if (!self.removed())
     pthread_sigmask(SIG_UNBLOCK, &stop_signals, nullptr);
   self.stop();
@@ -142,7 +141,8 @@ int run_node(node& self, const config& settings, std::size_t files,
   bool asked = false;
   const auto stopped = [&asked, &self] {
     const timespec now{};
-    // A wrong cluster secret may be why the node waits.
+    // Handle SIGHUP during startup too, so that a wrong cluster secret can be
+    // fixed.
     if (const auto hangup = set_of({SIGHUP});
         sigtimedwait(&hangup, nullptr, &now) > 0)
       self.reload();
@@ -169,7 +169,7 @@ int run_node(node& self, const config& settings, std::size_t files,
 
 int run(int argc, const char* const* argv) {
   take_signals();
-  ::umask(077); // messages and password hashes are for the node's user only
+  ::umask(077); // data files contain messages and password hashes
   auto settings = parse(argc, argv);
   if (!settings.value)
     return settings.exit_code;

@@ -1,4 +1,4 @@
-// Runs the program caucusd with the arguments of `main`.
+// The entry point of caucusd.
 #pragma once
 
 namespace caucus::node {

@@ -1,4 +1,4 @@
-// Finds the IP addresses that lead back to this server.
+// Detects outbound requests to this cluster's own IP addresses.
 #include "apps/caucusd/destination_filter.hpp"
 
 #include "model/limits/outbound.hpp"

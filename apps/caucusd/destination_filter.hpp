@@ -19,7 +19,7 @@ public:
   destination_filter(std::vector<net::network> denied,
                      const std::string& client_url);
 
-  /// Whether the operator has denied the address.
+  /// Whether the address matches `--outbound-deny`.
   [[nodiscard]] bool is_denied(const std::string& ip) const;
 
   /// Whether the address belongs to this machine, to the host of `client_url`,
@@ -31,7 +31,8 @@ public:
 private:
   std::vector<net::network> denied_;
   std::string public_host_;
-  /// Behind NAT or a load balancer, no interface has these addresses.
+  /// The resolved `public_host_`. Behind NAT or a load balancer, these
+  /// addresses are not on any local interface.
   std::vector<std::string> public_ips_;
   std::optional<mono_ms> resolved_at_;
 };

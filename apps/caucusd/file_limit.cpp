@@ -1,4 +1,4 @@
-// Divides the files that the process may open between sockets and the store.
+// Divides the file descriptor limit between sockets, RocksDB and search.
 #include "apps/caucusd/file_limit.hpp"
 
 #include "model/limits.hpp"

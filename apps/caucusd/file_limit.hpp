@@ -1,14 +1,14 @@
-// Divides the files that the process may open. One socket too many is only
-// refused, but a file that the store cannot open stops the node.
+// Budgets file descriptors so that connections cannot exhaust them. Rejecting a
+// connection is harmless, but failing to open a database file stops the node.
 #pragma once
 
 #include <cstddef>
 
 namespace caucus::node {
 
-/// Files, by who opens them.
+/// The number of file descriptors that each component may use.
 struct file_shares {
-  /// Sockets of clients; at most `limits::connections_max`.
+  /// Client sockets; at most `limits::connections_max`.
   std::size_t connections = 0;
   /// Tables that RocksDB keeps open; at most `limits::store_files_max`.
   std::size_t store = 0;
@@ -16,15 +16,14 @@ struct file_shares {
   std::size_t search = 0;
 };
 
-/// Divides `files`. Sockets leave `limits::files_reserve` free, or a quarter of
-/// `files` if it is less than two reserves. The store gets half of what they
-/// leave, and search a quarter. The rest is for logs, compactions, libraries
-/// and short-lived files.
+/// Divides a limit of `files` descriptors. Sockets get all but a reserve, which
+/// is `limits::files_reserve`, or a quarter of `files` if `files` is below
+/// twice that. RocksDB gets half of the remainder, and search a quarter. The
+/// rest is for logs, compactions, libraries and temporary files.
 [[nodiscard]] file_shares share_files(std::size_t files);
 
-/// Raises the soft limit of open files to the hard limit, and returns the limit
-/// that now holds. If it cannot be raised, it stays as it was. Main thread,
-/// once, before other threads start.
+/// Tries to raise the soft open file limit to the hard limit, and returns the
+/// resulting limit. Call once, before other threads start.
 [[nodiscard]] std::size_t raise_file_limit();
 
 } // namespace caucus::node

@@ -9,22 +9,22 @@
 
 namespace caucus::node {
 
-/// Sets up the process's logger. Main thread, once, before the first line.
+/// Sets up the logger. Call once on the main thread, before logging anything.
 void start_logging(const std::string& level);
 
 /// Logs an event that an actor has reported.
 void write_event(const event_log::line& line);
 
-/// Logs a line of the audit log, whatever the log level is. Any thread.
+/// Writes an audit log line, regardless of the log level. Thread safe.
 void write_audit(const std::string& line);
 
 /// Whether a write to stderr has blocked for limits::disk_stalled, for example
-/// on a pipe that nobody reads. Never blocks. Any thread.
+/// on a full pipe. Thread safe and non-blocking.
 [[nodiscard]] bool is_log_stalled();
 
-/// Logs one critical line, flushes the log and aborts. For errors after which
-/// the state of the disk is unknown. If the store is `damaged`, also logs what
-/// the operator can do. Any thread.
+/// Logs a critical line, flushes the log and aborts. Use for errors that leave
+/// the disk in an unknown state. If the database is `damaged`, also logs
+/// recovery advice. Thread safe.
 [[noreturn]] void die(std::string_view line, bool damaged);
 
 } // namespace caucus::node

@@ -1,4 +1,5 @@
-// Starts the program caucusd. This file compiles alone, so it includes no CAF.
+// The `main` of caucusd. This file is outside the unity build, so it avoids
+// CAF's headers.
 #include "apps/caucusd/app.hpp"
 
 int main(int argc, char** argv) {

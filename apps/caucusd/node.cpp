@@ -1,8 +1,11 @@
-// Starts and stops a node. It starts from the disk upwards, and the sockets
-// come last. The order of a stop was found by experiment with CAF 0.18.7: stop
-// accepting; hand over the shards; send the clients away; end the actors while
-// the I/O threads still run, because pinned actors need them; then the threads,
-// their CAF units (`io_unit`), the actor system, and last what they used.
+// Starts and stops a node. Storage starts first, and client sockets last.
+//
+// The shutdown order was determined by experiment with CAF 0.18.7:
+// 1. Stop accepting, transfer shard leadership, and disconnect the clients.
+// 2. Stop the actors while the I/O threads, which pinned actors need, still
+// run.
+// 3. Stop the I/O threads, and destroy their CAF execution units (`io_unit`).
+// 4. Destroy the actor system, and finally the resources that it used.
 #include "apps/caucusd/node.hpp"
 
 #include "actors/accounts/accounts.hpp"
@@ -73,9 +76,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// How long clients are told to wait before they connect again.
+/// The reconnect delay sent to clients on shutdown.
 constexpr std::uint32_t come_back_ms = 1000;
-/// Time for clients to answer the close frame.
+/// How long clients have to respond to the close frame.
 constexpr auto farewell = 2s;
 
 caf::actor_system_config& configure(caf::actor_system_config& cfg,
@@ -85,7 +88,8 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
   load_scheduler(cfg);
   cfg.set("caf.scheduler.max-threads", settings.sizes.worker_threads);
   cfg.set("caf.scheduler.max-throughput", limits::actor_messages_per_turn);
-  // Not connections: a clock and three counters would add to each delivery.
+  // Connection actors are excluded, because CAF's metrics would add a clock
+  // read and three counter updates to every delivery.
   cfg.set("caf.metrics-filters.actors.includes",
           std::vector<std::string>{
             "router", "shard", "conversation", "presence", "sequencer",
@@ -97,7 +101,8 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
   return cfg;
 }
 
-/// Logs only now and then, because strangers can cause any number of failures.
+/// Logs failed cluster port handshakes. Rate-limited, because unauthenticated
+/// peers can cause any number of them.
 class handshake_log {
 public:
   void operator()(const std::string& peer, const std::string& reason) {
@@ -128,7 +133,8 @@ std::optional<net::static_file> find_asset(std::string_view path) {
                           found->gzipped, found->is_immutable};
 }
 
-/// Starts a sender for URLs that users choose. `services` must outlive it.
+/// Starts an SSRF-filtered HTTP client for user-supplied URLs. `services` must
+/// outlive it.
 std::unique_ptr<outbound::sender>
 start_filtered_sender(outbound::sender_options sender, const config& options,
                       const node_services& services) {
@@ -143,7 +149,8 @@ start_filtered_sender(outbound::sender_options sender, const config& options,
   return outbound::start_sender(std::move(sender));
 }
 
-/// Logs only changes, because the link dials a dead peer again and again.
+/// Logs only changes in a cluster link's state, because a dead peer is
+/// redialled continuously.
 class link_log {
 public:
   void operator()(const link_report& report) {
@@ -232,7 +239,8 @@ std::string node::start(const wait_hooks& hooks) {
   }
   start_all(std::move(found));
   for (const auto& replica : services_->actors.replicas)
-    caf::anon_send(replica, caf::tick_atom_v); // `services` is complete
+    // Starts the replica, now that `services` is fully initialised.
+    caf::anon_send(replica, caf::tick_atom_v);
   caf::anon_send(services_->actors.controller, caf::tick_atom_v);
   caf::anon_send(store_monitor_, caf::tick_atom_v);
   caf::anon_send(services_->actors.backup, caf::tick_atom_v);
@@ -268,7 +276,7 @@ void node::start_all(found_on_disk found) {
   services_->settings.welcome.set(settings_->get().values.welcome);
   if (options_.cluster.listen)
     services_->settings.map_lease_end = 0;
-  if (identity_.map.version != 0) // replicas need the cluster version at once
+  if (identity_.map.version != 0) // replicas need the cluster version early
     services_->settings.map.put(identity_.map);
   const bool is_empty = std::ranges::all_of(
     found.logs, [](const auto& log) { return log.replica == replica_id{}; });
@@ -296,7 +304,8 @@ void node::start_all(found_on_disk found) {
 void node::start_disk(unix_ms horizon_ms) {
   auto& db = *db_;
   services_->audit.sink = write_audit;
-  // The log may be a file on the disk whose stall it reports.
+  // Write log events on a dedicated thread, because the log file may be on a
+  // stalled disk.
   keep(spawn_blocking<event_writer_impl>(*system_, &services_->events,
                                          write_event));
   const auto new_reader = [&] {
@@ -369,7 +378,8 @@ void node::start_pusher() {
                             tokens_, random_seed()}));
 }
 
-/// Its own sender, so that slow receivers do not delay pushes.
+/// Webhooks have their own HTTP client, so slow endpoints do not delay push
+/// notifications.
 void node::start_webhooks() {
   const std::shared_ptr<outbound::sender> sender = outbound::start_sender(
     {.private_addresses
@@ -379,13 +389,13 @@ void node::start_webhooks() {
   services_->actors.webhooks = keep(
     spawn_webhooks(*system_, {services_, sender, tokens_, random_seed()}));
   services_->actors.checker = keep(spawn_checker(*system_, services_, sender));
-  // Its sender knows neither the proxy nor any option for private addresses.
+  // Link previews never use the outbound proxy or connect to private addresses.
   services_->actors.previewer = keep(
     spawn_previewer(*system_, start_filtered_sender({.allows_plain_http = true},
                                                     options_, *services_)));
 }
 
-/// The shards must end before their replicas, so they are registered last.
+/// Shard actors are registered last, so that they stop before their replicas.
 void node::start_shards(std::vector<shard_log> logs) {
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     replica_deps deps;
@@ -469,7 +479,8 @@ void node::start_accounts() {
 
 // -- the server's settings ----------------------------------------------------
 
-/// Hands the settings to the parts of the node. Any thread, one at a time.
+/// Applies the settings to the node's components. May run on any thread, but
+/// calls never overlap.
 void node::obey(const parsed_settings& values, const setting_rows& changed) {
   auto accounts = values.push_accounts;
   accounts.secret = services_->token_keys->first().bytes;
@@ -494,7 +505,7 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
     user_quotas_->reopen_bytes();
   if (find_row(changed, "feed-days"))
     caf::anon_send(services_->actors.outbox_worker, caf::tick_atom_v);
-  // Silent sessions must lose their rights too.
+  // Permission changes must also reach idle connections.
   if (find_row(changed, "deny") || find_row(changed, "second-factor"))
     for (const auto& relay : services_->actors.relays)
       caf::anon_send(relay, resync_clients{});
@@ -505,12 +516,14 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
       "create an account; to prevent that, set registration to invite\"");
 }
 
-/// Logins that are under way fail: none may mix the keys of two providers.
+/// Replaces the OIDC client. In-flight SSO logins fail, so that no login can
+/// mix the keys of two identity providers.
 void node::replace_relying_party(
   const std::optional<auth::oidc::options>& oidc) {
   const auto old = std::exchange(relying_party_, nullptr);
   if (oidc) {
-    // The operator names the provider, so it may be in a private network.
+    // The operator configures the provider's URL, so private addresses are
+    // allowed.
     relying_party_ = spawn_relying_party(
       *system_,
       {services_, *oidc,
@@ -528,16 +541,17 @@ void node::replace_relying_party(
                    caf::actor_cast<caf::strong_actor_ptr>(old));
 }
 
-// -- the node's part in the cluster -------------------------------------------
+// -- cluster membership -------------------------------------------------------
 
-/// The cluster has removed this node, or has left its program behind: signals
-/// the main thread to stop it. Any thread; both the controller and the link
-/// keeper may call this.
+/// Signals the main thread to shut down, because this node was removed, is a
+/// duplicate, or no longer supports the cluster version. Thread safe and
+/// idempotent.
 void node::leave(std::string_view event, std::string_view reason) {
   if (removed_.exchange(true))
     return;
   spdlog::error("msg={} reason=\"{}\"", event, reason);
-  if (!services_->status.stopping) // a second signal would cut the stop short
+  // A second signal would abort the graceful shutdown.
+  if (!services_->status.stopping)
     ::kill(::getpid(), SIGTERM);
 }
 
@@ -630,7 +644,7 @@ void node::start_store_monitor() {
     services_->file_store));
 }
 
-/// From here on other nodes can have a link to this one, and join through it.
+/// Starts accepting cluster links and join requests from other nodes.
 void node::open_cluster() {
   if (!gate_)
     return;
@@ -652,7 +666,7 @@ void node::stop() {
   server_->stop_accepting();
   neighbour_watch_.request_stop();
   if (discovery_)
-    discovery_->fall_silent(); // no node should be sent here
+    discovery_->fall_silent(); // stop advertising this node
   hand_over();
   send_clients_away();
   settings_->listen(nullptr);
@@ -662,8 +676,9 @@ void node::stop() {
   server_->stop(0ms);
 }
 
-/// Hands over the groups that this node leads, while clients are still served:
-/// commands go on to the new leaders. Takes about limits::quiesce_time at most.
+/// Transfers leadership of this node's Raft groups. Clients stay connected, and
+/// their commands are forwarded to the new leaders. Takes at most about
+/// limits::quiesce_time.
 void node::hand_over() {
   if (!keeper_)
     return;
@@ -680,7 +695,8 @@ void node::hand_over() {
       });
 }
 
-/// Tells all clients to leave, and waits for them for `farewell` at most.
+/// Sends `goaway` to all clients, and waits up to `farewell` for them to
+/// disconnect.
 void node::send_clients_away() {
   caf::scoped_actor self{*system_};
   for (const auto& relay : services_->actors.relays)
@@ -697,13 +713,15 @@ void node::send_clients_away() {
   }
 }
 
-/// Ends the actors from the sockets down to the disk, so that those that are
-/// still working can reach the actors that they need.
+/// Stops the actors in reverse start order, so that each actor's dependencies
+/// are still running while it finishes.
 void node::end_actors() {
-  // The supervisor ends first: it aborts the process when another actor ends.
+  // Stop the supervisor first, because it aborts the process if any actor
+  // exits.
   caf::anon_send_exit(supervisor_, caf::exit_reason::user_shutdown);
   {
-    caf::scoped_actor self{*system_}; // must end before `await_all_actors_done`
+    // Must be destroyed before `await_all_actors_done`.
+    caf::scoped_actor self{*system_};
     self->wait_for(supervisor_);
   }
   supervisor_ = nullptr;
@@ -715,12 +733,12 @@ void node::end_actors() {
   accounts_ = nullptr;
   keeper_ = nullptr;
   store_monitor_ = nullptr;
-  neighbour_watch_ = {}; // waits for its last round
+  neighbour_watch_ = {}; // joins the thread
   system_->await_all_actors_done();
-  disk_report_writer_ = {}; // saves what the links have received last
+  disk_report_writer_ = {}; // joins the thread after a final save
   for (const auto& line : services_->events.take_all())
     write_event(line);
-  services_->actors.clear(); // not earlier: actors use it until they end
+  services_->actors.clear(); // safe only after all actors have exited
 }
 
 } // namespace caucus::node

@@ -1,4 +1,5 @@
-// The composition root: creates every part of the node, and ends them in order.
+// The composition root: creates the node's components, and shuts them down in
+// order.
 #pragma once
 
 #include "actors/cluster/control/controller.hpp"
@@ -42,20 +43,19 @@
 
 namespace caucus::node {
 
-/// How a node that waits for a cluster keeps in touch with its process.
+/// Callbacks used while the node is waiting for a cluster.
 struct wait_hooks {
-  std::function<void()> on_waiting; // the client port answers from now on
+  std::function<void()> on_waiting; // called once the client port serves
   std::function<bool()> stopped;    // whether the process must stop
 };
 
 /// The listen address and TLS configuration for cluster links.
 [[nodiscard]] remoting_options remoting_of(const cluster_config& cluster);
 
-/// A running node. Main thread only.
+/// A running node. Use it only on the main thread: call `start`, then `stop`.
 ///
-/// Call `start`, and at the end `stop`. The order of the members matters (see
-/// node.cpp): the store and the sockets outlive the actor system, and the
-/// actor system outlives the units.
+/// Member order matters (see node.cpp): the database and the sockets must
+/// outlive the actor system, which must outlive the `io_unit`s.
 class node {
 public:
   node(config options, std::unique_ptr<storage::database> db,
@@ -64,29 +64,30 @@ public:
   node(const node&) = delete;
   node& operator=(const node&) = delete;
 
-  /// Joins or founds a cluster if the folder is new. Then creates the actors,
-  /// from the disk upwards, and serves sockets last. Returns a one-line message
-  /// if it fails; then do not call `stop`.
+  /// Joins or bootstraps a cluster if the data directory is new, starts the
+  /// actors, and then serves clients. On failure, returns an error message, and
+  /// `stop` must not be called.
   [[nodiscard]] std::string start(const wait_hooks& hooks);
 
-  /// Hands over shards, sends clients away and ends the actors. Takes a few
-  /// seconds at most. The destructor closes the store.
+  /// Transfers shard leadership, disconnects clients and stops the actors.
+  /// Takes a few seconds at most. The destructor closes the database.
   void stop();
 
   /// The client port, after `start`.
   [[nodiscard]] std::uint16_t port() const noexcept { return port_; }
-  /// The beginning of the client port's URL.
+  /// The URL scheme of the client port, including `://`.
   [[nodiscard]] std::string scheme() const {
     return options_.access.tls() ? "https://" : "http://";
   }
 
-  /// Reads the certificate for clients, the key files of options, the
-  /// cluster's secret and the metrics token again, and logs whether they can be
-  /// used. If not, the old ones stay. Returns false if there are no such files.
+  /// Reloads the client port's TLS certificate, key files named in options, the
+  /// cluster secret and the metrics token, and logs each result. If a file is
+  /// invalid, its previous content stays in use. Returns false if there is
+  /// nothing to reload.
   bool reload();
 
-  /// Logs the setup link, unless it has been used. Returns false if the node
-  /// cannot tell yet: call it again then.
+  /// Logs the setup link if it is still unused. Returns false if the setup
+  /// state is not known yet, in which case the caller should retry.
   [[nodiscard]] bool announce_setup() const;
 
   /// The node's number in the cluster, after `start`.
@@ -94,7 +95,8 @@ public:
     return services_->actors.node.value();
   }
 
-  /// Whether the cluster has removed this node, which then stops. Any thread.
+  /// Whether this node is shutting down because it had to leave the cluster.
+  /// Thread safe.
   [[nodiscard]] bool removed() const noexcept { return removed_; }
 
 private:
@@ -119,14 +121,14 @@ private:
   void load_secret();
   void load_settings();
   [[nodiscard]] std::string data_folder() const;
-  /// Changes when discovery learns a better one. Any thread.
+  /// This node's advertised addresses, which discovery may update. Thread safe.
   [[nodiscard]] cluster::node_address address() const;
   [[nodiscard]] std::string page_url() const;
 
   [[nodiscard]] net::server_options make_server_options() const;
   struct found_on_disk;
   void load(found_on_disk& out) const;
-  // `start_all` calls the others
+  // Startup steps, run by `start_all`.
   void start_all(found_on_disk found);
   void start_disk(unix_ms horizon_ms);
   void start_backups();
@@ -148,7 +150,7 @@ private:
   void leave(std::string_view event = "removed",
              std::string_view reason = "the cluster has removed this node");
 
-  /// Registers an actor that lives as long as the node. The log shows its name.
+  /// Registers a supervised actor that lives as long as the node.
   template <class Handle>
   Handle keep(Handle handle) {
     core_.push_back(
@@ -173,11 +175,11 @@ private:
   config options_;
   identity identity_;
   remoting_options remoting_;
-  std::string remoting_problem_; // a one-line message
+  std::string remoting_problem_; // error message, or empty
   std::unique_ptr<storage::database> db_;
   file_shares open_files_;
   std::unique_ptr<search::node_index> index_;
-  std::optional<refreshed_text> store_sizes_; // from `start` on
+  std::optional<refreshed_text> store_sizes_; // set by `start`
   cluster_gauges gauges_;
   synchronized<std::string> health_metrics_; // empty before the first report
   certificate_gauges certificates_;
@@ -205,20 +207,20 @@ private:
   std::shared_ptr<user_quotas> user_quotas_
     = std::make_shared<user_quotas>(net::quota{});
   std::vector<std::shared_ptr<net::session_acceptor>> acceptors_;
-  /// Long-lived actors, the disk's first. They end in the reverse order.
+  /// Long-lived actors in start order. They are stopped in reverse order.
   std::vector<core_actor> core_;
   supervisor_actor supervisor_;
   accounts_actor accounts_;
   relying_party_actor relying_party_;         // null: no single sign-on
   std::unique_ptr<net::discovery> discovery_; // null: no cluster port
-  std::optional<neighbours> neighbours_;      // likewise
+  std::optional<neighbours> neighbours_;      // empty: no cluster port
   std::jthread neighbour_watch_;
   std::jthread disk_report_writer_;
   link_manager_actor keeper_;
   store_monitor_actor store_monitor_;
   gate_actor gate_;
   synchronized<gate_parts> gate_parts_;
-  std::uint16_t gate_port_ = 0; // 0: the gate is not open
+  std::uint16_t gate_port_ = 0; // 0 while the cluster port is closed
   std::uint16_t port_ = 0;
   std::atomic<bool> removed_{false};
 };

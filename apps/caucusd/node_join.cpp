@@ -34,11 +34,11 @@ bool knows_others(const cluster_map& map, node_id self) {
 
 } // namespace
 
-// If the start fails, these functions throw: see `stop_with`.
+// The startup functions below throw on failure (see `stop_with`).
 
 void node::find_identity(const wait_hooks& hooks) {
-  // A bad option must end the start before the node joins a cluster.
-  // `dry_run` repeats the startup checks for --check-config.
+  // Validate the options before the node joins a cluster. `dry_run` repeats
+  // these checks for --check-config.
   (void)load_options(options_.settings, net::is_loopback(options_.host));
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
     stop_if(frontend_.load_metrics_token(file));
@@ -64,12 +64,12 @@ void node::find_identity(const wait_hooks& hooks) {
   load_settings();
 }
 
-/// Begins an error about the data folder.
+/// The prefix for error messages about the data directory.
 std::string node::data_folder() const {
   return "data directory " + options_.data.string() + ": ";
 }
 
-/// Loads the identity, and refuses options that do not fit it.
+/// Loads the stored identity. Returns an error if the options conflict with it.
 std::string node::check_folder() {
   if (auto error = load_identity(db_->node(), identity_); !error.empty())
     return error;
@@ -94,7 +94,7 @@ std::string node::check_folder() {
              "--cluster-secret-file";
   if (identity_.cluster != cluster_id{})
     return {};
-  identity_.cluster = cluster_id{random_number()}; // a repair has lost it
+  identity_.cluster = cluster_id{random_number()}; // id was lost in a repair
   return save_identity(db_->node(), identity_);
 }
 
@@ -116,8 +116,8 @@ void node::start_discovery() {
   stop_if(discovery_->start());
 }
 
-/// Before the node joins, or the cluster could get a member that nobody can
-/// reach. Until `open_cluster`, the gate answers only greetings.
+/// Runs before joining, so that the cluster never gains an unreachable member.
+/// Until `open_cluster`, the port serves only the bootstrap handshake.
 void node::open_cluster_port() {
   stop_if(problem_of(remoting_));
   stop_if(remoting_problem_);
@@ -159,7 +159,7 @@ void node::close_cluster_port() {
   gate_parts_.set({});
 }
 
-/// Joins a cluster, or founds one.
+/// Joins an existing cluster, or bootstraps a new one.
 void node::join(const wait_hooks& hooks) {
   auto serving = make_server_options();
   serving.io_threads = 1;
@@ -198,7 +198,7 @@ void node::complete_proposal(cluster::initial_cluster& draft) const {
     = auth::load_or_create_secret(token_key_file(options_.data)).value();
   draft.token_secret = secret;
   draft.map.cluster = cluster_id{random_number()};
-  if (draft.folders.size() > 1) // a lone node follows its options anyway
+  if (draft.folders.size() > 1) // a single node uses its own options
     draft.map.settings
       = make_settings(std::make_shared<auth::token_authority>(secret), {})
           ->find_update({});
@@ -222,7 +222,7 @@ void node::begin_cluster(node_id self, cluster_id id) {
   stop_if(save_identity(db_->node(), identity_));
 }
 
-/// Loads the secret that signs tokens. All nodes of a cluster have the same.
+/// Loads the token signing key, which all nodes of a cluster share.
 void node::load_secret() {
   const auto file = token_key_file(options_.data);
   if (knows_others(identity_.map, *identity_.node)
@@ -230,18 +230,18 @@ void node::load_secret() {
     stop_with("signing key file " + file.string()
               + " is missing; copy it from another node of the cluster");
   const auto secret = auth::load_or_create_secret(file).value();
-  (void)services_->token_keys->merge(secret); // checked by the load
+  (void)services_->token_keys->merge(secret); // already validated
   refusals_ = std::make_shared<auth::token_refusals>(
     [services = services_](const auth::token_refusal& refusal) {
-      // Each claim has its own line, so that a stranger's bad tokens cannot
-      // hide other faults.
+      // Use a separate log event per claim, so that a flood of invalid tokens
+      // cannot hide other kinds of token error.
       const auto claim
         = auth::token_fault_names[static_cast<std::size_t>(refusal.fault)];
       services->events.add(log_level::warning,
                            "token_refused claim=" + std::string{claim}, {},
                            refusal.why);
     });
-  (void)keys_->take(identity_.map.keys); // no session exists yet
+  (void)keys_->take(identity_.map.keys); // no connections to revoke yet
   const auto is_cut_off = [this] {
     return !services_->settings.are_current(mono_now(system_.get()));
   };
@@ -250,7 +250,8 @@ void node::load_secret() {
 }
 
 void node::load_settings() {
-  // The tables are ahead of the kept map after a crash or a repair.
+  // After a crash or repair, the state machine's cluster map can be newer than
+  // the cached copy.
   const auto applied = db_->state().cluster();
   const bool is_ahead
     = applied.version > identity_.map.version && !applied.settings.empty();
@@ -315,7 +316,7 @@ cluster::node_address node::address() const {
   return {links, scheme() + join_address({host, port_}), given.zone};
 }
 
-/// Where a browser finds this node's page, without a slash at the end.
+/// The URL of this node's web client, without a trailing slash.
 std::string node::page_url() const {
   auto url = address().client_url;
   if (options_.cluster.client_url.empty() && !options_.cluster.listen)

@@ -1,4 +1,4 @@
-// Gathers /metrics from the parts of a node.
+// Collects /metrics from the node's components.
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_folder/disk_space.hpp"
 #include "apps/caucusd/health/health_monitor.hpp"
@@ -59,7 +59,8 @@ void append_backup_metrics(std::string& out, const backup_status& status,
 
 } // namespace
 
-/// Call it when TLS has just read the certificates: the files may change later.
+/// Call right after TLS has loaded the certificates, so that the expiry metrics
+/// describe the files in use.
 void node::start_metrics() {
   started_ms_ = now_ms();
   certificates_.read("client", options_.access.tls_cert);

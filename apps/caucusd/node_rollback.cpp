@@ -1,4 +1,5 @@
-// Connects the rollback detector to the node's store, log and status.
+// Persists and reports the state of the rollback detector, which finds data
+// directories that were reverted to an earlier state.
 #include "apps/caucusd/log.hpp"
 #include "apps/caucusd/node.hpp"
 #include "model/limits.hpp"
@@ -28,8 +29,9 @@ void node::start_rollback_detector() {
     = std::jthread{std::bind_front(&node::write_disk_reports, this)};
 }
 
-/// Has its own thread, because links must not wait for a stalled disk. Saves
-/// once more after `stop`. A quarantine is final, so it ends the thread too.
+/// Periodically saves the rollback detector's state, on a dedicated thread so
+/// that cluster links never wait for a stalled disk. Exits with a final save on
+/// `stop`, or when the node is quarantined, which is permanent.
 void node::write_disk_reports(std::stop_token stop) {
   name_this_thread("disk_reports");
   auto& status = services_->status;

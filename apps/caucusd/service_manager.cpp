@@ -1,4 +1,5 @@
-// The protocol is one datagram, which is not worth a dependency on libsystemd.
+// Implements sd_notify directly: one datagram does not justify linking
+// libsystemd.
 #include "apps/caucusd/service_manager.hpp"
 
 #include <spdlog/spdlog.h>

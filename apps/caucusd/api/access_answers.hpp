@@ -1,4 +1,4 @@
-// The answers to net/http/operations/access.hpp.
+// Response types for the operations in net/http/operations/access.hpp.
 #pragma once
 
 #include "actors/messages/operator_messages.hpp"
@@ -24,7 +24,8 @@ void describe(auto& d, const service_key& key) {
 void describe(auto& d, const traced_account& account) {
   std::vector<grant_kind> made;
   std::vector<std::string> devices;
-  // Keys of one name that followed each other have a grant each.
+  // Deduplicate, because successive API keys with the same name each have a
+  // grant.
   const auto add_once = [](auto& list, const auto& item) {
     if (std::ranges::count(list, item) == 0)
       list.push_back(item);

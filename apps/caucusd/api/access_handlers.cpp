@@ -1,4 +1,4 @@
-// Serves net/http/operations/access.hpp.
+// Handlers for the operations in net/http/operations/access.hpp.
 #include "actors/cluster/control/key_trace.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 #include "auth/key_registry.hpp"
@@ -8,7 +8,7 @@ namespace caucus::http_ops {
 
 namespace {
 
-/// The cluster gets only the key's hash.
+/// Generates an API key. The cluster stores only its hash.
 new_key make_service_key(const std::string& name, std::uint32_t expires_s,
                          unix_ms now) {
   const auto text = auth::new_key();

@@ -1,4 +1,4 @@
-// Serves net/http/operations/accounts.hpp.
+// Handlers for the operations in net/http/operations/accounts.hpp.
 #include "actors/connection/user_routing.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 #include "net/http/other_nodes.hpp"
@@ -7,7 +7,8 @@ namespace caucus::http_ops {
 
 namespace {
 
-/// The accounts give each address its turn, and skip clients that have left.
+/// Attaches the caller, so that the accounts actor can serve IP prefixes
+/// round-robin and skip disconnected clients.
 auto with_sender(const api_context& at, auto op) {
   op.from = at.request->from;
   return op;

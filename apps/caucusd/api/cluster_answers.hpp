@@ -1,4 +1,4 @@
-// The answers about nodes, settings and data, to
+// Response types for the node, setting and data operations in
 // net/http/operations/cluster.hpp.
 #pragma once
 
@@ -57,7 +57,7 @@ void describe(auto& d, const job_brief& job) {
              "The number of jobs queued behind this job.");
 }
 
-/// Never shows the key of a bucket.
+/// Omits the bucket's credentials.
 void describe(auto& d, const store_row& store) {
   d.object("FileStore", "A directory or S3 bucket that holds uploaded files.");
   d.optional("url", store.access.url);

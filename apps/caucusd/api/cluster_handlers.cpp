@@ -1,4 +1,4 @@
-// Serves net/http/operations/cluster.hpp, except for the settings.
+// Handlers for net/http/operations/cluster.hpp, except for the settings.
 #include "actors/cluster/diagnosis/diagnosis.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "apps/caucusd/api/handlers.hpp"
@@ -83,9 +83,9 @@ task<stop_check> serve(api_context at, upgrade_check op) {
     = AWAIT(survey_replicas(at.self, at.actors(), /*probes=*/true));
   const auto groups = survey.find_groups(at.services().status.obstacles.get());
   stop_check check{cluster::find_stop_obstacles(groups, op.node)};
-  // The stopped node may be the only relay. If this node is not involved in a
-  // relayed link, it reaches all nodes directly, and can take over as the
-  // relay.
+  // The node to be stopped may be the only relay between two other nodes. If
+  // this node is not involved in a relayed cluster link, it reaches all nodes
+  // directly and can take over as the relay.
   if (check.obstacles.empty()
       && mono_now(at.self) < at.services().status.relayed_until)
     check.obstacles.emplace_back("some nodes reach each other only through a "

@@ -1,4 +1,4 @@
-// The answers about activity, deliveries and pushes, to
+// Response types for the activity, delivery and push diagnostics in
 // net/http/operations/cluster.hpp.
 #pragma once
 
@@ -129,7 +129,8 @@ struct member_delivery {
       "The delivery status for one member. If the member's shard does not "
       "respond, `push` is `unknown` and the optional fields are absent.");
     d.required("user", member.user);
-    // A new member's marks begin at the head.
+    // A new member's receipts start at the latest seq, so they say nothing
+    // about earlier messages.
     d.required("delivered", !facts.joined_later && member.delivered >= seq);
     d.required("read", !facts.joined_later && verdict.is_read);
     d.required(

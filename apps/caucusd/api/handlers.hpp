@@ -1,4 +1,4 @@
-// A function `serve` for each operation that exists only over HTTP.
+// Declares a `serve` handler for each HTTP-only operation.
 #pragma once
 
 #include "actors/services/requests.hpp"
@@ -10,12 +10,13 @@
 
 namespace caucus::http_ops {
 
-/// One request, whose sender has the right to it.
+/// The context of one authorised request.
 struct api_context {
   node::http_frontend* frontend;
   std::shared_ptr<const node::frontend_parts> parts;
   std::shared_ptr<const call> request{};
-  /// Who uses a privilege: a person or a key. No user: an operator's token.
+  /// The user or API key behind a privileged request. The user id is empty for
+  /// an operator token.
   auth::claims sender{};
   caf::scheduled_actor* self = nullptr; // only if `serve` returns a task
   /// Shared by all copies. Empty until `audit` is called.
@@ -34,13 +35,15 @@ struct api_context {
                limits::admin_timeout);
   }
 
-  /// Writes a line to the audit log. The outcome follows with the response.
+  /// Writes a line to the audit log. The outcome is logged when the response is
+  /// sent.
   void audit(std::string action) const;
 };
 
-// Each returns the operation's `answer`, or the base of that. A task runs in an
-// actor of its own. Any other function runs on the I/O thread, so it answers
-// even when the actors are stuck. It must be cheap, and use no actor's handle.
+// Each handler returns its operation's `answer` type, or a base class of it.
+// Handlers that return a task run in their own actor. The others run on the I/O
+// thread, so they respond even if the actors are stuck. They must be cheap and
+// must not use actor handles.
 
 // account_handlers.cpp
 entry_points serve(const api_context&, const registration_info&);
@@ -104,7 +107,8 @@ task<net::account_answer> serve(const api_context&,
 task<shown_settings> serve(api_context, setting_list);
 task<shown_settings> serve(api_context, setting_put);
 
-/// For `status`: undecided or unusable settings, and ignored options.
+/// Lists conflicting or unusable settings, and ignored options, for `caucus
+/// admin status`.
 [[nodiscard]] std::vector<std::string>
 find_settings_problems(const node::node_settings::state& here,
                        const admin_answer& cluster);

@@ -1,5 +1,5 @@
-// Takes every operation through the same steps: rights, audit line, handler,
-// JSON.
+// Runs every HTTP-only operation through the same pipeline: authorisation,
+// audit log, handler, JSON encoding.
 #include "apps/caucusd/api/http_frontend.hpp"
 
 #include "apps/caucusd/api/handlers.hpp"
@@ -28,8 +28,8 @@ using http_ops::access;
 using http_ops::api_context;
 using on_response = net::http_service::on_response;
 
-/// If all copies are destroyed without a call, because their actor has ended,
-/// the HTTP session that waits gets errc::shutting_down.
+/// Wraps `done` to guarantee a response. If all copies are destroyed uncalled
+/// because their actor has exited, the client receives errc::shutting_down.
 on_response answer_surely(on_response done) {
   const std::shared_ptr<on_response> slot{
     new on_response{std::move(done)}, [](on_response* unused) {
@@ -42,8 +42,8 @@ on_response answer_surely(on_response done) {
   };
 }
 
-/// Checks an operator's token or a key. Needs no shard. Only a key needs a
-/// majority, once after the node's start.
+/// Verifies an operator token or an API key without contacting any shard. API
+/// keys work only once the node has reached a quorum since startup.
 errc check_privilege(api_context& at, std::string_view token, access needed) {
   const auto& tokens = *at.parts->tokens;
   const auto now = at.services().now();
@@ -63,7 +63,8 @@ errc check_privilege(api_context& at, std::string_view token, access needed) {
   return given == needed ? errc::none : errc::forbidden;
 }
 
-/// Asks the person's shard each time, so a demotion or a logout holds at once.
+/// Checks that the token's user is an operator. Queries the user's shard on
+/// every request, so that a demotion or logout takes effect immediately.
 task<auth::claims> check_operator(api_context at, std::string token) {
   const auto answer
     = AWAIT(ask(at.self, at.parts->accounts, identify_operator{token}));
@@ -75,7 +76,7 @@ task<auth::claims> check_operator(api_context at, std::string token) {
   co_return at.sender;
 }
 
-/// The user whom a failed request names, in its body or by its token.
+/// The user that a failed request claims to be, from its body or its token.
 std::string find_claimed_user(const api_context& at) {
   return visit(
     [&at]<class Op>(const Op& op) -> std::string {
@@ -87,7 +88,8 @@ std::string find_claimed_user(const api_context& at) {
     at.request->op);
 }
 
-/// Logs a failure that anybody can repeat, within the rate limit.
+/// Audits a failed request. These log lines are rate-limited, because
+/// unauthenticated clients can trigger them.
 void audit_failure(const api_context& at, const audit_event& event, errc code) {
   const auto& services = at.services();
   if (!services.audit.add_limited(
@@ -165,7 +167,8 @@ void send_result(Result result, const api_context& at,
                               net::encode_object(Answer{std::move(result)})));
 }
 
-/// With `shutting_down`, a page repeats its login at another node.
+/// Responds when `work` completes. During shutdown, unprivileged requests get
+/// `shutting_down` for retryable errors, so the web client tries another node.
 template <class Answer, class Result>
 void send_result(task<Result> work, const api_context& at,
                  const on_response& done) {
@@ -181,8 +184,8 @@ void send_result(task<Result> work, const api_context& at,
   });
 }
 
-/// A stolen browser token must not be enough to change the server. API keys and
-/// the tokens of `caucus admin` have no login.
+/// Admin changes require a recent login, so that a stolen browser token is not
+/// enough. API keys and `caucus admin` tokens are exempt.
 bool must_log_in_again(const api_context& at) {
   const auto& sender = at.sender;
   const bool is_person
@@ -255,8 +258,9 @@ void http_frontend::authorize(std::string token, guarded_work work,
   if (!is_person && !work.needs_actor)
     return work.start(at, done);
   done = answer_surely(std::move(done));
-  // A stop waits for each actor that began before `close`, and only then clears
-  // the handles. This actor ends when it has no open request.
+  // Spawn under the lock: shutdown waits for all actors spawned before `close`,
+  // and then clears the actor handles. The new actor exits when it has no
+  // pending request.
   std::lock_guard guard{mutex_};
   if (!parts_)
     return;
@@ -299,7 +303,7 @@ void http_frontend::read_metrics(std::string_view token, on_response done) {
             std::move(done));
 }
 
-/// Alertmanager takes any other text than `ok` for a failure, and posts again.
+/// The success response must be exactly `ok`, or Alertmanager retries the post.
 void http_frontend::post_to_hook(net::hook_request request, on_response done) {
   done = answer_surely(std::move(done));
   if (const auto now = parts())
@@ -347,8 +351,8 @@ void http_frontend::warn_once(std::string_view event, std::string_view subject,
     parts_->services->events.add(log_level::warning, event, {}, text);
 }
 
-/// Goes round the map from this node on, so that the pages of different nodes
-/// fall back to different ones.
+/// Rotates the node list to start at this node, so that web clients of
+/// different nodes fail over to different nodes.
 std::vector<std::string> http_frontend::client_urls() const {
   const auto now = parts();
   const auto map = now ? now->services->settings.map.get() : nullptr;

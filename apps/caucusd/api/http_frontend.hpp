@@ -1,4 +1,4 @@
-// Passes HTTP requests to the node's actors, and returns their answers.
+// Dispatches HTTP requests to the node's actors, and returns their responses.
 #pragma once
 
 #include "actors/delivery/push/push_stats.hpp"
@@ -25,7 +25,7 @@ struct api_context;
 
 namespace caucus::node {
 
-/// The parts of the node that answer requests.
+/// The node components that request handlers use.
 struct frontend_parts {
   services_ptr services;
   accounts_actor accounts;
@@ -34,7 +34,7 @@ struct frontend_parts {
   std::shared_ptr<const push_stats> pushes{};
   std::string push_key{};
   std::shared_ptr<const node_settings> settings{};
-  std::string page_url{}; // for links; no slash at its end
+  std::string page_url{}; // web client URL, without a trailing slash
   store_monitor_actor store_monitor{};
   std::shared_ptr<net::file_service> transfers{};
   hook_poster post_to_hook{};
@@ -45,26 +45,26 @@ struct sign_on_parts {
   std::string label{};
 };
 
-/// Thread safe. Created before the actors and destroyed after them: before
-/// `open` and after `close` it answers `shutting_down`.
+/// Thread safe. Outlives the actors. Requests before `open` and after `close`
+/// fail with `shutting_down`.
 class http_frontend : public net::http_service {
 public:
   void open(frontend_parts parts);
   void close();
   void set_sign_on(sign_on_parts parts) { sign_on_.set(std::move(parts)); }
 
-  /// See `metrics_token::load`. Works before `open`, too.
+  /// See `metrics_token::load`. May be called before `open`.
   [[nodiscard]] std::string
   load_metrics_token(const std::filesystem::path& file) {
     return metrics_token_.load(file);
   }
 
-  /// Takes samples also before `open` and after `close`.
+  /// The activity history. Usable before `open` and after `close`.
   [[nodiscard]] activity_board& activity() noexcept { return activity_; }
 
   [[nodiscard]] sign_on_parts sign_on() const { return sign_on_.get(); }
 
-  /// Whether nobody has used the setup link yet.
+  /// Whether the initial setup link is still unused.
   [[nodiscard]] bool awaits_setup() const;
 
   void run(std::shared_ptr<const http_ops::call> request,
@@ -87,7 +87,8 @@ private:
     std::shared_ptr<const http_ops::call> request{}; // null for /metrics
   };
 
-  /// Starts `work` if the token gives what that needs. Else refuses.
+  /// Starts `work` if the token grants the required access. Otherwise responds
+  /// with an error.
   void authorize(std::string token, guarded_work work, on_response done);
   /// Null before `open` and after `close`.
   [[nodiscard]] std::shared_ptr<const frontend_parts> parts() const;
@@ -95,11 +96,11 @@ private:
   metrics_token metrics_token_;
   activity_board activity_;
   synchronized<sign_on_parts> sign_on_;
-  /// Held while metrics are gathered, which is slow. Lock it before `mutex_`.
+  /// Held during metrics collection, which is slow. Acquire before `mutex_`.
   std::mutex gathering_;
   mutable std::mutex mutex_;
   std::shared_ptr<const frontend_parts> parts_; // guarded by mutex_
-  /// The last subject of each event of `warn_once`. Guarded by mutex_.
+  /// The last `warn_once` subject, by event name. Guarded by mutex_.
   std::map<std::string, std::string> warned_;
 };
 

@@ -1,4 +1,4 @@
-// Serves net/http/operations/second_factor.hpp.
+// Handlers for the operations in net/http/operations/second_factor.hpp.
 #include "apps/caucusd/api/handlers.hpp"
 #include "auth/totp.hpp"
 

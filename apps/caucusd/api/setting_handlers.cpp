@@ -1,4 +1,4 @@
-// Shows and changes the server's settings for operators.
+// Handlers that list and change the cluster-wide settings.
 #include "actors/cluster/diagnosis/diagnosis.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 #include "support/counted_noun.hpp"
@@ -38,7 +38,8 @@ setting_source source_of(const std::string& name,
                                       : setting_source::built_in;
 }
 
-/// The nodes that ignore their option for this setting, or that disagree.
+/// The nodes whose startup option for this setting is ignored, or all nodes if
+/// their options conflict.
 std::vector<node_option> find_options(const setting& declared,
                                       const cluster_settings& stored,
                                       const admin_answer& cluster) {
@@ -52,7 +53,8 @@ std::vector<node_option> find_options(const setting& declared,
   return list;
 }
 
-/// What to count if `after` keeps something for a shorter time than `before`.
+/// If the change shortens a retention period, returns the query that counts the
+/// data to be deleted.
 std::optional<count_expired> find_removal(const server_settings& before,
                                           const server_settings& after) {
   const auto in_s = [](auto time) { return std::uint32_t(time.count()); };
@@ -106,7 +108,8 @@ caf::expected<checked_change> check_change(const node_settings& settings,
   return error_with(errc::bad_request, op.name + ": " + why.what());
 }
 
-/// The setting stays stored even if this fails: the provider may start later.
+/// Adds any OIDC discovery error to the response. The setting is stored
+/// regardless, because the identity provider may come up later.
 task<shown_settings> add_discovery_error(api_context at, shown_settings shown) {
   const auto relying_party = at.frontend->sign_on().relying_party;
   if (!relying_party)
@@ -181,8 +184,9 @@ task<shown_settings> serve(api_context at, setting_put op) {
       "another request changed a setting at the same time; try again");
   if (!result)
     co_return result.error();
-  // This node's controller takes the new map before it answers again. So the
-  // node obeys the change when the operator hears of it.
+  // The local controller installs the new cluster map before it handles this
+  // next request. So the change is in effect here when the operator gets the
+  // response.
   auto shown = AWAIT(serve(at, setting_list{}));
   if (op.name == "oidc")
     shown = AWAIT(add_discovery_error(at, shown));

@@ -1,4 +1,4 @@
-// Finds the cluster of a node that has none.
+// Finds or bootstraps a cluster for a new node.
 #include "apps/caucusd/bootstrap/cluster_search.hpp"
 
 #include "actors/cluster/link/remoting.hpp"
@@ -21,8 +21,8 @@ namespace caucus::node {
 
 namespace {
 
-/// With jitter: if two nodes dial each other at the same moment, CAF may keep a
-/// different connection on each side until limits::remoting_timeout.
+/// Sleeps with jitter. If two nodes dial each other simultaneously, CAF may
+/// keep a different connection on each side until limits::remoting_timeout.
 void pause_between_rounds() {
   constexpr std::uint64_t mean = in_ms(limits::bootstrap_round_pause);
   std::this_thread::sleep_for(
@@ -37,7 +37,8 @@ greeting_round greet_or_stop(neighbours& others,
   return round;
 }
 
-/// `self` believes that it is the only node of its cluster.
+/// Aborts the startup of a single-node cluster `self` if `other` shows that the
+/// data directory is outdated, or that another cluster has the same name.
 void refuse_rival(const identity& self, const cluster::greeting& other) {
   if (other.cluster == self.cluster
       && cluster::find_node(self.map, other.row.node) == nullptr)
@@ -110,7 +111,8 @@ private:
     return step;
   }
 
-  /// Asks one member in each round, in turn. Adds a refusal to the problems.
+  /// Sends a join request to one cluster member per round, chosen round-robin.
+  /// Records a rejection in `round.problems`.
   std::optional<join_answer> ask_members(greeting_round& round) {
     auto members = round.answers;
     std::erase_if(
@@ -132,7 +134,9 @@ private:
       return std::move(*answer);
     const auto& problem = answer.error();
     if (problem.code == errc::node_taken && own.wanted) {
-      own.wanted.reset(); // it may be that of this machine's lost disk
+      // Accept any node number: the requested one may belong to this machine's
+      // lost disk.
+      own.wanted.reset();
       deps_.others.set_own_greeting(std::move(own));
     } else if (problem.code == errc::node_taken
                || problem.code == errc::node_removed

@@ -1,4 +1,4 @@
-// Finds the cluster of a node that has none.
+// Finds or bootstraps a cluster for a new node.
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -21,19 +21,21 @@ struct search_deps {
   std::filesystem::path data;
   /// Whether the process must stop.
   std::function<bool()> stopped;
-  /// Gets one line for people: what the node waits for, and whom it has found.
+  /// Receives a human-readable status line: what the node is waiting for, and
+  /// which nodes it has found.
   std::function<void(std::string)> on_status;
 };
 
-/// Blocks until a cluster admits this node. Empty: the node must found the
-/// cluster of its own vote instead. Throws if the process must stop, or if the
-/// node can never be admitted.
+/// Blocks until a cluster admits this node. Returns nothing if the node must
+/// instead bootstrap the cluster that it voted for. Throws on shutdown, or if
+/// the node is rejected permanently.
 [[nodiscard]] std::optional<join_answer> search_cluster(search_deps deps);
 
-/// For a node that has a cluster, before it serves. Throws if it meets its
-/// duplicate or a member that it does not know, or if it `was_single` and meets
-/// another cluster. Only a node that is about to grow listens, for
-/// limits::discovery_listen_time.
+/// A split-brain check at startup, for a node that already has a cluster.
+/// Throws if another process runs a copy of this data directory, if the cluster
+/// has a member unknown to this node, or if this node `was_single` and another
+/// cluster has the same name. Only a single-node cluster that is about to grow
+/// runs discovery here, for limits::discovery_listen_time.
 void refuse_rivals(neighbours& others, const identity& self,
                    const cluster_config& options);
 

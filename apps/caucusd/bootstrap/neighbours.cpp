@@ -1,4 +1,4 @@
-// Greets the nodes that discovery finds, and answers their greetings.
+// Exchanges greetings (cluster id and bootstrap vote) with discovered nodes.
 #include "apps/caucusd/bootstrap/neighbours.hpp"
 
 #include "actors/cluster/link/remoting.hpp"
@@ -16,7 +16,8 @@ namespace caucus::node {
 
 namespace {
 
-/// Copies of a restored folder differ in their ids, but have the same number.
+/// Whether two nodes run copies of one data directory. Copies of a restored
+/// directory have different directory ids, so the node number is compared too.
 bool has_same_identity(const cluster::greeting& own,
                        const cluster::greeting& other) {
   return own.vote.folder == other.vote.folder
@@ -65,7 +66,9 @@ neighbours::answer(const cluster::greeting& visitor) {
     return std::nullopt;
   take_greeting(visitor);
   if (visitor.cluster != cluster_id{})
-    own.vote.proposal = {}; // its secret is only for nodes that may join
+    // The proposal contains the signing key, which only joining nodes may
+    // receive.
+    own.vote.proposal = {};
   return own;
 }
 
@@ -103,7 +106,8 @@ std::set<std::string> neighbours::find_addresses() {
 
 greeting_round neighbours::greet(const std::set<std::string>& addresses) {
   auto own = own_greeting();
-  own.vote.proposal = {}; // the receiver may have another cluster name
+  // Withhold the signing key: the recipient may have another cluster name.
+  own.vote.proposal = {};
   std::vector<std::future<expected<cluster::greeting, dial_problem>>> calls;
   for (const auto& address : addresses)
     calls.push_back(std::async([this, &own, address] {
@@ -119,7 +123,8 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
       round.has_silent_node
         |= problem.answered && problem.code != errc::forbidden;
     } else if (auto& other = *result; has_same_identity(own, other)) {
-      // This node may have reached itself, and learnt its address meanwhile.
+      // The node may have reached itself, and its advertised address may have
+      // changed during the call. Neither is a duplicate.
       if (other.row != own.row && other.row != own_greeting().row)
         round.duplicate = other.row;
     } else if (folders.insert(other.vote.folder).second) {
@@ -130,13 +135,15 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
   return round;
 }
 
-/// Includes members that are down: one may be back with an empty disk.
+/// Returns the known addresses that have no cluster link. Includes members that
+/// are down, since they may have restarted with an empty disk.
 std::set<std::string> neighbours::find_unlinked() {
   auto addresses = find_addresses();
   const auto& actors = services_->actors;
   if (const auto map = services_->settings.map.get())
     for (const auto& row : map->nodes) {
-      // If the map has another address for this node, a duplicate may be there.
+      // If the cluster map lists this node at another address, probe that
+      // address for a duplicate node.
       if (row.node == actors.node
             ? row.cluster_address == find_row_().cluster_address
             : actors.reaches(row.node))

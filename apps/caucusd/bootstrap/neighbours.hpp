@@ -1,4 +1,5 @@
-// Greets the nodes that discovery finds, and answers their greetings.
+// Exchanges greetings with discovered nodes. A greeting is the handshake
+// message in which a node states its cluster id and its bootstrap vote.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -18,43 +19,46 @@
 
 namespace caucus::node {
 
-/// The result of greeting several addresses at once.
+/// The result of exchanging greetings with several addresses in parallel.
 struct greeting_round {
   std::vector<cluster::greeting> answers{}; // one for each other node
-  std::vector<std::string> problems{};      // for people, with their addresses
-  /// A node has passed the handshake, but has not said what it is.
+  std::vector<std::string> problems{};      // error messages, with addresses
+  /// True if a node completed the handshake but sent no greeting.
   bool has_silent_node = false;
-  /// Another process that runs with a copy of this node's folder.
+  /// Another process that runs with a copy of this node's data directory.
   std::optional<node_row> duplicate{};
 };
 
-/// Why a node ends that has met its duplicate, and what to do.
+/// The error message for a node that must exit because its data directory is
+/// also in use elsewhere.
 [[nodiscard]] std::string describe_duplicate(const node_row& duplicate);
 
-/// Discovery only suggests addresses. All evidence comes from greetings, which
-/// pass the TLS of the cluster port. Thread safe.
+/// Verifies discovered addresses by exchanging greetings over the cluster port.
+/// Discovery is untrusted, whereas greetings are authenticated by TLS. Thread
+/// safe.
 class neighbours {
 public:
-  /// `find_row` returns this node's present addresses, on any thread.
+  /// `find_row` returns this node's current addresses, and must be thread safe.
   neighbours(caf::actor_system& system, net::discovery& discovery,
              services_ptr services, std::function<node_row()> find_row);
 
   [[nodiscard]] cluster::greeting own_greeting() const;
-  /// Of `own.row`, only the number and `since_ms` count: the process's start.
+  /// Uses only the node number and the process start time (`since_ms`) from
+  /// `own.row`. The addresses come from `find_row`.
   void set_own_greeting(cluster::greeting own);
 
-  /// For the gate. Empty: the visitor has another cluster name.
+  /// Handles an incoming greeting. Returns nothing if the cluster names differ.
   std::optional<cluster::greeting> answer(const cluster::greeting& visitor);
 
-  /// Where other nodes may be. Also keeps discovery searching.
+  /// Returns candidate node addresses, and periodically restarts discovery.
   [[nodiscard]] std::set<std::string> find_addresses();
 
-  /// Blocks as long as the slowest `ask_for_greeting`.
+  /// Contacts all addresses in parallel, and blocks until every call completes.
   greeting_round greet(const std::set<std::string>& addresses);
 
-  /// For a member's thread: greets the nodes to which it has no link, and keeps
-  /// `node_status::other_cluster` up to date. Blocks until `stop`. Calls
-  /// `leave` with the reason if a duplicate has started before this node.
+  /// Runs on a cluster member until `stop`. Periodically probes nodes that have
+  /// no cluster link, and updates `node_status::other_cluster`. Calls `leave`
+  /// if an older process runs with a copy of this data directory.
   void watch(std::function<void(std::string)> leave, std::stop_token stop);
 
 private:

@@ -1,4 +1,4 @@
-// Answers on the client port while the node has no cluster.
+// Serves the client port while the node is waiting for a cluster.
 #pragma once
 
 #include "net/http/http_service.hpp"
@@ -13,8 +13,8 @@
 
 namespace caucus::node {
 
-/// `/healthz` answers 200. `/readyz` and the API answer 503 and what the node
-/// waits for. They need no token, because the node has no key to check one yet.
+/// `/healthz` returns 200. `/readyz` and the API return 503 with the startup
+/// status. Requests are not authenticated, because there is no signing key yet.
 class startup_server : net::http_service {
 public:
   explicit startup_server(net::server_options options)
@@ -22,8 +22,8 @@ public:
         return std::optional<net::static_file>{};
       }) {}
 
-  /// Serves the port of `owner` until the destructor. `owner` must not start in
-  /// the meantime. Returns one line for people if it fails.
+  /// Serves on the listening socket of `owner`, which must not be started until
+  /// this object is destroyed. Returns an error message on failure.
   [[nodiscard]] std::string open(net::server& owner) {
     auto error = server_.bind(&owner).error_or("");
     if (error.empty())
@@ -51,7 +51,8 @@ private:
   std::string limitation() const override { return status_.get(); }
 
   synchronized<std::string> status_{"looking for other nodes"};
-  net::server server_; // last: its threads use the rest
+  /// Declared last, because its threads use the other members.
+  net::server server_;
 };
 
 } // namespace caucus::node

@@ -36,8 +36,8 @@ std::string env_of(std::string_view option) {
   return env;
 }
 
-/// Adds an option under the same name as a flag, in the environment and in the
-/// configuration file.
+/// Defines an option that can be set as a flag, as an environment variable or
+/// in the configuration file.
 template <class T>
 CLI::Option* add(CLI::App& app, const char* name, const char* placeholder,
                  T& into, const char* help) {
@@ -59,7 +59,8 @@ CLI::Option* add_read(CLI::App& app, const char* name, const char* placeholder,
 
 using text_check = std::function<std::string(const std::string&)>;
 
-/// Refuses a text that is not `good`, with the error "TEXT is FORM".
+/// Returns a validator that rejects values for which `good` is false, with the
+/// error "<value> is <form>".
 template <class Good>
 text_check check_that(Good good, const char* form) {
   return [good, form](const std::string& text) {
@@ -67,7 +68,7 @@ text_check check_that(Good good, const char* form) {
   };
 }
 
-/// Like `check_that`, but an empty text is good: the option is not given.
+/// Like `check_that`, but accepts an empty value, which means "not set".
 template <class Good>
 text_check check_if_given(Good good, const char* form) {
   return check_that(
@@ -75,7 +76,7 @@ text_check check_if_given(Good good, const char* form) {
     form);
 }
 
-/// Whether another process can connect to this HOST:PORT.
+/// Whether `text` is HOST:PORT with a non-zero port.
 bool is_address(const std::string& text) {
   const auto where = split_address(text);
   return where && where->port != 0;
@@ -304,9 +305,9 @@ bool in_env(const std::string& option) {
   return value != nullptr && *value != '\0';
 }
 
-/// Since version 2.4, CLI11 ignores a variable that fails a check, and it
-/// checks a list as one text. This reads these variables again, as if they were
-/// flags.
+/// Since version 2.4, CLI11 silently ignores an environment variable that fails
+/// validation, and validates lists without splitting them. Re-parse such
+/// variables as if they were flags.
 void read_ignored_env(CLI::App& app) {
   for (auto* option : app.get_options()) {
     const auto name = option->get_envname();
@@ -318,14 +319,14 @@ void read_ignored_env(CLI::App& app) {
   }
 }
 
-/// The configuration file, and where the value of each option comes from.
+/// Parses the configuration file, and tracks the source of each option's value.
 class option_sources : public CLI::ConfigBase {
 public:
   option_sources(const CLI::App& app, int argc, const char* const* argv)
     : app_(app), args_(argv + 1, argv + argc) {}
 
-  /// In CLI11 the file overrides the environment. To reverse that, this hides
-  /// each line of the file whose option is also in the environment.
+  /// CLI11 lets the file override the environment. Reverse that precedence by
+  /// dropping file entries that are also set in the environment.
   std::vector<CLI::ConfigItem> from_config(std::istream& in) const override {
     items_ = ConfigBase::from_config(in);
     auto items = items_;
@@ -335,7 +336,8 @@ public:
     return items;
   }
 
-  /// Tells the operator what is wrong, and in which flag, variable or line.
+  /// Builds an error message that names the offending flag, environment
+  /// variable or configuration file entry.
   [[nodiscard]] std::string explain(const CLI::ParseError& why) const {
     if (dynamic_cast<const CLI::ConfigError*>(&why) != nullptr)
       for (const auto& item : items_)
@@ -343,7 +345,7 @@ public:
           return file() + ": " + found;
     if (dynamic_cast<const CLI::FileError*>(&why) != nullptr)
       return file() + ": there is no such file, or it cannot be read";
-    // `--NAME: what is wrong`
+    // The message has the form `--NAME: reason`.
     const auto said = command_line::describe_error(app_, why);
     const auto colon = said.find(": ");
     if (!said.starts_with("--") || colon == std::string::npos)
@@ -375,7 +377,8 @@ private:
     return flag;
   }
 
-  /// What is wrong with this line of the file. Empty: nothing.
+  /// Validates a configuration file entry. Returns an empty string if it is
+  /// valid.
   [[nodiscard]] std::string fault_of(const CLI::ConfigItem& item) const {
     if (!item.parents.empty())
       return "sections are not supported: [" + item.parents.front() + ']';
@@ -390,7 +393,7 @@ private:
 
   const CLI::App& app_;
   const texts args_;
-  mutable std::vector<CLI::ConfigItem> items_; // of the file
+  mutable std::vector<CLI::ConfigItem> items_; // the file's entries
 };
 
 /// Reads CAUCUS_CONFIG here, because CLI11 would look for the file first.

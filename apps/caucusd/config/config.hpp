@@ -22,26 +22,26 @@
 
 namespace caucus::node {
 
-// config.cpp describes each option, as `caucusd --help` prints it. The fields
-// here describe this machine. A rule that clients must meet on every node
-// belongs in apps/caucusd/settings/setting_table.cpp.
+// See config.cpp or `caucusd --help` for the meaning of each option. These
+// options are per node. Cluster-wide settings belong in
+// apps/caucusd/settings/setting_table.cpp.
 
-/// How this node finds other nodes and connects to them. Without `listen`, it
-/// starts a cluster of its own, and no other node can join.
+/// Discovery and cluster link options. Without `listen`, the node runs as a
+/// single-node cluster that no other node can join.
 struct cluster_config {
   std::optional<host_port> listen{};
-  std::string advertise{}; // HOST:PORT; empty: discovery finds it
+  std::string advertise{}; // HOST:PORT; auto-detected if empty
   std::string client_url{};
   std::string zone{};                 // empty: none
   std::string name = "caucus";        // not a secret
-  std::uint16_t bootstrap_expect = 0; // 0: the node only joins
+  std::uint16_t bootstrap_expect = 0; // 0: only join, never bootstrap
   std::vector<std::string> seeds{};   // HOST:PORT each
   std::optional<host_port> dns{};
   std::optional<host_port> multicast{};
   std::string interface {}; // IPv4 address for multicast; empty: all
-  /// Without a secret or certificates, links work on loopback only.
+  /// Without a secret or certificates, cluster links work only on loopback.
   std::filesystem::path secret_file{};
-  /// Either all three or none.
+  /// Set all three TLS files, or none.
   std::filesystem::path tls_ca{};
   std::filesystem::path tls_cert{};
   std::filesystem::path tls_key{};
@@ -51,19 +51,20 @@ struct cluster_config {
   }
 };
 
-/// How clients connect.
+/// Options for client connections.
 struct access_config {
-  /// Either both or none. With none, HTTP and WebSocket work without TLS.
+  /// Set both files to enable TLS, or neither for plain HTTP and WebSocket.
   std::filesystem::path tls_cert{};
   std::filesystem::path tls_key{};
   net::address_rules addresses{};
-  std::filesystem::path metrics_token_file{}; // empty: only operators
+  std::filesystem::path metrics_token_file{}; // optional
 
   [[nodiscard]] bool tls() const { return !tls_cert.empty(); }
 };
 
 struct backup_config {
-  /// See storage/files/store_url.hpp. Empty: no regular backups.
+  /// The destination (storage/files/store_url.hpp). Empty disables scheduled
+  /// backups.
   std::string to{};
   backups::policy rules{};
   backups::cipher key{};
@@ -74,13 +75,16 @@ struct config {
   std::filesystem::path data = "caucus-data";
   std::string host = "127.0.0.1";
   std::uint16_t port = 8080;
-  /// 0 to 1023. Not set: the data folder or the cluster decides.
+  /// The node number, 0 to 1023. If unset, it is read from the data directory
+  /// or assigned by the cluster.
   std::optional<std::uint16_t> node{};
-  resources allowed{}; // no option: `parse` reads it from the system
+  resources allowed{}; // detected by `parse`; not an option
   sizing sizes{};
   std::string min_free{}; // see `min_free_of`
   std::string
-    files{}; // see storage/files/store_url.hpp; empty: in the data folder
+    // The file store (storage/files/store_url.hpp). Defaults to the data
+    // directory.
+    files{};
   bool check_config = false;
   bool repair = false;
   bool trusts_clock = false;
@@ -101,8 +105,8 @@ struct parsed {
   int exit_code = 0;
 };
 
-/// Reads and checks all options, and replaces each zero by its default. Prints
-/// help to stdout and errors to stderr. Main thread, once.
+/// Parses and validates all options, and fills in automatic sizes. Prints help
+/// to stdout and errors to stderr. Call once, on the main thread.
 [[nodiscard]] parsed parse(int argc, const char* const* argv);
 
 } // namespace caucus::node

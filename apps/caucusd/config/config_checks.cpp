@@ -1,4 +1,4 @@
-// Reads the texts of options, and checks which options go together.
+// Parses option values, and validates combinations of options.
 #include "apps/caucusd/config/config_checks.hpp"
 
 #include "apps/caucusd/settings/setting_table.hpp"
@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::uint16_t default_cluster_port = 7600;
 
-/// An address for use within one organisation (RFC 2365).
+/// An administratively scoped multicast address (RFC 2365).
 constexpr const char* multicast_group = "239.255.67.85";
 constexpr std::uint16_t multicast_port = 7685;
 
@@ -37,8 +37,8 @@ bool is_any_address(const std::string& host) {
   return host == "0.0.0.0" || host == "::";
 }
 
-/// Refuses options that have no effect without a cluster, because whoever sets
-/// one expects an effect.
+/// Rejects cluster options on a node without a cluster port, instead of
+/// silently ignoring them.
 void check_alone(const cluster_config& cluster, const std::string& multicast) {
   const std::pair<const char*, bool> given[]{
     {"cluster-advertise", !cluster.advertise.empty()},
@@ -52,7 +52,8 @@ void check_alone(const cluster_config& cluster, const std::string& multicast) {
       refuse_option(option, "has no effect without --cluster-secret-file");
 }
 
-/// With a secret or certificates, a node accepts links at all its addresses.
+/// If a cluster secret or certificates are set, the cluster port defaults to
+/// listening on all interfaces.
 void choose_listen(cluster_config& cluster) {
   if (cluster.listen || (cluster.secret_file.empty() && cluster.tls_ca.empty()))
     return;
@@ -77,7 +78,7 @@ void check_tls(const cluster_config& cluster) {
     {"tls-key", !cluster.tls_key.empty()}};
   const auto given = std::ranges::count(
     files, true, [](const auto& file) { return file.second; });
-  // Without TLS, whoever can connect has all the rights of a node.
+  // Without TLS, anyone who can connect gets the full privileges of a node.
   if (given == 0 && cluster.secret_file.empty() && cluster.listen
       && !net::is_loopback(cluster.listen->host))
     refuse_option("cluster-listen",
@@ -104,7 +105,8 @@ void choose_multicast(cluster_config& cluster, const std::string& text) {
                   text + " is not off, auto, or an IPv4 multicast GROUP:PORT");
 }
 
-/// The IPv4 address of the only interface that accepts links, or empty.
+/// The IPv4 address that the cluster port is bound to, for use as the multicast
+/// interface. Empty means all interfaces.
 std::string own_interface(const cluster_config& cluster) {
   const auto& listen = cluster.listen->host;
   if (is_ipv4(listen) && !is_any_address(listen))

@@ -1,4 +1,4 @@
-// Reads the texts of options, and checks which options go together.
+// Parses option values, and validates combinations of options.
 #pragma once
 
 #include "apps/caucusd/config/config.hpp"
@@ -10,29 +10,29 @@
 
 namespace caucus::node {
 
-/// Throws the exception of CLI11 for an option with an invalid value.
+/// Throws a CLI11 validation error for `option`.
 [[noreturn]] void refuse_option(const std::string& option,
                                 const std::string& why);
 
-/// The bytes that `--min-free` means on a disk of `total` bytes. `text` is a
-/// size or `10%`. If it is empty: limits::min_free_percent or
-/// limits::min_free_bytes, whichever is less. No result: malformed.
+/// Converts `--min-free`, a size or a percentage, to bytes for a disk of
+/// `total` bytes. The default is the smaller of limits::min_free_percent and
+/// limits::min_free_bytes. Returns nothing if `text` is malformed.
 [[nodiscard]] std::optional<std::uint64_t> min_free_of(std::string_view text,
                                                        std::uint64_t total);
 
-/// Refuses half of a certificate.
+/// Rejects a TLS certificate without a key, and vice versa.
 void check_access(const access_config& access);
 
-/// Refuses bad values of settings. The node checks those with key files when it
-/// starts. `host`: the one of `--listen`.
+/// Validates settings given as options, except those with key files, which are
+/// checked at startup. `host` is the `--listen` host.
 void check_settings(const given_settings& given, const std::string& host);
 
-/// Refuses options that contradict each other, and chooses the values that
-/// depend on other options. `multicast`: auto, off, or GROUP:PORT.
+/// Rejects conflicting cluster options, and fills in derived defaults.
+/// `multicast` is auto, off or GROUP:PORT.
 void check_cluster(cluster_config& cluster, const std::string& multicast);
 
-/// Why a node without a cluster cannot find or start one with these options.
-/// Empty: it can. A node that has a cluster does not need them.
+/// Returns an error message if a new node could neither join nor bootstrap a
+/// cluster with these options. Does not apply to existing cluster members.
 [[nodiscard]] std::string problem_of_fresh(const cluster_config& in);
 
 } // namespace caucus::node

@@ -1,5 +1,4 @@
-// Writes the address of a running node to its data folder, where the operator's
-// commands find it.
+// Records a running node's URL in its data directory, for `caucus admin`.
 #pragma once
 
 #include "support/expected.hpp"
@@ -9,17 +8,16 @@
 
 namespace caucus::node {
 
-/// Writes `url` into `caucus.address` and locks that file until the process
-/// ends, even by a crash. So nobody takes the address of a dead node for a
-/// valid one. Returns a one-line message if it fails.
+/// Writes `url` to `caucus.address`, and locks the file until the process exits
+/// or crashes, so that readers can detect a stale file. Returns an error
+/// message on failure.
 [[nodiscard]] std::string leave_address(const std::filesystem::path& data,
                                         const std::string& url);
 
-/// The host by which this machine reaches a node that listens on `host`:
-/// loopback if the node listens on all addresses.
+/// Maps a wildcard listen address to loopback, for connecting locally.
 [[nodiscard]] std::string reachable_host(const std::string& host);
 
-/// Finds the URL of the node that is running with the folder `data`.
+/// Returns the URL of the node that is running with the data directory `data`.
 [[nodiscard]] expected<std::string>
 find_address(const std::filesystem::path& data);
 

@@ -1,4 +1,4 @@
-// Measures the file system of the data folder.
+// Measures the data directory's file system.
 #pragma once
 
 #include "storage/rocks/database.hpp"
@@ -9,13 +9,13 @@
 
 namespace caucus::node {
 
-/// In bytes.
+/// Sizes in bytes.
 struct disk_space {
   std::uint64_t size = 0;
-  std::uint64_t free = 0; // without what the store has yet to write
+  std::uint64_t free = 0; // minus the database's unflushed data
 };
 
-/// Empty if the file system does not answer. May wait for the disk.
+/// Returns nothing if the file system cannot be queried. May block on the disk.
 [[nodiscard]] inline std::optional<disk_space>
 measure_disk(const std::filesystem::path& dir, storage::database& db) {
   std::error_code error;

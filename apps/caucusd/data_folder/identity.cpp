@@ -1,4 +1,4 @@
-// What a data folder says about its node and its cluster.
+// Loads and stores a node's identity, and initialises its Raft logs.
 #include "apps/caucusd/data_folder/identity.hpp"
 
 #include "auth/token.hpp"
@@ -27,7 +27,7 @@ constexpr std::string_view attempt_key = "join_attempt";
 constexpr std::string_view disk_report_key = "disk_report";
 constexpr std::string_view vote_file = "founding.vote";
 
-/// The commands from which apply makes the first map.
+/// Encodes the Raft commands that build the initial cluster map.
 std::string encode_initial_commands(const cluster::initial_cluster& initial) {
   const auto& map = initial.map;
   std::vector commands{
@@ -80,8 +80,8 @@ std::string load_identity(storage::node_store& facts, identity& out) {
 
 std::string save_identity(storage::node_store& facts,
                           const identity& identity) {
-  // A new cluster has no map yet, and begins at this program's highest version,
-  // unless a restore has stored another one.
+  // A new cluster has no cluster map yet. It starts at this binary's highest
+  // cluster version, unless a restore has stored a different version.
   if (identity.map.format.version == 0)
     if (auto status = storage::save_format(
           facts, {storage::load_cluster_version(facts), this_program().shards});
@@ -184,7 +184,8 @@ std::string begin_initial_groups(storage::log_store& log,
     std::vector<replication::member> voters;
     for (std::size_t i = 0; i < initial.folders.size(); ++i) {
       const auto number = initial.map.nodes.at(i).node;
-      // These bits break ties in elections, so their order must vary by group.
+      // Replica ids break ties in elections, so their order must vary by Raft
+      // group.
       const auto bits = stable_hash(std::to_string(initial.folders[i] + group));
       voters.push_back({make_replica_id(number, bits)});
       if (number == node)

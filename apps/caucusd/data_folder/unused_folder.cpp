@@ -1,4 +1,5 @@
-// Sets aside the folder of a single node that nobody has used.
+// Moves an unused single-node database aside, so that the node can join a
+// cluster.
 #include "apps/caucusd/data_folder/unused_folder.hpp"
 
 #include "apps/caucusd/config/config_checks.hpp"
@@ -30,7 +31,7 @@ bool has_remote_store(const store_layout& stores) {
 
 bool is_setting_used(const set_setting& setting) {
   const auto& name = setting.name;
-  if (name == setting_server) // the first value only repeats the options
+  if (name == setting_server) // the initial value comes from options
     return !setting.before.value_or("").empty();
   return name.starts_with(setting_key_prefix) || name == setting_setup
          || name == setting_webhooks
@@ -38,7 +39,8 @@ bool is_setting_used(const set_setting& setting) {
              && has_remote_store(decode_layout(setting.value)));
 }
 
-/// The commands that a node writes by itself do not count. Unreadable ones do.
+/// Whether a batch of Raft commands shows user or operator activity.
+/// Housekeeping commands do not count, but undecodable batches do.
 bool is_batch_used(std::string_view payload) {
   using own_commands = joined_lists<
     commands_of_control, commands_of_jobs, commands_of_retention,
@@ -55,10 +57,12 @@ bool is_batch_used(std::string_view payload) {
   });
 }
 
-/// After a stop or a power cut, a confirmed command may be only in the log. And
-/// only the control group's whole log shows whether the settings have changed.
+/// Checks unapplied Raft log entries, because an acknowledged write may exist
+/// only in the log after a shutdown or power loss. For the control group,
+/// checks the whole log, because only the log shows whether settings were
+/// changed.
 bool is_log_used(storage::database& db, shard_id shard) {
-  shard_log log; // has no payloads of commands
+  shard_log log; // loaded without command payloads
   if (!db.log().load(shard, log).ok())
     return true;
   const log_index first{shard == control_shard ? 1 : log.applied.value() + 1};
@@ -92,8 +96,9 @@ bool may_set_aside(storage::database& db, const cluster_config& cluster) {
   return true;
 }
 
-/// The folder itself stays: it may be a mount point, or have the operator's
-/// files. The store goes last, so the start after a crash finishes the work.
+/// Moves the contents instead of the data directory itself, which may be a
+/// mount point or contain the operator's files. The database moves last, so
+/// that the next startup completes an interrupted move.
 void set_store_aside(const std::filesystem::path& data) {
   storage::folder_lock lock;
   if (std::string holder;

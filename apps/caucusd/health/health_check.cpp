@@ -1,4 +1,4 @@
-// Gathers the facts that cluster/health/ judges.
+// Collects the inputs for the health evaluation in cluster/health/.
 #include "apps/caucusd/health/health_check.hpp"
 
 #include "actors/cluster/diagnosis/diagnosis.hpp"
@@ -41,8 +41,8 @@ std::string host_of_node(const node_row& row) {
   return has_cluster_port ? row.cluster_address : row.client_url;
 }
 
-/// A send may wait for a disk before it reaches any log. So a shard that looks
-/// idle needs a probe write while some disk is slow.
+/// A write can block on a disk before it reaches any Raft log. So while any
+/// disk is slow, shards that look idle must be tested with a probe write.
 bool has_slow_disks(const node_services& services) {
   return std::ranges::any_of(
     services.status.obstacles.get(),
@@ -96,7 +96,7 @@ cluster::readiness_facts read_readiness_facts(const node_services& services) {
     facts.quarantine = problem.text + "; " + problem.advice;
   }
   facts.shards_led = services.status.shards_ready;
-  // A node without links needs no lease, but backups and files need the map.
+  // A single node needs no lease, but backups and files need the cluster map.
   facts.has_heard_controller = services.settings.map_lease_end != 0
                                && services.settings.map.format().version != 0;
   facts.has_caught_up = services.status.has_caught_up;
@@ -124,7 +124,9 @@ cluster::readiness_facts read_readiness_facts(const node_services& services) {
 task<checked_cluster>
 check_health(caf::scheduled_actor* self, services_ptr services,
              std::shared_ptr<const node_settings> settings, admin_call call) {
-  // A controller stores the map, so a stalled disk can block it.
+  // The controller writes the cluster map to disk, so a stalled disk can block
+  // it. A status query therefore uses a short timeout and falls back to local
+  // data.
   const bool is_optional
     = call.op == admin_op::list && services->settings.map.get() != nullptr;
   auto request
@@ -141,7 +143,7 @@ check_health(caf::scheduled_actor* self, services_ptr services,
   checked.answer
     = answer ? *answer : answer_without_controller(*services, *map, survey);
   for (auto& seen : checked.answer.nodes)
-    if (seen.row.node == services->actors.node) // newer than its last report
+    if (seen.row.node == services->actors.node) // use fresh local data
       seen.notices = services->status.notices();
   auto facts = gather_health_facts(*services, checked, survey);
   facts.settings_problems

@@ -1,4 +1,4 @@
-// Gathers the facts that cluster/health/ judges.
+// Collects the inputs for the health evaluation in cluster/health/.
 #pragma once
 
 #include "actors/messages/operator_messages.hpp"
@@ -18,13 +18,15 @@ read_readiness_facts(const node_services& services);
 
 struct checked_cluster {
   admin_answer answer{};
-  /// False: `answer` has only what this node's map and the replicas tell.
+  /// If false, the controller did not respond, and `answer` was built from the
+  /// local cluster map and the replicas' status.
   bool has_controller = true;
   cluster::health_report health{};
 };
 
-/// Sends `call` to the controller, and surveys all replicas. Fails as the
-/// controller does, but a plain `list` fails only if this node has no map.
+/// Sends `call` to the controller, and queries the status of all replicas.
+/// Propagates controller errors, except that `admin_op::list` falls back to the
+/// local cluster map if there is one.
 task<checked_cluster>
 check_health(caf::scheduled_actor* self, services_ptr services,
              std::shared_ptr<const node_settings> settings,

@@ -1,4 +1,4 @@
-// Keeps /readyz and the health in /metrics up to date, so that neither waits.
+// Evaluates health in the background, so that /readyz and /metrics never block.
 #include "apps/caucusd/health/health_monitor.hpp"
 
 #include "actors/cluster/diagnosis/diagnosis.hpp"
@@ -36,7 +36,7 @@ private:
     caf::timespan pause = limits::catch_up_interval;
     while (!services.status.has_caught_up) {
       AWAIT(delay(self_, pause));
-      // A copy may take hours.
+      // Back off, because snapshot transfers may take hours.
       pause
         = std::min<caf::timespan>(pause + pause / 16, limits::health_interval);
       const auto survey = AWAIT(survey_replicas(self_, services.actors));
@@ -58,7 +58,7 @@ private:
   task<> report() {
     const auto checked
       = AWAIT_RESULT(check_health(self_, deps_.services, deps_.settings));
-    if (checked) // else the node has no map yet
+    if (checked) // fails until the node has a cluster map
       deps_.on_report(checked->health);
   }
 

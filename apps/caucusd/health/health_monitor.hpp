@@ -1,4 +1,4 @@
-// Keeps /readyz and the health in /metrics up to date, so that neither waits.
+// Evaluates health in the background, so that /readyz and /metrics never block.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -18,11 +18,12 @@ struct health_monitor_deps {
 };
 
 using health_monitor_actor = caf::typed_actor<
-  // INTERNAL: starts the work.
+  // INTERNAL: starts monitoring.
   caf::result<void>(caf::tick_atom)>;
 
-/// Sets `node_status::has_caught_up`. Judges the cluster then, and every
-/// limits::health_interval. `services` must be complete.
+/// Spawns the actor that sets `node_status::has_caught_up`. It evaluates
+/// cluster health once the node has caught up, and every
+/// limits::health_interval. `services` must be fully initialised.
 health_monitor_actor spawn_health_monitor(caf::actor_system& system,
                                           health_monitor_deps deps);
 

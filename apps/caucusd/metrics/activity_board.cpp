@@ -1,4 +1,4 @@
-// Keeps the numbers for the curves of the admin page.
+// Stores the time series for the admin page's activity charts.
 #include "apps/caucusd/metrics/activity_board.hpp"
 
 #include "model/limits/node.hpp"

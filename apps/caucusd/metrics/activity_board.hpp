@@ -1,4 +1,4 @@
-// Keeps the numbers for the curves of the admin page.
+// Stores the time series for the admin page's activity charts.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -9,11 +9,11 @@
 
 namespace caucus::node {
 
-/// What this node has done since its start.
+/// This node's cumulative activity counters since startup.
 [[nodiscard]] cluster::activity_sample
 read_activity_totals(const node_services& services, std::uint64_t connections);
 
-/// Thread safe. Asks no actor, so it also answers without a majority.
+/// Thread safe. Does not depend on actors, so it works without a quorum.
 class activity_board {
 public:
   void add(const cluster::activity_sample& sample, unix_ms now);

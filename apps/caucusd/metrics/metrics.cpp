@@ -1,4 +1,4 @@
-// Writes the text of /metrics, in Prometheus' text format 0.0.4.
+// Formats /metrics in the Prometheus text format 0.0.4.
 #include "apps/caucusd/metrics/metrics.hpp"
 
 #include "auth/certificates.hpp"
@@ -17,8 +17,8 @@ namespace caucus::node {
 
 namespace {
 
-/// How a histogram is shown. Each bucket is a series that Prometheus stores, so
-/// those outside the useful range are merged.
+/// A histogram's unit conversion and exported bucket range. Each bucket costs a
+/// Prometheus series, so buckets outside the useful range are merged.
 struct histogram_scale {
   double divisor;
   std::size_t first_bucket;
@@ -66,8 +66,9 @@ void append_histogram(std::string& out, std::string_view name,
   append_buckets(out, name, {}, histogram, scale);
 }
 
-/// CAF 0.18 has two gauges named `_total`. It also gives each sample a time,
-/// with which Prometheus would show a dead node's values for five more minutes.
+/// Fixes CAF 0.18's output: two gauges are named `_total`, and each sample has
+/// a timestamp, which makes Prometheus show a dead node's values for five
+/// minutes.
 std::string correct_caf_line(std::string line) {
   if (line == "# TYPE process_cpu_seconds_total gauge")
     return "# TYPE process_cpu_seconds_total counter";
@@ -200,7 +201,7 @@ void append_command_metrics(std::string& out, const command_stats& stats) {
       continue;
     const auto label = fmt::format("command=\"{}\"", row.name);
     append_buckets(out, duration, label, row.duration_us, us_as_seconds);
-    // An alert sees the first error only if the series was 0 before it.
+    // Export server errors even at 0, or alerts would miss the first increase.
     for (std::size_t i = 0; i < row.errors.size(); ++i)
       if (const auto code = static_cast<errc>(i);
           row.errors[i] > 0 || is_server_error(code))

@@ -1,4 +1,4 @@
-// Writes the text of /metrics, in Prometheus' text format 0.0.4.
+// Formats /metrics in the Prometheus text format 0.0.4.
 #pragma once
 
 #include "actors/delivery/push/push_stats.hpp"
@@ -25,14 +25,14 @@ void append_caf_metrics(std::string& out, caf::actor_system& sys);
 /// The client port: connections, requests, bytes.
 void append_server_metrics(std::string& out, const net::server_counts& counts);
 
-/// Tokens that were refused, by reason.
+/// Rejected tokens, by reason.
 void append_token_metrics(std::string& out,
                           const auth::token_refusals& refusals);
 
 void append_transfer_metrics(std::string& out, const transfer_counts& counts);
 void append_frame_metrics(std::string& out, const frame_counts& counts);
 
-/// Leaves out commands that nobody has sent yet, except `msg.send`.
+/// Omits commands that have not been used yet, except `msg.send`.
 void append_command_metrics(std::string& out, const command_stats& stats);
 
 void append_hook_metrics(std::string& out, const hook_post_counts& counts);
@@ -46,14 +46,14 @@ void append_check_metrics(std::string& out, const check_counts& counts);
 
 void append_job_metrics(std::string& out, const maintenance_counts& counts);
 
-/// One disk thread, as histograms `<prefix>_...`.
+/// The batch statistics of one disk writer, as histograms named `<prefix>_...`.
 void append_disk_metrics(std::string& out, const std::string& prefix,
                          const disk_stats& stats);
 
-/// When the certificates in use expire. Thread safe.
+/// The expiry times of the loaded certificates. Thread safe.
 class certificate_gauges {
 public:
-  /// Reads a PEM file. Does nothing if there is none, or it has no certificate.
+  /// Reads a PEM file. Ignores a file that is missing or has no certificate.
   void read(const std::string& label, const std::filesystem::path& file);
 
   void append(std::string& out) const;
@@ -69,8 +69,8 @@ class cluster_gauges {
 public:
   void update(const node_report& mine, const cluster_map& map);
 
-  /// Appends nothing before the first report. Whether a peer can be reached is
-  /// always up to date.
+  /// Appends nothing before the first `update`. Peer reachability is read live
+  /// from `links`.
   void append(std::string& out, const link_table& links) const;
 
 private:

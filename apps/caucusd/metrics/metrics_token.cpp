@@ -12,7 +12,8 @@
 namespace caucus::node {
 
 std::string metrics_token::load(const std::filesystem::path& file) {
-  // The errors leave the name out: somebody may have given the token itself.
+  // Errors omit the path, in case the operator passed the token itself by
+  // mistake.
   std::error_code error;
   const auto size = std::filesystem::file_size(file, error);
   if (error || ::access(file.c_str(), R_OK) != 0)

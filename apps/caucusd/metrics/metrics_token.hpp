@@ -1,4 +1,4 @@
-// The token of `--metrics-token-file`, which opens /metrics and nothing else.
+// The `--metrics-token-file` token, which grants access only to /metrics.
 #pragma once
 
 #include <filesystem>
@@ -11,15 +11,15 @@ namespace caucus::node {
 /// Accepts no token before the first `load`. Thread safe.
 class metrics_token {
 public:
-  /// Ignores white space around the token, as Prometheus does. If the file
-  /// cannot be used, returns a one-line message and keeps the old token.
+  /// Trims whitespace around the token, as Prometheus does. On failure, returns
+  /// an error message and keeps the previous token.
   [[nodiscard]] std::string load(const std::filesystem::path& file);
 
   [[nodiscard]] bool accepts(std::string_view token) const;
 
 private:
   mutable std::mutex mutex_;
-  std::string hash_; // so that the time of a comparison reveals nothing
+  std::string hash_; // comparing hashes prevents timing attacks
 };
 
 } // namespace caucus::node

@@ -1,4 +1,5 @@
-// Keeps a text that is slow to make, such as the store's part of /metrics.
+// Caches a string that is slow to compute, such as the RocksDB part of
+// /metrics.
 #pragma once
 
 #include "support/thread_name.hpp"
@@ -12,11 +13,9 @@
 
 namespace caucus::node {
 
-/// A text that may take long to make. A separate thread makes it again and
-/// again, so a reader gets the newest one and never waits for the disk.
-///
-/// Thread safe. `make` is called from the constructor once, then on the other
-/// thread until the destructor has returned.
+/// Recomputes a string periodically on a background thread, so that readers
+/// never wait for the disk. The constructor calls `make` once synchronously,
+/// and the destructor stops the thread. Thread safe.
 class refreshed_text {
 public:
   refreshed_text(std::function<std::string()> make,
@@ -49,7 +48,7 @@ private:
   mutable std::mutex mutex_;
   std::condition_variable_any wake_;
   std::string text_;
-  std::jthread thread_; // last: it uses all of the above
+  std::jthread thread_; // declared last, because it uses the other members
 };
 
 } // namespace caucus::node

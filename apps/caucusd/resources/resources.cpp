@@ -26,7 +26,8 @@ std::vector<std::string> read_kernel_lines(const path& file) {
   return lines;
 }
 
-/// The rest of the first line that begins with `prefix`. Empty: there is none.
+/// Returns the rest of the first line that starts with `prefix`, or an empty
+/// string.
 std::string read_kernel_value(const path& file, std::string_view prefix = "") {
   for (const auto& line : read_kernel_lines(file))
     if (line.starts_with(prefix))
@@ -34,7 +35,7 @@ std::string read_kernel_value(const path& file, std::string_view prefix = "") {
   return {};
 }
 
-/// mountinfo writes a blank or a backslash as three octal digits: `\040`.
+/// mountinfo escapes whitespace and backslashes in octal, such as `\040`.
 path unescape_mount_path(std::string_view text) {
   std::string result{take_part(text, '\\')};
   while (text.size() >= 3) {
@@ -45,12 +46,12 @@ path unescape_mount_path(std::string_view text) {
   return result;
 }
 
-/// The folders of a cgroup and of its parents, as far as this mount shows them.
-/// `group` is a line of /proc/self/cgroup, and `mount` one of mountinfo.
+/// The directories of a cgroup and its ancestors that are visible in one mount.
+/// `group` is a line of /proc/self/cgroup, and `mount` a line of mountinfo.
 std::vector<path> find_cgroup_folders(std::string_view group,
                                       std::string_view mount) {
   take_part(group, ':');
-  const std::string controllers{take_part(group, ':')}; // none in version 2
+  const std::string controllers{take_part(group, ':')}; // empty in cgroup v2
   const auto fields = std::string{mount} + ',';
   const auto has = [&fields](const std::string& text) {
     return fields.find(text) != std::string::npos;
@@ -73,7 +74,7 @@ std::vector<path> find_cgroup_folders(std::string_view group,
 
 /// "No limit" is `max` or -1, which `leading_number` reads as 0.
 void apply_cgroup_folder(resources& allowed, const path& folder) {
-  // In version 1, memory.stat also covers the parents that are not mounted.
+  // In cgroup v1, memory.stat also covers ancestors that are not mounted.
   for (const auto& limit : {read_kernel_value(folder / "memory.max"),
                             read_kernel_value(folder / "memory.high"),
                             read_kernel_value(folder / "memory.limit_in_bytes"),
@@ -94,7 +95,7 @@ void apply_cgroup_folder(resources& allowed, const path& folder) {
   }
 }
 
-/// The affinity also reflects a cpuset.
+/// Counts the cores in the CPU affinity mask, which also reflects cpusets.
 std::size_t count_allowed_cores() {
   cpu_set_t cores;
   if (::sched_getaffinity(0, sizeof cores, &cores) != 0) // over 1,024 cores

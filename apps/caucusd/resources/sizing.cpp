@@ -16,7 +16,7 @@ sizing choose_sizing(sizing given, const resources& allowed) {
   const auto half = allowed.cores / 2;
   set_default(given.io_threads, half);
   set_default(given.worker_threads, allowed.cores - half);
-  set_default(given.reader_threads, 2); // they wait for the disk
+  set_default(given.reader_threads, 2); // I/O-bound
   const auto hash_kib
     = allowed.memory_bytes / 1024 * limits::hash_memory_percent / 100;
   set_default(

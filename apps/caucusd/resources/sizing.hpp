@@ -1,4 +1,4 @@
-// Decides how many threads and how large caches a node has (decision 0110).
+// Chooses a node's thread counts and cache sizes (decision 0110).
 #pragma once
 
 #include "apps/caucusd/resources/resources.hpp"
@@ -7,12 +7,12 @@
 
 namespace caucus::node {
 
-/// 0: not decided yet.
+/// A value of 0 means "choose automatically".
 struct sizing {
   std::size_t io_threads = 0;
   std::size_t worker_threads = 0;
   std::size_t reader_threads = 0;
-  /// Each one hashes one password at a time.
+  /// Each thread hashes one password at a time.
   std::size_t account_threads = 0;
   std::size_t block_cache_mib = 0;
   /// See `storage::database_options`.
@@ -21,8 +21,7 @@ struct sizing {
   bool operator==(const sizing&) const = default;
 };
 
-/// Keeps what the operator has `given`, and replaces each 0 by a value that
-/// fits into `allowed`.
+/// Keeps the explicit values in `given`, and derives the others from `allowed`.
 [[nodiscard]] sizing choose_sizing(sizing given, const resources& allowed);
 
 } // namespace caucus::node

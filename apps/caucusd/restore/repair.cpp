@@ -1,4 +1,4 @@
-// `caucusd --repair`: repairs a damaged store.
+// `caucusd --repair`: repairs a corrupt database.
 #include "apps/caucusd/restore/repair.hpp"
 
 #include "apps/caucusd/data_folder/identity.hpp"
@@ -38,14 +38,15 @@ void list(const char* title, const std::vector<std::string>& lines) {
     std::cout << "  " << line << '\n';
 }
 
-/// What is left of a group on this node.
+/// The Raft group metadata that survived on this node.
 struct group {
   replica_id replica{};                       // 0: unknown
   std::vector<replication::member> members{}; // empty: unknown
 };
 
-/// Reads the newest configuration of a group. A log begins with one or with a
-/// snapshot, which contains one. Without it the group cannot elect a leader.
+/// Reads a Raft group's latest membership configuration, without which it
+/// cannot elect a leader. An intact log starts with a configuration entry or a
+/// snapshot.
 group group_of(const shard_log& log) {
   std::string_view newest;
   log_index index;
@@ -64,13 +65,13 @@ group group_of(const shard_log& log) {
           members ? std::move(*members) : std::vector<replication::member>{}};
 }
 
-/// Makes a repaired store usable for a node.
+/// Rebuilds the node identity and Raft metadata of a repaired database.
 class finisher {
 public:
   finisher(storage::database& db, std::vector<std::string>& gone)
     : db_(db), gone_(gone) {}
 
-  /// Throws if a node cannot start from the store.
+  /// Throws if a node cannot start from the database.
   void run() {
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
       shard_log log;
@@ -86,7 +87,7 @@ public:
       stop_if(begin_raft_groups(db_.log(), *who_.node));
   }
 
-  /// Whether the node was the only one of its cluster, as far as it knows.
+  /// Whether the surviving data indicates a single-node cluster.
   [[nodiscard]] bool alone() const {
     const auto is_other = [&](const replication::member& one) {
       return node_of(one.id) != who_.node;
@@ -104,7 +105,8 @@ public:
   [[nodiscard]] bool has_started() const { return who_.node.has_value(); }
 
 private:
-  /// Loads the node's identity. If it is lost, derives it from the groups.
+  /// Loads the node's identity, or derives it from the Raft groups if it was
+  /// lost.
   std::string find_identity() {
     if (auto error = load_identity(db_.node(), who_); !error.empty())
       return error;
@@ -122,7 +124,7 @@ private:
     return who_.node ? save_identity(db_.node(), who_) : std::string{};
   }
 
-  /// If all groups have the same single member, that is this node.
+  /// If all Raft groups have the same single member, it must be this node.
   void take_only_member() {
     for (const auto& one : groups_)
       if (!one.members.empty())
@@ -131,8 +133,8 @@ private:
       who_.node.reset();
   }
 
-  /// Registers the replica again if only its id is lost. Resets a group that
-  /// cannot elect a leader, if the node was alone.
+  /// Re-registers a replica whose id was lost. In a single-node cluster, drops
+  /// a Raft group whose membership configuration was lost.
   storage::io_status mend(shard_id shard) {
     const auto& [replica, members] = groups_[shard.value()];
     const auto self = std::ranges::find_if(
@@ -151,10 +153,11 @@ private:
   std::vector<group> groups_; // by shard
 };
 
-/// A repaired store may have gone back in time, like a backup. So it needs the
-/// same care: old cursors must expire, and no stranger may take the name of a
-/// lost account. No report can rule that out: one bad sector can take both
-/// copies of a shard's last entries, and nothing else mentions them.
+/// Treats a repaired database like a restored backup, since it may have lost
+/// recent writes: old sync cursors must expire, and the names of lost accounts
+/// must not become available. This applies even if no loss was detected,
+/// because one bad sector can erase both copies of a shard's last entries
+/// without trace.
 void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
   const auto recovered = fresh / "recovered";
   recover({.survivors = {fresh},
@@ -164,7 +167,8 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
            .progress = [](const std::string&) {}});
   fs::remove_all(fresh / "db");
   fs::rename(recovered / "db", fresh / "db");
-  // The file store's marker names the old cluster. The node writes a new one.
+  // The file store's ownership marker has the old cluster id. The node writes a
+  // new marker.
   if (fs::remove(data / files::local_folder / files::marker_name))
     files::sync_path(data / files::local_folder);
   std::cout << "The node will start a new cluster, as after a recovery. If "
@@ -172,8 +176,8 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
                "admin files move --take-over`.\n";
 }
 
-/// Whether the store has all synced writes, valid checksums and complete Raft
-/// logs. Changes none of its files.
+/// Whether the database has all synced writes, valid checksums and complete
+/// Raft logs. Read-only.
 bool passes_store_checks(const fs::path& data) {
   const auto db = storage::database::open({.dir = data, .read_only = true})
                     .value_or(nullptr);
@@ -187,8 +191,8 @@ bool passes_store_checks(const fs::path& data) {
   return true;
 }
 
-/// Makes the repaired store in `fresh` usable. Prints what is lost. Returns
-/// whether the node was the only one of its cluster.
+/// Makes the repaired database in `fresh` startable, and prints what was lost.
+/// Returns true for a single-node cluster.
 bool finish_fresh_store(const fs::path& data, const fs::path& fresh,
                         storage::repair_report report) {
   bool alone = true;
@@ -216,10 +220,11 @@ bool finish_fresh_store(const fs::path& data, const fs::path& fresh,
   return alone;
 }
 
-/// Returns where the damaged store is now.
+/// Swaps in the repaired database, and returns the corrupt database's new path.
 fs::path replace_store(const fs::path& data, const fs::path& fresh) {
   const auto store = data / "db";
-  // In one step: if `db` were missing, the next start would begin a new store.
+  // Swap atomically: without `db`, the next startup would create an empty
+  // database.
   if (::renameat2(AT_FDCWD, (fresh / "db").c_str(), AT_FDCWD, store.c_str(),
                   RENAME_EXCHANGE)
       != 0)
@@ -255,7 +260,8 @@ void repair(const fs::path& data) {
   std::error_code error;
   if (!fs::is_directory(data / "db", error))
     stop_with(data.string() + " has no database to repair");
-  // Rows of a newer version would look damaged.
+  // Check the version first, because rows from a newer release would look
+  // corrupt.
   stop_if(storage::find_version_problem(data), data.string() + ": ");
   std::cout << "Reading " << (data / "db").string()
             << " without changing it ...\n";
@@ -274,7 +280,8 @@ void repair(const fs::path& data) {
     return;
   }
   if (finish_fresh_store(data, fresh, report)) {
-    fs::remove_all(data / search::folder_name); // it has words of lost rows
+    // The search index may refer to lost rows.
+    fs::remove_all(data / search::folder_name);
     const auto kept = replace_store(data, fresh);
     std::cout
       << "Repaired. Start the node as usual. The damaged database is now in "

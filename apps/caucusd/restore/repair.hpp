@@ -1,14 +1,14 @@
-// `caucusd --repair`: repairs a damaged store.
+// `caucusd --repair`: repairs a corrupt database.
 #pragma once
 
 #include <filesystem>
 
 namespace caucus::node {
 
-/// Replaces a damaged store by a repaired one. The old one stays beside it as
-/// `db.damaged-N`. Prints what is lost, and after a loss begins a new cluster.
-/// If the cluster had other nodes, leaves the repaired store in `repaired`
-/// instead, for `caucus admin restore`. Returns the program's exit code.
+/// Repairs a corrupt database, prints what was lost, and returns the exit code.
+/// On a single node, the result replaces the database under a new cluster id,
+/// and the original is kept as `db.damaged-N`. In a multi-node cluster, the
+/// result is left in `repaired` for `caucus admin restore`.
 [[nodiscard]] int repair_folder(const std::filesystem::path& data);
 
 } // namespace caucus::node

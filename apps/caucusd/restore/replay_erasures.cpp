@@ -1,5 +1,4 @@
-// Does the work of the sweeper, the conversations and the replicas without
-// actors.
+// Replays account deletions offline, without actors or Raft.
 #include "apps/caucusd/restore/replay_erasures.hpp"
 
 #include "actors/conversation/entries.hpp"
@@ -21,14 +20,16 @@ public:
     : store_(store), self_(self), id_ms_(std::max(now_, horizon_ms + 1)) {}
 
   void commit(shard_id shard, const command& change) {
-    // A sweep also finds messages that a long job has yet to delete.
+    // Tolerate `message_not_found`: the scan also finds messages that are
+    // awaiting deletion by a background job.
     if (const auto error = store_.commit(shard, change).error;
         error != errc::none && error != errc::message_not_found)
       throw std::runtime_error{"cannot replay an account deletion: "
                                + std::string{to_string(error)}};
   }
 
-  /// Runs one sweep. False: nobody waits for this shard.
+  /// Scans a shard once to remove deleted users' data. Returns false if the
+  /// shard has no pending deletions.
   bool sweep_shard(shard_id shard) {
     shard_sweep sweep{store_.state(), shard};
     if (sweep.has_ended())
@@ -61,7 +62,8 @@ private:
     commit(shard_of(conv), change);
   }
 
-  /// `floor` may come from a node that has no copy in the backup.
+  /// Generates a message id above `floor`, which may have been issued by a node
+  /// that is not in the backup.
   message_id make_id(message_id floor) {
     if (++id_count_ == snowflake::ids_per_ms
         || snowflake::make(id_ms_, self_, id_count_) <= floor) {
@@ -86,7 +88,8 @@ unix_ms replay_erasures(storage::offline_store& store, node_id self,
   erasure_replay replay{store, self, horizon_ms};
   for (const auto& erasure : erasures)
     replay.commit(shard_of(erasure.user), erasure);
-  // A person's own shard gives work to all others, also to earlier ones.
+  // Repeat until done: a deleted user's home shard creates work for all other
+  // shards, including those already scanned.
   for (bool had_work = true; had_work;) {
     had_work = false;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)

@@ -1,4 +1,4 @@
-// Removes people from a restored store, before a node serves it.
+// Reapplies account deletions to a restored database before it goes online.
 #pragma once
 
 #include "model/log/removal_commands.hpp"
@@ -8,10 +8,9 @@
 
 namespace caucus::node {
 
-/// Applies the erasures, and runs their sweeps to the end. Blocks, and does not
-/// sync. Throws if a write or a command fails.
-///
-/// Takes the sequencer's horizon, and returns the next one.
+/// Runs the account deletions to completion. Takes the message id high-water
+/// mark (`horizon_ms`), and returns its new value. Blocks, and does not sync.
+/// Throws if a write or a command fails.
 [[nodiscard]] unix_ms replay_erasures(storage::offline_store& store,
                                       node_id self, unix_ms horizon_ms,
                                       std::span<const remove_user> erasures);

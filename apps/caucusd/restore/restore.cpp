@@ -1,4 +1,4 @@
-// Creates a new cluster's data folder from survivors and backups.
+// Builds a new cluster's data directory from surviving nodes and backups.
 #include "apps/caucusd/restore/restore.hpp"
 
 #include "apps/caucusd/clock.hpp"
@@ -38,7 +38,7 @@ bool is_copy(const fs::path& dir) {
 
 std::unique_ptr<storage::database> open(const fs::path& dir,
                                         bool read_only = false) {
-  // A low limit is enough, because each row is read only once.
+  // A low open file limit is enough, because each row is read only once.
   constexpr std::size_t files_per_store = 128;
   return storage::database::open({.dir = dir,
                                   .open_files_max = files_per_store,
@@ -46,8 +46,8 @@ std::unique_ptr<storage::database> open(const fs::path& dir,
     .value();
 }
 
-/// A symbolic link would bring any file of this machine into the new folder, as
-/// an upload that somebody can download. Reading a pipe would never end.
+/// Rejects symbolic links, which could expose any local file as a downloadable
+/// upload, and special files such as pipes, which could block forever.
 void refuse_special_files(const fs::path& dir) {
   for (const auto* folder : {"", "db", files::local_folder}) {
     if (!fs::exists(dir / folder))
@@ -58,7 +58,8 @@ void refuse_special_files(const fs::path& dir) {
   }
 }
 
-/// Finds copies: `from` itself, or the folders node-N in it.
+/// Finds the database copies in a backup: `from` itself, or its node-N
+/// subdirectories.
 void find_copies(const fs::path& from, const restore_progress& progress,
                  std::vector<fs::path>& out) {
   if (is_copy(from)) {
@@ -110,7 +111,8 @@ restore_plan plan_restore(const recovery& request) {
   return plan;
 }
 
-/// Each rotation makes the file longer. Empty: no folder has one.
+/// Returns the longest token.key among the sources, because each rotation grows
+/// the file. Empty if no source has one.
 std::string read_newest_token_key(const recovery& request) {
   auto folders = request.survivors;
   folders.insert(folders.end(), request.backups.begin(), request.backups.end());
@@ -125,7 +127,7 @@ std::string read_newest_token_key(const recovery& request) {
   return newest;
 }
 
-/// Its constructor only reads.
+/// Builds the restored data directory. Nothing is written until `write`.
 class folder_builder {
 public:
   explicit folder_builder(const recovery& request) : request_(request) {}
@@ -142,7 +144,7 @@ public:
     return text;
   }
 
-  /// Fills the empty folder `dir`, and syncs it.
+  /// Populates the empty directory `dir`, and syncs it to disk.
   void write(const fs::path& dir) {
     if (plan_.source_of(control_shard) == nullptr)
       request_.progress("no restore source contains the webhooks");
@@ -173,7 +175,7 @@ public:
   }
 
 private:
-  /// Whether the newest files are still where the old cluster had them.
+  /// Whether the old cluster's most recent file store has survived.
   [[nodiscard]] bool has_file_store() const {
     const auto& last = control_.map.files.back();
     return !request_.has_lost_file_store
@@ -187,7 +189,8 @@ private:
     auto& layout = control_.map.files;
     if (layout.empty() || request_.is_store_only)
       return;
-    // A backup would bring back deleted files, which no purge finds.
+    // If the file store survived, ignore files in backups. They could include
+    // deleted files, which no later purge would find.
     const bool keeps_store = has_file_store();
     std::vector<std::string> folders;
     for (const auto& source : plan_.sources())
@@ -195,7 +198,7 @@ private:
         folders.push_back(source.dir.string());
     const auto before = layout;
     stop_if(files::restore_files(folders, dir.string(), self_, layout).problem);
-    if (keeps_store) { // also a shared folder that files were leaving
+    if (keeps_store) { // keep all shared stores, even those being migrated
       const auto is_shared = std::not_fn(&store_row::is_local);
       std::erase_if(layout, is_shared);
       std::ranges::copy_if(before, std::back_inserter(layout), is_shared);
@@ -230,17 +233,19 @@ private:
     }
   }
 
-  /// Returns the new sequencer's horizon, which is beyond all sources' ids.
+  /// Replays account deletions. Returns the new message id high-water mark,
+  /// which exceeds the ids in all sources.
   unix_ms repeat_removals(storage::offline_store& store) const {
     const auto horizon_ms
       = std::ranges::max_element(plan_.sources(), {}, &source_store::horizon_ms)
           ->horizon_ms;
-    // A survivor may know of removals that are newer than any list.
+    // Surviving nodes may have account deletions that the supplied list lacks.
     auto removals = request_.survivors.empty()
                       ? std::vector<remove_user>{}
                       : storage::find_removals(store, now_ms());
     for (auto erasure : request_.erasures) {
-      // Reports that the first removal has left open are evidence.
+      // Replay a known deletion as a self-deletion, to preserve the abuse
+      // reports that it left open.
       const auto account = store.state().user(erasure.user);
       erasure.by_self
         = account && account->removal && account->removal->mode >= erasure.mode;
@@ -252,7 +257,8 @@ private:
     return replay_erasures(store, self_, horizon_ms, removals);
   }
 
-  /// The identity comes last: without it the folder belongs to no node.
+  /// Writes node metadata. The identity goes last, because it marks the data
+  /// directory as complete.
   void write_facts(storage::node_store& facts, unix_ms horizon_ms) const {
     if (horizon_ms != 0)
       stop_if(
@@ -284,8 +290,8 @@ std::vector<fs::path> find_backup_copies(const std::vector<fs::path>& from,
 }
 
 std::unique_ptr<storage::database> open_backup_copy(const fs::path& dir) {
-  // RocksDB takes a MANIFEST that was cut short for an earlier state. The list
-  // is out of date if a node or a repair has worked in the copy.
+  // RocksDB mistakes a truncated MANIFEST for an earlier state, so verify the
+  // checksum list. Skip that if a node or a repair has since modified the copy.
   if (!storage::folder_lock::was_taken(dir))
     stop_if(files::verify_database_checksums(dir).problem);
   return open(dir, true);
@@ -315,7 +321,7 @@ void recover(const recovery& request) {
               + (error ? error.message()
                        : "this directory is left over from an interrupted "
                          "restore: remove it"));
-  // As a node does: messages and password hashes are for one user only.
+  // Restrict access to the owner, to protect messages and password hashes.
   fs::permissions(part, fs::perms::owner_all, error);
   try {
     builder.write(part);

@@ -1,4 +1,4 @@
-// Creates a new cluster's data folder from survivors and backups.
+// Builds a new cluster's data directory from surviving nodes and backups.
 #pragma once
 
 #include "model/ids.hpp"
@@ -20,48 +20,50 @@ namespace caucus::node {
 using restore_progress = std::function<void(const std::string&)>;
 
 struct recovery {
-  /// Data folders of stopped nodes.
+  /// The data directories of surviving nodes, which must be stopped.
   std::vector<std::filesystem::path> survivors{};
-  /// Copies, or folders with copies in folders node-N.
+  /// Unpacked backups: database copies, or directories with node-N copies.
   std::vector<std::filesystem::path> backups{};
-  std::vector<remove_user> erasures{}; // people to remove from the new folder
+  std::vector<remove_user> erasures{}; // account deletions to replay
   std::filesystem::path to{};
-  bool gives_up_shards = false;     // those without a copy begin empty
-  bool has_lost_file_store = false; // so the files come from the backup
-  bool is_store_only = false;       // files and token.key stay where they are
+  bool gives_up_shards = false;     // recreate missing shards empty
+  bool has_lost_file_store = false; // restore uploads from the backup
+  bool is_store_only = false;       // database only; skip the uploads
   restore_progress progress{};
-  /// Gets a text that says what may be missing, before anything is written.
-  /// Throws to stop. May be null.
+  /// Optional. Receives a summary of the possible data loss before anything is
+  /// written, and may throw to cancel.
   std::function<void(const std::string&)> confirm{};
 };
 
-/// Creates the folder `to`: a cluster with a new id and one node, which has the
-/// number of the first copy's node. Each Raft group comes from the copy with
-/// the newest log, of which all entries count (decision 0108). Webhooks get
-/// some events again. Changes no copy. Blocks.
+/// Creates the data directory `to` for a single-node cluster with a new cluster
+/// id and the first source's node number. Each Raft group is restored from the
+/// source with the newest log, including uncommitted entries (decision 0108).
+/// Webhooks receive some events again. Blocks, and never modifies the sources.
 ///
-/// Throws std::runtime_error if no copy has a shard, the copies are of
-/// different clusters, a survivor runs, `to` exists, or a file is damaged. It
-/// then deletes what it has written. Until all is done, the folder is called
-/// `to`.part.
+/// Writes to `to`.part, which is renamed on success and deleted on failure.
+/// Throws std::runtime_error if a shard is missing, the sources belong to
+/// different clusters, a surviving node is running, `to` exists, or a file is
+/// corrupt.
 void recover(const recovery& request);
 
-/// Throws as `recover` does.
+/// Reads the cluster id from a data directory. Throws like `recover`.
 [[nodiscard]] cluster_id cluster_of_survivor(const std::filesystem::path& dir);
 
-/// A recovery without survivors. Returns a one-line message if it fails.
+/// Runs `recover` from backups only. Returns an error message on failure.
 [[nodiscard]] std::string
 restore(const std::vector<std::filesystem::path>& from,
         const std::filesystem::path& to, const restore_progress& progress,
         const std::vector<remove_user>& erasures = {});
 
-/// The copies in `from`. `on_skipped` gets a line for each incomplete one.
-/// Throws std::runtime_error if a folder has no copy, or if there are too many.
+/// Lists the database copies in `from`, and reports incomplete ones to
+/// `on_skipped`. Throws std::runtime_error if a directory has none, or if there
+/// are too many.
 [[nodiscard]] std::vector<std::filesystem::path>
 find_backup_copies(const std::vector<std::filesystem::path>& from,
                    const restore_progress& on_skipped);
 
-/// Opens a copy read-only. Throws std::runtime_error if it is damaged or newer.
+/// Opens a database copy read-only. Throws std::runtime_error if it is corrupt
+/// or from a newer version.
 [[nodiscard]] std::unique_ptr<storage::database>
 open_backup_copy(const std::filesystem::path& dir);
 

@@ -1,4 +1,4 @@
-// Reads copies of nodes' stores, and chooses one for each Raft group.
+// Inspects the restore sources, and selects the best one for each Raft group.
 #include "apps/caucusd/restore/restore_plan.hpp"
 
 #include "actors/sequencer/sequencer.hpp"
@@ -21,7 +21,8 @@ namespace caucus::node {
 
 namespace {
 
-/// A snapshot that was not installed is in neither argument.
+/// Summarises a replica's log position and voters. Ignores any snapshot that
+/// was not yet installed.
 source_store::replica summarize_replica(const shard_log& log,
                                         const storage::shard_state& tables) {
   source_store::replica replica{log.replica, {tables.applied, tables.term}};
@@ -98,8 +99,9 @@ restore_plan::restore_plan(std::vector<source_store> sources)
   }
 }
 
-/// Merging diverged survivors would keep the longer log of each shard, and
-/// silently drop the other survivor's commits.
+/// Rejects surviving nodes whose histories have diverged. Merging them would
+/// keep the longer log of each shard, and silently drop the other node's
+/// commits.
 void restore_plan::refuse_diverged_survivors() const {
   const auto is_contradicted = [](const source_store& source) {
     return source.disks.quarantine == cluster::quarantine_cause::contradicted;
@@ -134,7 +136,7 @@ restore_plan::loss restore_plan::loss_of(shard_id shard) const {
       missing.erase(source.replicas[shard.value()].id);
   if (missing == voters)
     return loss::unfinished;
-  // After a rollback, a majority no longer proves that nothing is missing.
+  // After a disk rollback, even a surviving quorum may lack committed entries.
   if (std::ranges::any_of(sources_, [](const source_store& source) {
         return source.disks.quarantine != cluster::quarantine_cause::none;
       }))
@@ -193,7 +195,9 @@ std::string restore_plan::describe() const {
     if (const auto count = shards_with(kind).size(); count > 0)
       text += fmt::format("{} of {} shards: {}\n", count, limits::shard_count,
                           meaning);
-    if (kind == control) // every node keeps the settings and keys in its map
+    // Only webhooks depend on a control group replica: every node caches the
+    // settings and API keys in its cluster map.
+    if (kind == control)
       text += fmt::format(
         "{}: {}\n",
         kind <= loss::newest ? "Settings, API keys and webhooks" : "Webhooks",

@@ -1,4 +1,4 @@
-// Reads copies of nodes' stores, and chooses one for each Raft group.
+// Inspects the restore sources, and selects the best one for each Raft group.
 #pragma once
 
 #include "apps/caucusd/data_folder/identity.hpp"
@@ -15,45 +15,46 @@
 
 namespace caucus::node {
 
-/// A stopped node's data folder, or its copy in a backup.
+/// A restore source: a stopped node's data directory, or an unpacked backup.
 struct source_store {
   struct replica {
     replica_id id{};
     cluster::log_tail log{};
-    std::set<replica_id> voters{}; // at the end of the log
+    std::set<replica_id> voters{}; // in the latest configuration
   };
 
   std::filesystem::path dir{};
   bool is_survivor = false;
-  identity owner{};                // has a node
-  unix_ms horizon_ms = 0;          // of the sequencer
-  unix_ms newest_message_ms = 0;   // 0: it has none
-  std::vector<replica> replicas{}; // by shard, with the control group
+  identity owner{};                // `owner.node` is always set
+  unix_ms horizon_ms = 0;          // message id high-water mark
+  unix_ms newest_message_ms = 0;   // 0 if there are no messages
+  std::vector<replica> replicas{}; // by Raft group
   cluster::disk_report disks{};
   version_number cluster_version = 0;
 };
 
-/// Throws std::runtime_error if the store is damaged, or a node runs on it.
+/// Throws std::runtime_error if the database is corrupt or in use.
 [[nodiscard]] source_store read_source(const std::filesystem::path& dir,
                                        bool is_survivor);
 
 class restore_plan {
 public:
-  /// Survivors come first. Throws std::runtime_error if there is no source, or
-  /// if they are of different clusters or have diverged after a rollback.
+  /// `sources` must list surviving nodes before backups. Throws
+  /// std::runtime_error if there are none, or if they belong to different
+  /// clusters or have diverged after a rollback.
   explicit restore_plan(std::vector<source_store> sources);
 
   [[nodiscard]] const std::vector<source_store>& sources() const {
     return sources_;
   }
-  /// Null: no copy has the group.
+  /// Null if no source contains the Raft group.
   [[nodiscard]] const source_store* source_of(shard_id shard) const;
-  /// The shards that no copy has, such as "7, 9". Empty: none.
+  /// Lists the shards that no source contains, such as "7, 9". May be empty.
   [[nodiscard]] std::string lost_shards() const;
-  /// A line for each node that is not among the survivors, and should have
-  /// shards that they lack.
+  /// Returns one line for each absent node that held shards which the surviving
+  /// nodes lack.
   [[nodiscard]] std::string describe_absent_nodes() const;
-  /// Tells the operator what may be missing, in several lines.
+  /// A multi-line summary of the possible data loss, for the operator.
   [[nodiscard]] std::string describe() const;
 
 private:

@@ -1,4 +1,4 @@
-// What a new cluster takes over from the old one's control group.
+// Carries the old control group's state over to a restored cluster.
 #include "apps/caucusd/restore/restored_control.hpp"
 
 #include "apps/caucusd/data_folder/identity.hpp"
@@ -28,9 +28,9 @@ restored_control read_control_tables(storage::state_store& tables) {
     webhook_progress progress;
     if (!from_bytes(tables.setting(name).value_or(""), progress))
       continue;
-    // The cursor may be ahead of the other shards' copies, so replace it by a
-    // time. Go back a minute, because a shard stores an event a little after
-    // its timestamp.
+    // The webhook's feed cursor may be ahead of the restored shards, so replace
+    // it with a timestamp. Rewind a minute, because shards store an event
+    // slightly after its timestamp.
     constexpr unix_ms minute = 60'000;
     progress.cursor
       = "@" + std::to_string(std::max(progress.caught_up_ms, minute) - minute);
@@ -48,7 +48,7 @@ std::vector<command> make_control_commands(const restored_control& control) {
   };
   for (const auto& key : control.map.keys)
     commands.emplace_back(cluster::store_key(key));
-  set(setting_setup, control.map.setup); // a used link stays used
+  set(setting_setup, control.map.setup); // a used setup link stays used
   for (const auto& definition : control.webhooks)
     if (control.progress.contains(definition.name))
       set(std::string{setting_webhook_prefix} + definition.name,
@@ -71,15 +71,15 @@ restored_control read_control(const restore_plan& plan) {
                                                 control_shard);
     control = read_control_tables(scratch->state());
   }
-  // A survivor wins a tie, because a backup lacks the key of the bucket.
+  // On a tie, prefer a surviving node, because backups omit bucket credentials.
   for (const auto& source : plan.sources())
     if (const auto& map = source.owner.map;
         map.version > control.map.version
         || (source.is_survivor && map.version == control.map.version
             && map.version != 0))
       control.map = map;
-  // Only `upgrade finish` may end the way back to the previous release. A
-  // cluster leaves rc.1's version by itself.
+  // Keep the cluster version, because only `upgrade finish` may rule out a
+  // downgrade. The exception is rc.1's version, which is raised automatically.
   auto version
     = std::max<version_number>(control.map.format.version, version_1_0);
   for (const auto& source : plan.sources())
@@ -96,7 +96,8 @@ void write_control(restored_control control, storage::database& db) {
   std::erase_if(control.webhooks, [&db](const webhook& definition) {
     return db.state().is_fenced(shard_id{}, definition.provenance);
   });
-  // The link in an old log may have been used after this copy was made.
+  // Invalidate any logged setup link, which may have been used since the
+  // backup.
   if (control.map.setup != setup_finished)
     control.map.setup = setup_on_demand;
   log_write job{.shard = control_shard};
@@ -108,7 +109,8 @@ void write_control(restored_control control, storage::database& db) {
                              encode_batch(bytes, control.map.format.version))});
   }
   stop_if(db.log().write({&job, 1}).error);
-  // These must hold before the node has applied that log.
+  // Keys and settings must take effect before the node has applied the Raft
+  // log.
   stop_if(save_map(db.node(), {.keys = control.map.keys,
                                .setup = control.map.setup,
                                .settings = control.map.settings}));

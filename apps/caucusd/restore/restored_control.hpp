@@ -1,5 +1,5 @@
-// What a new cluster takes over from the old one's control group. The rest is
-// about nodes that it does not have.
+// The control group state that a restored cluster inherits. State about the old
+// cluster's nodes is dropped.
 #pragma once
 
 #include "apps/caucusd/restore/restore_plan.hpp"
@@ -19,13 +19,14 @@ struct restored_control {
   std::map<std::string, webhook_progress> progress{}; // by name
 };
 
-/// Reads the chosen copy of the control group. Nodes without a replica keep the
-/// map too, so the newest map of all sources wins. Throws std::runtime_error.
+/// Reads the control group from the selected source. Every node caches the
+/// cluster map, so the newest map among all sources is used. Throws
+/// std::runtime_error.
 [[nodiscard]] restored_control read_control(const restore_plan& plan);
 
-/// Appends commands to the new control group's first entry. The node applies
-/// them when it starts. Leaves out the keys that the shards of `db` know as
-/// revoked, and their webhooks. Throws std::runtime_error.
+/// Appends the state to the new control group's Raft log, to be applied at
+/// startup. Omits API keys that the shards in `db` record as revoked, and their
+/// webhooks. Throws std::runtime_error.
 void write_control(restored_control control, storage::database& db);
 
 } // namespace caucus::node

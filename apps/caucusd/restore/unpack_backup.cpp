@@ -1,4 +1,4 @@
-// Adds the facts of a node to the tables and files of a backup.
+// Unpacks a backup's tables and files, and adds node metadata.
 #include "apps/caucusd/restore/unpack_backup.hpp"
 
 #include "actors/sequencer/sequencer.hpp"

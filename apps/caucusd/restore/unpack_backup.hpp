@@ -1,4 +1,4 @@
-// Makes a local copy of a backup, which `restore` can read.
+// Unpacks a backup into a local directory that `restore` can read.
 #pragma once
 
 #include "storage/backup/unpack.hpp"
@@ -7,8 +7,8 @@
 
 namespace caucus::node {
 
-/// Creates the folder `to`, as if one node had had all shards and files.
-/// Blocks. Throws std::runtime_error with one line.
+/// Creates `to` as the data directory of a node that holds all shards and
+/// files. Blocks. Throws std::runtime_error on failure.
 void unpack_backup(backups::repository& from, const backups::manifest& backup,
                    const std::filesystem::path& to,
                    const backups::damage_handlers& on_damage);

@@ -1,4 +1,4 @@
-// Proves that a backup is intact and can be restored.
+// Verifies that a backup is intact and can be restored.
 #include "apps/caucusd/restore/verify_backup.hpp"
 
 #include "apps/caucusd/data_folder/identity.hpp"
@@ -25,7 +25,7 @@ bool uses_bucket(storage::database& db) {
   });
 }
 
-/// Checks and counts the rows of a restored folder.
+/// Validates and counts the rows of a restored database.
 struct restored_rows {
   fs::path folder;
   bool has_bucket = false;

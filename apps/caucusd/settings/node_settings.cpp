@@ -1,4 +1,4 @@
-// Keeps a running node in step with the server's settings, and logs them.
+// Applies and logs changes to the cluster-wide settings on a running node.
 #include "apps/caucusd/settings/node_settings.hpp"
 
 #include "support/codec.hpp"
@@ -16,7 +16,8 @@ setting_rows rows_without(setting_rows rows, const setting_rows& known) {
   return rows;
 }
 
-/// The first lines also show the stored values that no option names any more.
+/// Logs changed settings. At startup, logs all non-default values, including
+/// stored values whose option has since been removed.
 void log_settings(const node_settings::state& before,
                   const node_settings::state& after) {
   const auto known = before.obeyed.empty() ? find_obeyed(stored_settings{}, {})
@@ -131,7 +132,7 @@ void node_settings::read_row(const setting_row& row,
 void node_settings::update() {
   state next{.stored = decode_settings(map_.settings), .options = options_};
   const auto known = next.stored.value_or(stored_settings{});
-  // After a rotation, the same files are encrypted differently.
+  // Compare plaintexts, because a signing key rotation changes the ciphertext.
   for (auto& option : next.options)
     if (const auto* row = find_row(known.rows, option.name);
         row && !option.files.empty()
@@ -181,7 +182,8 @@ std::string node_settings::find_update(
     }
     wanted = find_agreement(options);
   }
-  // A write that apply refuses would hold up the controller's other duties.
+  // Skip an oversized value. The state machine would reject it, and the failing
+  // write would block the controller's other work.
   const auto bytes = encode_settings(*wanted);
   const bool fits = bytes.size() <= limits::setting_value_bytes_max;
   return fits && wanted != decode_settings(map_.settings) ? bytes : "";

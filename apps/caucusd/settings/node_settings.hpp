@@ -1,4 +1,4 @@
-// Keeps a running node in step with the server's settings.
+// Applies the cluster-wide settings on a running node.
 #pragma once
 
 #include "apps/caucusd/settings/setting_rules.hpp"
@@ -10,8 +10,8 @@
 
 namespace caucus::node {
 
-/// Reads the key files of the options, and checks all values. Throws
-/// `bad_setting`, whose text begins with the option.
+/// Loads the key files named in options, and validates all values. Throws
+/// `bad_setting` with a message that starts with the option's name.
 [[nodiscard]] std::map<std::string, setting_input>
 load_options(const given_settings& given, bool is_loopback);
 
@@ -21,38 +21,39 @@ public:
   struct machine {
     node_id node{};
     bool has_cluster_port = false;
-    bool is_loopback = false; // only this machine's clients can connect
+    bool is_loopback = false; // the client port listens only on loopback
     std::shared_ptr<const auth::token_authority> tokens{}; // encrypts files
-    /// Counts as the option `registration` until a value is stored.
+    /// Acts as the `registration` option until that setting is stored.
     std::string initial_registration{};
   };
 
-  /// Gets the values and the rows that have changed. Calls never overlap.
+  /// Receives all values and the changed settings. Calls never overlap.
   using listener
     = std::function<void(const parsed_settings&, const setting_rows& changed)>;
 
   struct state {
-    /// The node has no cluster, so its options fix their settings.
+    /// True for a single node, whose options override the stored settings.
     bool is_single = false;
-    cluster_settings stored{}; // with the options of a single node
+    cluster_settings stored{}; // includes a single node's options
     setting_rows options{};
     setting_rows obeyed{};
     parsed_settings values{};
-    /// Why this node cannot use a stored value, by name. It then uses its own
-    /// option, or the default.
+    /// Errors for stored values that this node cannot use, by setting name. The
+    /// node falls back to its own option, or to the default.
     std::map<std::string, std::string> problems{};
   };
 
   /// Throws `bad_setting`.
   node_settings(machine here, given_settings given, cluster_map map);
 
-  /// Calls `on_change` now with all rows, and after each change. Null: no more.
+  /// Calls `on_change` immediately with all settings, and after every change.
+  /// Pass null to unsubscribe.
   void listen(listener on_change);
 
   void take_map(const cluster_map& map);
 
-  /// Reads the files of the options again. Throws `bad_setting`, and then keeps
-  /// the old ones.
+  /// Reloads the key files named in options. On failure, throws `bad_setting`
+  /// and keeps the previous keys.
   void reload();
 
   [[nodiscard]] state get() const;
@@ -63,8 +64,9 @@ public:
                                      const setting_input& input,
                                      parsed_settings& into) const;
 
-  /// What the leading controller should store in `setting_server`, given the
-  /// options that the nodes have reported. Empty: nothing.
+  /// Returns the `setting_server` value that the control group leader should
+  /// store, given each node's reported options. Empty if there is nothing to
+  /// store.
   [[nodiscard]] std::string
   find_update(const std::map<node_id, setting_rows>& reported) const;
 
@@ -81,7 +83,7 @@ private:
   listener on_change_;
 };
 
-/// The text in quotes, on one line.
+/// Quotes and escapes `text` as a JSON string, for use in log lines.
 [[nodiscard]] std::string quote_setting(const std::string& text);
 
 } // namespace caucus::node

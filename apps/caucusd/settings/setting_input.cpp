@@ -1,4 +1,4 @@
-// Finds and reads the key files that the value of a setting names.
+// Loads the key files that a setting's value refers to.
 #include "apps/caucusd/settings/setting_input.hpp"
 
 #include "model/limits.hpp"
@@ -35,7 +35,8 @@ std::vector<file_field> find_file_fields(std::string_view text) {
 std::string read_key_file(const file_field& field) {
   const std::string path{field.path};
   const bool is_secret = field.name.starts_with("secret");
-  // Somebody may have pasted the secret or the private key itself.
+  // Keep the value out of errors if it may be a secret pasted in place of a
+  // path.
   const bool may_show
     = !is_secret && path.size() < 128 && path.find_first_of(" {") == path.npos;
   struct stat info {};

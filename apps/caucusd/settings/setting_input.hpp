@@ -1,4 +1,4 @@
-// The value of a setting as an operator gives it, with the key files it names.
+// A setting's raw value, together with the key files that it refers to.
 #pragma once
 
 #include <map>
@@ -9,28 +9,28 @@
 
 namespace caucus::node {
 
-/// Says in one line what is wrong with a value. Never has a secret.
+/// A one-line validation error for a setting. Must never contain a secret.
 struct bad_setting : std::invalid_argument {
   using std::invalid_argument::invalid_argument;
 };
 
 struct setting_input {
   std::string text{};
-  /// The bytes of each file that `text` names, in its order.
+  /// The contents of the files named in `text`, in order of appearance.
   std::vector<std::string> files{};
 };
 
-/// The texts of the settings that a node was given as options, by name.
+/// The raw values of the settings passed as startup options, by name.
 using given_settings = std::map<std::string, std::string>;
 
-/// Reads the files in the fields `key`, `jwks`, `secret` and `secret64` of
-/// `text`. Throws `bad_setting`. Never call it for a request: its sender could
-/// name any file of this machine.
+/// Reads the files named in the `key`, `jwks`, `secret` and `secret64` fields
+/// of `text`. Throws `bad_setting`. Never use this on API input, because the
+/// caller could read any local file.
 [[nodiscard]] setting_input load_setting_files(std::string text);
 
-/// The text with `FILE` in place of each path. Paths differ between machines,
-/// and somebody may have typed the secret itself. Throws `bad_setting` unless
-/// the input has one file for each.
+/// Replaces each path with `FILE`, because paths differ between machines and
+/// may be secrets pasted by mistake. Throws `bad_setting` unless `input` has
+/// one file per path.
 [[nodiscard]] std::string hide_paths(const setting_input& input);
 
 } // namespace caucus::node

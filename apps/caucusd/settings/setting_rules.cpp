@@ -1,4 +1,4 @@
-// Decides which value of a setting holds.
+// Determines the effective value of each setting.
 #include "apps/caucusd/settings/setting_rules.hpp"
 
 #include "support/codec.hpp"
@@ -18,7 +18,8 @@ setting_row find_strictest(const setting& declared,
 
 } // namespace
 
-/// As an optional, so that settings without rows are not an empty value.
+/// Encodes as an optional, so that an empty set of settings differs from
+/// "unset".
 std::string encode_settings(const stored_settings& settings) {
   return to_bytes(cluster_settings{settings});
 }
@@ -58,7 +59,8 @@ stored_settings with_choices(stored_settings settings,
     has_provider |= (row.name == "oidc" || row.name == "jwt-issuer")
                     && row.text != no_value;
   }
-  // Stored, so that turning the provider off never opens the server.
+  // Store `closed` explicitly, so that disabling the identity provider later
+  // does not open registration.
   if (has_provider && !find_row(rows, "registration"))
     rows.push_back({"registration", "closed"});
   std::ranges::sort(rows, {}, &setting_row::name);

@@ -1,4 +1,4 @@
-// Decides which value of a setting holds: the stored one, or a node's option
+// Determines whether a setting's stored value or a node's option takes effect
 // (docs/internals/decisions/0080-settings.md).
 #pragma once
 
@@ -7,44 +7,44 @@
 
 namespace caucus::node {
 
-/// Empty: the cluster has stored none yet.
+/// Empty if the cluster has not stored any settings yet.
 using cluster_settings = std::optional<stored_settings>;
 
-/// The value of `setting_server`, and back.
+/// Convert to and from the value stored under `setting_server`.
 [[nodiscard]] std::string encode_settings(const stored_settings& settings);
 [[nodiscard]] cluster_settings decode_settings(std::string_view bytes);
 
-/// Null if there is none.
+/// Returns null if `rows` has no setting with this name.
 [[nodiscard]] const setting_row* find_row(const setting_rows& rows,
                                           std::string_view name);
 [[nodiscard]] setting_row row_or_default(const setting_rows& rows,
                                          const setting& declared);
 
-/// The value by these options alone.
+/// The setting's value according to `options` alone, ignoring stored values.
 [[nodiscard]] setting_row row_by_options(const setting_rows& options,
                                          const setting& declared);
 
 [[nodiscard]] bool is_undecided(const cluster_settings& stored,
                                 std::string_view name);
 
-/// The settings after an operator, or the options of a single node, have chosen
-/// these values.
+/// Returns `settings` updated with the `chosen` values, which come from an
+/// operator or from a single node's options.
 [[nodiscard]] stored_settings with_choices(stored_settings settings,
                                            const setting_rows& chosen);
 
-/// The first settings of an rc.1 cluster, from the options of all its nodes.
-/// There, a missing option meant the default. An undecided rule about members
-/// has its strictest value.
+/// Derives an rc.1 cluster's initial settings from all nodes' options, where a
+/// missing option means the default. If the nodes disagree, the setting is
+/// marked undecided, and an access policy takes its strictest value.
 [[nodiscard]] stored_settings
 find_agreement(const std::vector<setting_rows>& options);
 
-/// What a node with these options obeys: a row for each setting, in the order
-/// of the table. While one is undecided and has no row, the node keeps to its
-/// option, unless that removes data.
+/// Returns the effective value of every setting, in table order. For an
+/// undecided setting without a stored value, the node uses its own option,
+/// except that retention settings use the value that deletes least.
 [[nodiscard]] setting_rows find_obeyed(const cluster_settings& stored,
                                        const setting_rows& options);
 
-/// The options that differ from a decided setting.
+/// The options that are ignored because they differ from the cluster's setting.
 [[nodiscard]] setting_rows find_ignored(const cluster_settings& stored,
                                         const setting_rows& options);
 

@@ -1,4 +1,4 @@
-// The settings of the whole server, and the types of their values.
+// The table of cluster-wide settings, and the parsers for their values.
 #include "apps/caucusd/settings/setting_table.hpp"
 
 #include "model/accounts/display_name.hpp"
@@ -18,7 +18,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The field of `settings`, or of one of its parts, that `member` names.
+/// Resolves `member` in `settings` or in one of its nested structs.
 template <class Part, class Field>
 Field& field_in(server_settings& settings, Field Part::*member) {
   if constexpr (std::is_same_v<Part, client_limits>)
@@ -29,7 +29,7 @@ Field& field_in(server_settings& settings, Field Part::*member) {
     return settings.*member;
 }
 
-/// A type that fills one field. Its default is that of the field.
+/// A setting type backed by one field, whose initial value is the default.
 template <class Member, class Parse, class Print>
 setting_type scalar_type(const char* placeholder, Member member, Parse parse,
                          Print print) {
@@ -75,7 +75,8 @@ setting_type time_type(std::chrono::seconds server_settings::*member,
 
 setting_type keep_messages_type() {
   const auto parse = [](const std::string& text) {
-    // Somebody who means months would lose everything.
+    // Reject `m` (minutes): an operator who meant months would lose all
+    // messages.
     if (text.ends_with('m'))
       throw bad_setting{
         text + " could be minutes or months; use s, h or d, such as 180d"};
@@ -115,7 +116,7 @@ setting_type limit_type(std::uint32_t client_limits::*member) {
 template <class Part>
 setting_type size_type(std::uint64_t Part::*member) {
   const auto parse = [](const std::string& text) {
-    // Clients hear of sizes, and JSON has no larger whole numbers.
+    // Sizes are sent to clients, and JSON integers are exact only below 2^53.
     if (const auto size = size_of(text); size && *size < 1ULL << 53)
       return *size;
     throw bad_setting{text + " is not a size such as 500M or 2G"};
@@ -128,7 +129,7 @@ setting_type size_type(std::uint64_t Part::*member) {
 
 enum class strictest { first, last };
 
-/// `names` has the name of each value of the field, from 0 on.
+/// An enumerated setting. `names[i]` is the name of the field value `i`.
 template <class Part, class Field>
 setting_type choice_type(Field Part::*member, std::vector<std::string> names,
                          strictest end) {
@@ -242,7 +243,7 @@ T value_or_refuse(expected<T> result) {
   return std::move(*result);
 }
 
-/// A type that is off by default. `read` gets every other value.
+/// A setting type that defaults to `none`. `read` parses all other values.
 setting_type optional_type(void (*read)(const setting_input&, parsed_settings&),
                            setting_form form,
                            const char* placeholder = "KEY=VALUE,...") {
@@ -286,7 +287,7 @@ void read_contact(const setting_input& input, parsed_settings& into) {
   into.push_accounts.contact = input.text;
 }
 
-/// The fields of an account at a push service: all of `needed`, and `url`.
+/// Parses push service credentials: the `needed` fields, and an optional `url`.
 std::map<std::string, std::string>
 account_fields(std::string_view text, const std::set<std::string>& needed) {
   std::map<std::string, std::string> fields;
@@ -424,7 +425,7 @@ const std::vector<setting> setting_table = {
    size_type(&server_settings::max_file)},
   {"file-quota", "File storage quota per user. 0 means unlimited",
    size_type(&server_settings::file_quota)},
-  // The client packages keep a message open with an append every 2 s.
+  // The SDKs keep a streamed message open with an append every 2 s.
   {"stream-silence",
    "Idle timeout for streamed messages: a stream fails if nothing is appended "
    "for this long",
@@ -515,7 +516,8 @@ std::string read_setting_value(const setting& declared,
     throw bad_setting{"must not contain control characters"};
   auto changed = into;
   auto text = declared.type.read({hide_paths(input), input.files}, changed);
-  // Other nodes read this text, so it must name the same number of files.
+  // Other nodes parse the canonical value, so check that it names the same
+  // number of files.
   (void)hide_paths({text, input.files});
   if (changed.origins.has_all() && !is_loopback)
     throw bad_setting{"* is allowed only if the node listens on loopback: list "
@@ -532,7 +534,7 @@ std::string join_values(const setting& declared,
 
 std::optional<std::uint64_t> size_of(std::string text) {
   if (text.empty() || text.front() < '0' || text.front() > '9')
-    return std::nullopt; // CLI11 reads -1 as the largest number
+    return std::nullopt; // CLI11 would wrap -1 around to the maximum
   try {
     if (!CLI::AsSizeValue{false}(text).empty())
       return std::nullopt;

@@ -1,5 +1,5 @@
-// Declares each setting of the whole server once. The options of caucusd,
-// `caucus admin settings` and the admin page all come from this table.
+// Declares the cluster-wide settings. The caucusd options, `caucus admin
+// settings` and the admin page are all derived from this table.
 #pragma once
 
 #include "apps/caucusd/settings/setting_input.hpp"
@@ -14,24 +14,24 @@
 
 namespace caucus::node {
 
-/// The values of all settings, as the parts of a node take them.
+/// The parsed values of all settings, ready for use by the node's components.
 struct parsed_settings : server_settings {
   welcome_settings welcome{};
   net::allowed_origins origins{};
   std::vector<auth::issuer> issuers{};
   std::optional<auth::oidc::options> oidc{};
-  outbound::accounts push_accounts{}; // without the cluster's secret
+  outbound::accounts push_accounts{}; // `secret` is not set
 };
 
-/// The text of an empty list, and of a provider that is turned off.
+/// The value that stands for an empty list or a disabled provider.
 inline constexpr std::string_view no_value = "none";
 
 enum class setting_form : std::uint8_t {
   word,
-  flag,        // its option needs no value
-  list,        // with commas
+  flag,        // the option takes no value
+  list,        // comma-separated
   fields,      // `name=value,name=value`, which may name files
-  field_lines, // one line of fields for each time that its option is given
+  field_lines, // like `fields`, with one line per repeated option
 };
 
 struct setting_type {
@@ -39,8 +39,9 @@ struct setting_type {
   std::function<std::string(const setting_input&, parsed_settings&)> read;
   std::string default_text{no_value};
   setting_form form = setting_form::word;
-  std::vector<std::string> choices{}; // empty: there are many
-  /// Only for a rule about members: combines two texts, so that both hold.
+  std::vector<std::string> choices{}; // empty for free-form values
+  /// Set only for access policies. Combines two values into one that is at
+  /// least as strict as both.
   std::function<std::string(const std::string&, const std::string&)> stricter{};
   const char* placeholder = "VALUE"; // in --help, unless there are choices
 
@@ -53,7 +54,7 @@ struct setting {
   std::string name;
   std::string help;
   setting_type type;
-  /// Only for a setting that removes data: the value that removes least.
+  /// Set only for retention settings: the value that deletes the least data.
   std::string safe_text{};
   /// Below this cluster version, some nodes would ignore the setting.
   version_number added_in = first_version;
@@ -61,15 +62,15 @@ struct setting {
 
 [[nodiscard]] std::span<const setting> all_settings();
 
-/// Null if there is none.
+/// Returns null for an unknown setting.
 [[nodiscard]] const setting* find_setting(std::string_view name);
 
 /// The error message for an unknown setting name, with a suggestion.
 [[nodiscard]] std::string describe_unknown_setting(std::string_view name);
 
-/// Like `setting_type::read`, with the checks that hold for all types. If it
-/// throws, `into` is unchanged. `is_loopback`: only this machine can connect to
-/// the node.
+/// Calls `setting_type::read`, and applies the checks common to all types.
+/// Leaves `into` unchanged if it throws. `is_loopback` means that the client
+/// port listens only on loopback.
 std::string read_setting_value(const setting& declared,
                                const setting_input& input, bool is_loopback,
                                parsed_settings& into);
@@ -82,7 +83,7 @@ std::string read_setting_value(const setting& declared,
 /// Empty: the text is malformed.
 [[nodiscard]] std::optional<std::uint64_t> size_of(std::string text);
 
-/// Reads a time such as `30m` or `7d`. Throws `bad_setting`.
+/// Parses a duration such as `30m` or `7d`. Throws `bad_setting`.
 [[nodiscard]] std::chrono::seconds parse_time(const std::string& text,
                                               std::chrono::seconds min,
                                               std::chrono::seconds max);
