@@ -242,6 +242,9 @@ audit_step audit_of(user_role role, const frame::command& command) {
   const auto& declared = frame::declaration_of(command.op);
   if (declared.audit == audited::never)
     return audit_step::none;
+  // Deleting one's own account needs no privilege, but cannot be undone.
+  if (holds_alternative<frame::account_remove>(command.op))
+    return audit_step::log;
   if (role != user_role::service)
     return declared.sender == user_role::member ? audit_step::none
                                                 : audit_step::log;

@@ -162,8 +162,11 @@ task<shown_settings> serve(api_context at, setting_put op) {
                            + " overrides this setting: change or remove the "
                              "option, and restart the node");
   const auto change = check_change(*at.parts->settings, op, stored);
-  if (!change)
+  if (!change) {
+    // The value is omitted, because it may be a misplaced secret.
+    at.audit("op=setting.put name=" + op.name);
     co_return change.error();
+  }
   if (change->removal && !op.is_confirmed) {
     const auto found
       = AWAIT(count_expired_everywhere(at.self, at.actors(), *change->removal));

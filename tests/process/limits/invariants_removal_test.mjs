@@ -48,7 +48,7 @@ for (const command of removals)
     assert.deepEqual(await shop.ask("user.info", { user }), row);
   });
 
-test("invariants 3 and 7: members can delete only their own account, and privileged use is audited", async () => {
+test("invariants 3 and 7: members can delete only their own account, and every deletion is audited", async () => {
   const from = node.said.length;
   const expected = [];
   for (const { op, fields, sender } of removals)
@@ -59,7 +59,7 @@ test("invariants 3 and 7: members can delete only their own account, and privile
         const { error } = await outcome(client.ask(op, { ...fields({ user }), as: isOwnSession ? undefined : who }));
         const isPrivilege = sender !== "all users";
         assert.equal(error, isPrivilege && role === "member" ? "forbidden" : undefined);
-        if (!isOwnSession || (isPrivilege && !error))
+        if (!isOwnSession || !error)
           // with `as`, a denial is audited too
           expected.push(`${isOwnSession ? who : "shop"} ${op}`);
       }

@@ -110,6 +110,12 @@ describe("a cluster whose third node has other options", () => {
     assert.match(first.said, /msg=audit role=operator op=setting.put name=deny value="none" before="edit"/);
   });
 
+  test("audits an invalid value without logging it", async () => {
+    assert.notEqual((await adminAt(first, "settings", "search", "hunter2")).code, 0);
+    await until("the audit log", () => /op=setting.put name=search .*outcome=bad_request/.test(first.said));
+    assert.doesNotMatch(first.said, /hunter2/);
+  });
+
   test("says how much a change removes, and asks first", async () => {
     const asked = await adminAt(first, "settings", "keep-messages", "10s");
     assert.equal(asked.code, 1);
