@@ -65,6 +65,20 @@ void require_local_host(const std::string& host) {
     throw std::system_error{errno, std::generic_category(), failure};
 }
 
+/// Throws if the client port and the cluster port would collide.
+void require_separate_ports(const config& options) {
+  const auto& cluster = *options.cluster.listen;
+  const auto covers = [](const std::string& host, const std::string& other) {
+    const bool is_ipv6 = other.find(':') != other.npos;
+    return host == other || host == "::" || (host == "0.0.0.0" && !is_ipv6);
+  };
+  if (cluster.port == options.port
+      && (covers(cluster.host, options.host)
+          || covers(options.host, cluster.host)))
+    stop_with("--listen and --cluster-listen both use port "
+              + std::to_string(cluster.port));
+}
+
 void require_valid_settings(const config& options) {
   // The size limit applies to the encrypted key files, so any key will do.
   const auto tokens = std::make_shared<auth::token_authority>(
@@ -94,6 +108,7 @@ std::string dry_run(const config& options) {
       caf::actor_system_config unused;
       stop_if(configure_remoting(unused, remoting));
       require_local_host(remoting.host);
+      require_separate_ports(options);
     }
   } catch (const std::exception& why) {
     return why.what();
