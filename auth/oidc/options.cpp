@@ -33,7 +33,7 @@ expected<options> parse_options(std::string_view text) {
     return unexpected{"issuer= must not contain @, a username or a password"};
   if (!is_secure_url(settings.issuer))
     return unexpected{
-      "issuer= must begin with https://, unless it is on loopback"};
+      "issuer= must be a valid URL, with https:// unless it is on loopback"};
   if ((' ' + settings.scope + ' ').find(" openid ") == std::string::npos)
     return unexpected{"scope= must contain openid"};
   // Stripping two different domains could map two users to the same username.
