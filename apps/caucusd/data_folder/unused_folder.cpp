@@ -13,6 +13,7 @@
 #include "storage/rocks/folder_lock.hpp"
 #include "storage/search/node_index.hpp"
 #include "support/stop_with.hpp"
+#include "support/type_list.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -124,7 +125,6 @@ bool is_shard_used(storage::database& db, shard_id shard) {
   constexpr storage::data_table tables[]{
 #define CAUCUS_TABLE(number, name, ...) storage::data_table::name,
 #include "storage/format/table_list.hpp"
-#include "support/type_list.hpp"
   };
   for (const auto table : tables)
     if (!storage::owners_of(table).of_shard
