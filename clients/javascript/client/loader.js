@@ -1,7 +1,7 @@
 // A queue of keys to load, such as user ids. Sends one batch at a time while the client
 // is online, and retries temporary failures. Watched keys are reloaded after a reconnect.
 
-import { backoffMs } from "./backoff.js";
+import { retryWaitMs } from "./backoff.js";
 
 export class Loader {
   #options;
@@ -92,11 +92,11 @@ export class Loader {
     try {
       await load(keys);
       this.#tries = 0;
-    } catch ({ retry, retry_after_ms = 0 }) {
-      if (!retry || this.#inFlight.size === 0) return;
+    } catch (error) {
+      if (!error.retry || this.#inFlight.size === 0) return;
       this.#inFlight.forEach(key => this.#queue.add(key));
       if (client.state !== "online") return;
-      const waitMs = Math.max(retry_after_ms, backoffMs(++this.#tries, Math.random));
+      const waitMs = retryWaitMs(error, ++this.#tries, Math.random);
       this.#timer = timers.set(() => {
         this.#timer = null;
         this.flush();

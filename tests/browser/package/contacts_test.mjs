@@ -149,7 +149,7 @@ describe("the subscription to a group", () => {
     node.intercept = () => false;
     await timers.advance(2999);
     assert.equal(started.length, 0);
-    await timers.advance(1);
+    await timers.advance(191); // includes the maximum jitter
     assert.equal(started.length, 1);
     await reconnect(node, timers);
     assert.equal(started.length, 2);

@@ -98,12 +98,13 @@ describe("names", () => {
     assert.equal(profiles.nameOf("a"), "New");
   });
 
-  it("are requested again only after the node's retry delay", async () => {
+  it("are requested again only after the node's retry delay, plus jitter", async t => {
+    t.mock.method(Math, "random", () => 0.5); // 95 ms of jitter
     const { profiles, client, timers, asked } = profilesOf({ a: "Ann" });
     client.beforeAnswer = () => Promise.reject({ retry: true, retry_after_ms: 9000 });
     await profiles.load(["a"]);
     client.beforeAnswer = null;
-    await timers.advance(8999);
+    await timers.advance(9094);
     await profiles.load(["a"]);
     assert.equal(asked.length, 1);
     await timers.advance(1);
