@@ -84,7 +84,7 @@ export class CaucusStore<B extends object = Body> {
   profile(user: string): Readonly<Profile>;
   /** The ids of the other users who are typing. In a group, this requires `watchTyping`. */
   typing(conv: string): readonly string[];
-  /** A user's last known presence. Null without `watchPresence`, and until the presence is known. */
+  /** A user's last known presence. Null until `watchPresence` has loaded it. */
   presence(user: string): Readonly<Presence> | null;
   /** The other members' receipts; requires `watchReceipts`. Compare them only with the seqs of the user's
    * own messages, because the server pushes no receipts for other messages. Empty in groups of more than

@@ -102,8 +102,7 @@ export class CaucusStore {
   }
 
   presence(user) {
-    const { presence } = this._users;
-    return (presence.watches.isWatched(user) && presence.get(user)) || null;
+    return this._users.presence.getWatched(user);
   }
 
   receipts(conv) {

@@ -18,6 +18,8 @@ export class Presence {
   #onChange;
   #rows = new Map();
   #freshness = new Map();
+  /** The watched users whose row was received during the current watch. */
+  #confirmed = new Set();
   #guard = new StaleGuard();
   #loader;
   #timer = null;
@@ -57,13 +59,21 @@ export class Presence {
         this.fetch(() =>
           client.watch(users).catch(error => (error.retry ? Promise.reject(error) : client.presence(users))),
         ),
-      unload: user => client.unwatch([user]).catch(() => {}), // a disconnect also ends the watch
+      unload: user => {
+        this.#confirmed.delete(user);
+        client.unwatch([user]).catch(() => {}); // a disconnect also ends the watch
+      },
     });
   }
 
   /** Returns the last known {user, status, last_seen}, or undefined. */
   get(user) {
     return this.#rows.get(user);
+  }
+
+  /** Returns null until the current watch has loaded the row, because an earlier row may be hours old. */
+  getWatched(user) {
+    return (this.#confirmed.has(user) && this.get(user)) || null;
   }
 
   /** Requests a user's presence, unless it is up to date. */
@@ -99,6 +109,7 @@ export class Presence {
   #store({ user, status, last_seen }) {
     this.#rows.set(user, nextSnapshot(this.get(user), { user, status, last_seen }));
     this.#freshness.set(user, LAST_SEEN);
+    if (this.watches.isWatched(user)) this.#confirmed.add(user);
     this.#loader.cancel(user);
     this.#onChange();
   }

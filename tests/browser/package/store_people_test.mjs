@@ -64,10 +64,10 @@ it("the store follows a restricted user's co-members, also after a reconnect", {
   await shop.putConversation(conv, { members: ["ann", "sam"] });
   await becomes(() => store.receipts(conv).map(({ user }) => user), ["sam"]);
   store.watchProfile("sam");
-  store.watchPresence("sam");
+  const endWatch = store.watchPresence("sam");
   await becomes(() => store.presence("sam")?.status, "offline");
   await connect(sam);
-  await becomes(() => store.presence("sam").status, "online");
+  await becomes(() => store.presence("sam")?.status, "online");
 
   for (const status of ["busy", "away"]) {
     const { seq } = await ann.send(conv, { text: "Hello?" });
@@ -83,7 +83,14 @@ it("the store follows a restricted user's co-members, also after a reconnect", {
     ann.close();
     await sam.request("presence.set", { status });
     await connect(ann);
-    await becomes(() => store.presence("sam").status, status);
+    await becomes(() => store.presence("sam")?.status, status);
   }
   assert.ok(Object.isFrozen(store.receipts(conv)[0]));
+
+  endWatch();
+  await sam.request("presence.set", { status: "busy" });
+  assert.equal(store.presence("sam"), null);
+  store.watchPresence("sam");
+  assert.equal(store.presence("sam"), null, "a new watch does not show the status of an earlier one");
+  await becomes(() => store.presence("sam")?.status, "busy");
 });
