@@ -57,7 +57,7 @@ test("--check-config works beside a running node, and never repairs", async t =>
   const args = ["--check-config", "--data", node.data, "--listen", `127.0.0.1:${node.port}`];
   assert.equal((await run(args)).code, 0);
   assert.match((await run([...args, "--repair"])).stderr, /excludes/);
-  assert.match(await node.readiness(), /^ready/);
+  await node.ready();
 });
 
 test("--check-config rejects what a start rejects", async t => {
