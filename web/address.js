@@ -1,10 +1,10 @@
-// Keeps the address and the page in step. It names a conversation (`#/c/CONV`), a
-// message (`#/c/CONV/SEQ`) or a thread (`#/c/CONV/thread/SEQ`).
+// Hash-based routing. Keeps the URL in sync with the open conversation (`#/c/CONV`), message (`#/c/CONV/SEQ`) or thread
+// (`#/c/CONV/thread/SEQ`).
 
 import { changeHistory, goBack } from "./ui/history.js";
 import { convOf, hashOf, seqOf, threadHashOf, threadOf } from "./ui/names.js";
 
-/** In the history, a thread always follows its conversation, also after a link. */
+/** Pushes a thread's history entry on top of its conversation's, so Back closes the thread even after a deep link. */
 function writeAddress({ openConv, reading: { thread } }) {
   if (openConv === null || convOf(location.hash) !== openConv) return;
   const isAtThread = history.state?.isThread;
@@ -14,7 +14,7 @@ function writeAddress({ openConv, reading: { thread } }) {
     history[isAtThread ? "replaceState" : "pushState"]({ isThread: true }, "", threadHashOf(openConv, thread));
 }
 
-/** Opens what the address names, until `signal` aborts. */
+/** Opens the view that the URL refers to, and follows URL changes until `signal` aborts. */
 export function followAddress(store, signal) {
   const write = () => changeHistory(() => writeAddress(store));
   const open = () => {
@@ -27,7 +27,7 @@ export function followAddress(store, signal) {
     location.hash = hash;
   });
   store.on("thread", write);
-  // Otherwise a second click on the same link would change nothing.
+  // Remove the seq from the URL after a jump, so that clicking the same message link again still fires `hashchange`.
   store.on("reached", () => seqOf(location.hash) && write());
   open();
 }

@@ -1,5 +1,5 @@
-// Registers, logs in and logs out over HTTP, keeps the session in the
-// browser, and turns error codes into texts for people.
+// Registration, login and logout through the REST API. Stores the session in `localStorage`, and converts error codes
+// to user-facing messages.
 
 import * as account from "./client/account.js";
 import { CaucusError, needsLogin } from "./client/errors.js";
@@ -11,9 +11,9 @@ import { isEnglish, t } from "./i18n/i18n.js";
 import { nodes } from "./nodes.js";
 
 const SESSION_KEY = keyOf("session");
-/** The server keeps at most this many logins of a user. */
+/** The server's limit on sessions per user. */
 const LOGINS_MAX = 100;
-/** The login form appears without an answer that takes longer. */
+/** Timeout for the requests that delay the login form. */
 const PATIENCE_MS = 10_000;
 
 function fetchSoon(url, options) {
@@ -33,15 +33,14 @@ function textOf(error) {
       return t("The server is temporarily unavailable. Try again in a moment.");
     case "disconnected":
       return t("The server cannot be reached. Check your connection.");
-    case "forbidden": // only the server's text names the cause, such as a proxy's Host header
+    case "forbidden": // only the server's message gives the cause, such as a proxy's Host header
       return isEnglish() ? error.message : t("The server rejected the request: {detail}", { detail: error.message });
     default:
       return errorText(error);
   }
 }
 
-/** Calls a function of client/account.js. Its errors have a text for people.
- * `words`: {code: text} for codes that mean something special here. */
+/** Calls an SDK account function and gives its errors a user-facing message. `words` overrides messages by code. */
 async function ask(request, fields, words = {}) {
   try {
     return await request(nodes, fields);
@@ -50,7 +49,7 @@ async function ask(request, fields, words = {}) {
   }
 }
 
-/** As `ask`, for a request that logs `user` in. Takes the person through the second factor. */
+/** Like `ask`, for a request that logs `user` in. Prompts for 2FA if the server requires it. */
 function askForToken(user, request, fields, words) {
   return ask(request, fields, words).catch(async error => {
     if (!["otp_required", "second_factor_required"].includes(error.code)) throw error;
@@ -59,7 +58,7 @@ function askForToken(user, request, fields, words) {
   });
 }
 
-/** Keeps the session for the next time that the page is opened. */
+/** Saves the session for the next page load. */
 export function remember(session) {
   localStorage.setItem(SESSION_KEY, JSON.stringify(session));
   return session;
@@ -69,7 +68,7 @@ export function register(fields) {
   return ask(account.register, fields);
 }
 
-/** The ways into this server: {registration, setup, oidc}. */
+/** Returns the available registration and login methods: {registration, setup, oidc}. */
 export function serverInfo() {
   return ask(base => account.registration(base, fetchSoon));
 }
@@ -100,7 +99,7 @@ export function resetInfo(code) {
   return ask(account.resetInfo, { code });
 }
 
-/** Uses a reset link. Remembers and returns the new session. */
+/** Sets a new password with a reset link. Saves and returns the new session. */
 export async function resetPassword(code, user, password) {
   return remember(await askForToken(user, account.resetPassword, { code, password }));
 }
@@ -113,17 +112,17 @@ export function startSignOn(redirect_uri) {
   return ask(signOn.startSignOn, { redirect_uri }, signOnWords());
 }
 
-/** Remembers and returns the new session. */
+/** Completes an SSO login. Saves and returns the new session. */
 export async function finishSignOn(fields) {
   const session = await ask(signOn.finishSignOn, fields, signOnWords());
-  // A re-authentication starts a new login, so "Log out" must end the earlier ones too.
+  // Re-authenticating with SSO creates a new session. Keep the earlier tokens, so that "Log out" revokes them too.
   const before = rememberedSession();
   const earlierTokens =
     before?.user === session.user ? [before.token, ...(before.earlierTokens ?? [])].slice(0, LOGINS_MAX) : [];
   return remember({ ...session, usesSignOn: true, earlierTokens });
 }
 
-/** The CaucusError with which the node refuses the token, or null. */
+/** Tests a token. Resolves with the CaucusError if the server rejects it, and otherwise with null. */
 export function whySessionEnded({ token }) {
   return fetchJson(nodes.repeating(fetchSoon), "/api/v1/sync?limit=1", {
     headers: { Authorization: `Bearer ${token}` },
@@ -133,8 +132,7 @@ export function whySessionEnded({ token }) {
   );
 }
 
-/** Says who has reset the password since `session` began, or that the account
- * was removed. Null: neither has happened. */
+/** Returns an explanation if `session` ended because of a password reset or account deletion, and otherwise null. */
 export async function accountNoticeFor(session) {
   const refusal = await whySessionEnded(session);
   return refusal?.reason ? errorText(refusal) : null;
@@ -145,7 +143,7 @@ export async function login(user, password) {
   try {
     return remember(await askForToken(user, account.login, { user, password }));
   } catch (error) {
-    // An admin may have ended the session first, and reset the password later.
+    // Check again for a password reset, which an admin may have done after revoking the session.
     const ended = rememberedSession();
     const notice = error.code === "bad_credentials" && ended?.user === user && (await accountNoticeFor(ended));
     if (notice) error.message = t("Wrong password. {reason}", { reason: notice });
@@ -153,11 +151,11 @@ export async function login(user, password) {
   }
 }
 
-/** Returns a session that counts as a recent login. It continues the login of `token`. */
+/** Re-authenticates the session of `token` with the password, so that it counts as a recent login. */
 export function confirmPassword({ user, token }, password) {
   const logInWith = fields =>
     askForToken(user, account.login, { user, password, ...fields }, { bad_credentials: t("Incorrect password.") });
-  // During a rolling upgrade, a node of 1.0.0 rejects the field `token`.
+  // During a rolling upgrade, nodes that still run 1.0.0 reject the `token` field.
   return logInWith({ token }).catch(error => (error.code === "bad_request" ? logInWith({}) : Promise.reject(error)));
 }
 
@@ -172,8 +170,7 @@ export async function changePassword({ token }, password, new_password) {
   );
 }
 
-/** The remembered session, or null. Only the node knows whether it has expired:
- * the browser's clock may be wrong. */
+/** Returns the saved session, or null. Expiry is left to the server, because the browser's clock may be wrong. */
 export function rememberedSession() {
   try {
     const session = JSON.parse(localStorage.getItem(SESSION_KEY));
@@ -183,9 +180,10 @@ export function rememberedSession() {
   }
 }
 
-/** Reports what other tabs do, until `signal` aborts. `onSession(session)`: a
- * tab has stored a session. `onLogOut()`: the user has logged out in a
- * tab. */
+/**
+ * Listens for session changes in other tabs until `signal` aborts. Calls `onSession(session)` when another tab saves a
+ * session, and `onLogOut()` when it logs out.
+ */
 export function followSession({ onSession, onLogOut }, signal) {
   addEventListener(
     "storage",
@@ -209,7 +207,7 @@ export function forgetUser({ user }) {
   if (rememberedSession()?.user === user) localStorage.removeItem(SESSION_KEY);
 }
 
-/** Ends the token's login. Resolves with false if the token may still be valid. */
+/** Revokes the token's session. Resolves with false if the token may still be valid. */
 export function revokeToken(token) {
   return account.logout(nodes, { token }, fetchSoon).then(() => true, needsLogin);
 }

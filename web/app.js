@@ -1,4 +1,4 @@
-// Starts the page. Shows the login form or the conversations.
+// The web client's entry point. Shows the login screen or the chat.
 
 import { followAddress } from "./address.js";
 import { adminPage, isAtAdminPage } from "./admin/admin_page.js";
@@ -48,7 +48,7 @@ function forgetAddress() {
   history.replaceState(null, "", `${BASE}/`);
 }
 
-/** `known`: {session} or {expired}, see `enter`. */
+/** Shows the login flow. `known` is {session} or {expired}; see `enter`. */
 function showEntry(known) {
   document.title = "Caucus";
   enter({ ...known, show, onSession: showConversations });
@@ -62,7 +62,7 @@ function makeClient(session, written) {
     outboxStore: written,
     storage: cacheStorage,
     longestHole: LONGEST_HOLE,
-    // A `goaway` may name a node that this page may not use.
+    // Ignore `goaway` redirects, which may point to a node that this page is not allowed to connect to.
     roams: false,
   });
 }
@@ -74,7 +74,7 @@ function setTitle(store) {
   document.title = unread > 0 ? `(${unread}) ${name}` : name;
 }
 
-/** Registers this device for pushes again, with the next session's token. */
+/** Registers this device for push notifications again once the client has connected with its new token. */
 function renewDevice(client, notifications) {
   const off = client.on("ready", () => {
     off();
@@ -131,7 +131,7 @@ function accountActions(store, session, notifications, written) {
 function showConversations(remembered) {
   const written = new Written(remembered.user);
   const client = makeClient(remembered, written);
-  findNodes().then(() => client.setUrl(socketUrls())); // the cached page must not wait
+  findNodes().then(() => client.setUrl(socketUrls())); // not awaited, so that cached conversations render at once
   client.on("ready", () => hideUseless(client.commands));
   client.on("ready", () => {
     nodes.current = baseOf(client.url);
@@ -173,7 +173,7 @@ function showConversations(remembered) {
   });
   const { onLogout, ...account } = accountActions(store, session, notifications, written);
   const isOpen = () => location.hash === SETTINGS;
-  let lastConv = null; // the one that the settings have replaced
+  let lastConv = null; // the conversation to return to when the settings close
   const onSettings = () => {
     lastConv = store.openConv;
     location.hash = SETTINGS;
@@ -205,11 +205,12 @@ function showConversations(remembered) {
 
 async function start() {
   finishLogout();
-  // A link needs a request of its own, and the first view may take only five.
+  // Skip node discovery for invite, setup and reset links. They need a request of their own, and the first view has a
+  // budget of five requests.
   await Promise.all([applyLanguage(), !rememberedSession() && !entryLinkIn(location.hash) && findNodes()]);
   showEntry({ session: rememberedSession() });
   showOfflineNotice();
   shareLanguage().then(installWorker);
 }
 
-start(); // an `await` here would make the bundler split this script
+start(); // a top-level `await` would make the bundler split this script

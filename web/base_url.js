@@ -1,11 +1,9 @@
-// The address of this page. All other addresses are relative to it, so
-// that a proxy can serve the node under any path.
+// The web client's base URL. All other URLs are relative to it, so a reverse proxy can serve Caucus under any path.
 
-/** Has no slash at the end, for example "https://host.example/chat". */
+/** Has no trailing slash, for example "https://host.example/chat". */
 export const BASE = new URL(".", import.meta.url).href.replace(/\/$/, "");
 
-/** The key of a value in the browser's storage. It contains the path, so that
- * two nodes on one host do not share values. */
+/** Returns a browser storage key that includes the base path, so that two servers on one origin do not collide. */
 export function keyOf(name) {
   const { pathname } = new URL(BASE);
   return `caucus.${name}${pathname === "/" ? "" : ` ${pathname}`}`;

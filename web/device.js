@@ -1,12 +1,10 @@
-// Tells the client and the store when the device wakes up, when the
-// user looks away, and when time has passed.
+// Forwards browser events to the client and the store: network changes, focus, visibility and user inactivity.
 
-/** How often to redraw: "Last seen 5 min ago" and "Today" become wrong with
- * time. */
+/** Re-render interval, which keeps relative times such as "Last seen 5 min ago" and "Today" current. */
 const REDRAW_MS = 30_000;
 /** How often to look for unsent messages of tabs that were closed. */
 const TAKE_OVER_MS = 3000;
-/** Without input for this time, the person has left. */
+/** The user counts as idle after this long without input. */
 const IDLE_MS = 180_000;
 const INPUTS = ["keydown", "input", "click", "pointerdown", "pointermove", "wheel"];
 
@@ -15,12 +13,11 @@ const INPUTS = ["keydown", "input", "click", "pointerdown", "pointermove", "whee
 export function followDevice(store, client, written, signal) {
   const listen = (target, name, handler) => target.addEventListener(name, handler, { signal });
   listen(window, "online", () => client.wake());
-  // Do not trust this event: a node on this machine is still reachable. The
-  // client checks whether the connection works.
+  // Probe the connection instead of trusting `offline`: a server on localhost is still reachable.
   listen(window, "offline", () => client.wake());
   const reportActivity = () => client.setActive(store.isLooking);
   function followLook() {
-    reportActivity(); // a hidden page may not draw again
+    reportActivity(); // immediately, because a hidden tab may never render again
     if (!store.isLooking) {
       client.flushMarks();
       client.cache.flush();
@@ -29,7 +26,7 @@ export function followDevice(store, client, written, signal) {
     }
     store.changed();
   }
-  let inputAt = Date.now(); // unlike `performance`, it goes on while the device sleeps
+  let inputAt = Date.now(); // unlike `performance.now()`, this clock advances during sleep
   function followInput(time = inputAt) {
     inputAt = time;
     const wasIdle = store.isIdle;

@@ -1,19 +1,19 @@
-// Shows the chat in a frame of another site's page, which gives it the user's tokens.
-// That page usually has <caucus-chat> do so: clients/javascript/element.js.
+// The entry point of the embedded chat. It runs in an iframe, and receives the user's tokens from the host page,
+// usually through <caucus-chat> (clients/javascript/element.js).
 //
-// The address has the options, percent-encoded, as in `#conv=a:1&theme=dark`:
-//   conv     the one conversation to show. Without it at the start: the inbox
-//   lang     the language, which counts only at the start
-//   origin   that of the page. The frame then talks to no other
+// Options are percent-encoded in the URL hash, as in `#conv=a:1&theme=dark`:
+//   conv     show only this conversation. If absent at load time, the inbox is shown
+//   lang     the UI language, read only at load time
+//   origin   the host page's origin. If set, messages are exchanged only with that origin
 //   theme, accent, background, panel, text, font   see ui/theme.js
 //
-// The messages between the two:
-//   {caucus: "ready"}          to the page: the frame needs its first token
-//   {caucus: "token_needed"}   to the page: the token is about to expire
-//   {caucus: "token", token}   the answer to both. Unasked, it changes the user
-//   {caucus: "logout"}         from the page: nobody is logged in any more
-//   {caucus: "options", hasFocus, ...options}   from the page: replaces the options
-//   {caucus: "unread", conv, count}   to the page, whenever either changes
+// The `postMessage` protocol:
+//   {caucus: "ready"}                           to the host: requests the first token
+//   {caucus: "token_needed"}                    to the host: the token is about to expire
+//   {caucus: "unread", conv, count}             to the host, whenever either value changes
+//   {caucus: "token", token}                    from the host: the requested token, or a switch to another user
+//   {caucus: "logout"}                          from the host: the user has logged out
+//   {caucus: "options", hasFocus, ...options}   from the host: replaces the options
 
 import { operatorRequest } from "./admin/operator_request.js";
 import { CaucusClient } from "./caucus.js";
@@ -28,10 +28,10 @@ import { applyTheme } from "./ui/theme.js";
 import { LONGEST_HOLE, shellView } from "./views/shell.js";
 import { Written } from "./state/written.js";
 
-/** The page may not listen yet, or its back end may have failed: ask again. */
+/** Retry interval for token requests. The host page may not be listening yet, or its backend may have failed. */
 const ASK_AGAIN_MS = 3000;
 const REFUSED_PAUSE_MS = 60_000;
-/** In CSS pixels. An edge of the frame on the screen shows no message. */
+/** How much of the iframe must be in the viewport, in CSS pixels, for its messages to count as seen. */
 const VISIBLE_HEIGHT_MIN = 200;
 
 let options = optionsOfAddress();
@@ -39,12 +39,11 @@ const IS_ALONE = "conv" in options;
 const PAGE_ORIGIN = options.origin ?? "*";
 
 function optionsOfAddress() {
-  // an id may have a "+"
+  // Ids may contain "+", which URLSearchParams would decode as a space.
   return Object.fromEntries(new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B")));
 }
 
-/** Takes the place of `localStorage` where the browser allows none in frames.
- * Lasts as long as the page. */
+/** An in-memory fallback for browsers that block `localStorage` in iframes. */
 class MemoryStorage {
   #items = new Map();
 
@@ -69,8 +68,7 @@ class MemoryStorage {
   }
 }
 
-/** Messages count as read only while the user can see the frame: the page
- * around it may have scrolled away, or hide it until somebody wants to chat. */
+/** Marks messages as read only while the iframe is visible. The host page may hide it or scroll it out of view. */
 class FrameStore extends Store {
   #inView = false;
 
@@ -97,18 +95,17 @@ class FrameStore extends Store {
   }
 }
 
-/** Drafts and unsent messages stay in the browser only if it is known whose
- * they are. */
+/** Returns the storage for drafts and unsent messages. It is persistent only if the token identifies the user. */
 function storageOf(user) {
   try {
     if (user) return localStorage;
   } catch {
-    // The browser blocks it.
+    // The browser blocks storage in this iframe.
   }
   return new MemoryStorage();
 }
 
-/** Asks the page around this frame for a token, again and again. */
+/** Requests a token from the host page, and repeats the request until one arrives. */
 class Question {
   #timer = null;
   #answer = null;
@@ -129,7 +126,7 @@ class Question {
     return this.#answer;
   }
 
-  /** Without a token, whoever has asked gets no answer. */
+  /** Stops requesting. Without a token, the promise from `ask` never resolves. */
   close(token) {
     clearInterval(this.#timer);
     if (token) this.#resolve?.(token);
@@ -138,7 +135,7 @@ class Question {
 }
 
 const question = new Question();
-/** {user, token, client, store, written, end()}, while somebody is logged in. */
+/** {user, token, client, store, written, end()} while a user is logged in. */
 let shown = null;
 
 function showText(text) {
@@ -149,14 +146,13 @@ function setOptions(fresh) {
   const hadFocus = options.hasFocus;
   options = fresh;
   applyTheme(options);
-  if (IS_ALONE) shown?.store.open(options.conv ?? ""); // "" is shown as missing
+  if (IS_ALONE) shown?.store.open(options.conv ?? ""); // "" shows the "conversation not found" view
   if (options.hasFocus !== hadFocus)
-    // for device.js
+    // Forward the host page's focus state to device.js.
     dispatchEvent(new Event(options.hasFocus ? "focus" : "blur"));
 }
 
-/** Opens what the views ask for. The address stays, because a change would add to the
- * history of the page around the frame. */
+/** Handles in-app navigation without changing the URL, which would add entries to the host page's history. */
 function followLinks(store, signal) {
   store.on("navigate", hash => {
     if (!IS_ALONE || convOf(hash) === options.conv) store.open(convOf(hash), seqOf(hash));
@@ -178,7 +174,7 @@ function countUnread(store) {
   return !IS_ALONE ? store.totalUnread : one ? one.unread + store.unreadRepliesOf(one).length : 0;
 }
 
-/** What the page around this frame has heard last. */
+/** The last `unread` message posted to the host page. */
 let reported = {};
 
 function reportUnread(count) {
@@ -195,11 +191,11 @@ function makeClient(token, written, signal) {
     device: "embed",
     outboxStore: written,
     longestHole: LONGEST_HOLE,
-    // The other nodes refuse this page's origin.
+    // Ignore `goaway` redirects, because other nodes reject this page's origin.
     roams: false,
     renewToken: async () => ({ token: await question.ask("token_needed") }),
   });
-  // The node has refused several tokens in a row.
+  // The server rejected several tokens in a row, so pause before trying again.
   client.on("unauthorized", () => setTimeout(() => signal.aborted || client.connect(), REFUSED_PAUSE_MS));
   signal.addEventListener("abort", () => client.close());
   return client;
@@ -231,8 +227,10 @@ function showChat(token) {
   return { user, token, client, store, written, end: () => ended.abort() };
 }
 
-/** Whether the token is for the user who is shown. If tokens do not say whose
- * they are, only one that the frame has asked for counts as a renewal. */
+/**
+ * Whether `token` belongs to the current user. A new token that does not identify its user counts as a renewal only if
+ * the iframe requested it.
+ */
 function isRenewal(token) {
   return (
     shown !== null && userIn(token) === shown.user && (shown.user !== "" || question.isOpen || token === shown.token)
@@ -261,8 +259,7 @@ function logOut() {
   showText(t("You are logged out."));
 }
 
-/** The node lets browsers show this page only in pages of allowed origins, so
- * whatever the parent sends comes from one of them. */
+/** The parent window is trusted, because the server's `frame-ancestors` policy only lets allowed origins embed it. */
 function takeMessage({ source, origin, data }) {
   if (source !== parent || ![origin, "*"].includes(PAGE_ORIGIN)) return;
   if (data?.caucus === "logout") logOut();
@@ -271,12 +268,12 @@ function takeMessage({ source, origin, data }) {
 }
 
 async function start() {
-  // The page around the frame may send a token unasked, while the catalogue loads.
+  // Not awaited yet: the host page may send a token while the translations are still loading.
   const ready = applyLanguage(options.lang);
   if (parent !== window) {
     applyTheme(options);
     addEventListener("hashchange", () => setOptions(optionsOfAddress()));
-    // The accent may be a `light-dark()`.
+    // Reapply the theme, because the accent colour may be a `light-dark()` value.
     matchMedia("(prefers-color-scheme: dark)").onchange = () => applyTheme(options);
     addEventListener("message", event => ready.then(() => takeMessage(event)));
     question.ask("ready");

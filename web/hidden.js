@@ -1,6 +1,6 @@
-// Hides what the server cannot do, such as the simple one on Redis.
+// Hides controls for commands that the server does not support, as with `caucus-redis`.
 
-/** command -> the elements that are of no use without it. */
+/** command -> CSS selector of the controls that depend on it. */
 const NEEDED = {
   "conv.notify": ".chat-head .level",
   "conv.move": ".row-options, .list-filter[value=archive]",
@@ -13,7 +13,7 @@ const NEEDED = {
 const sheet = new CSSStyleSheet();
 document.adoptedStyleSheets.push(sheet);
 
-/** `commands`: those that the server knows; undefined: all of them. */
+/** `commands` lists the supported commands, or is undefined if all are supported. */
 export function hideUseless(commands) {
   sheet.replaceSync("");
   for (const [command, elements] of Object.entries(NEEDED))

@@ -1,14 +1,13 @@
-// The nodes that this page may use: its own, and some others for the time when
-// its own is dead (decision 0051).
+// The nodes that the web client can use: the one that served it, and others for failover (decision 0051).
 
 import { BASE } from "./base_url.js";
 import { fetchJson } from "./client/http.js";
 import { NodeList } from "./client/node_list.js";
 
-/** The page starts without other nodes if it has no answer by then. */
+/** If node discovery takes longer than this, the web client runs without failover nodes. */
 const PATIENCE_MS = 5_000;
 
-/** Every request over HTTP goes through this list. */
+/** The failover list for HTTP requests. */
 export let nodes = new NodeList(BASE);
 let search = null;
 
@@ -19,13 +18,15 @@ async function loadNodes() {
   nodes = new NodeList([BASE, ...urls.map(url => url.replace(/\/$/, ""))]);
 }
 
-/** Asks for the other nodes, once. Call this early: the page's
- * Content-Security-Policy names the nodes at the time it loaded. Never fails. */
+/**
+ * Fetches the other nodes' URLs once, and never rejects. Call it early, because the Content Security Policy allows only
+ * the nodes that existed when the page was loaded.
+ */
 export function findNodes() {
   return (search ??= loadNodes());
 }
 
-/** The addresses of the nodes' WebSockets, in the order to try them. */
+/** Returns the nodes' WebSocket URLs in failover order. */
 export function socketUrls() {
   return nodes.inTurn().map(base => `${base.replace(/^http/, "ws")}/ws`);
 }

@@ -1,5 +1,4 @@
-// Notifications while the person is away, by Web Push. The browser's
-// push service wakes `push_worker.js`.
+// Manages this browser's Web Push subscription. push_worker.js displays the notifications.
 
 import { fetchJson } from "./client/http.js";
 import { BASE, keyOf } from "./base_url.js";
@@ -9,7 +8,7 @@ import { nodes } from "./nodes.js";
 const DEVICE_KEY = keyOf("device");
 const WORKER = `${BASE}/push_worker.js`;
 
-/** This browser's name among the user's devices. The first call creates it. */
+/** Returns this browser's device name for `push.register`, generating it on first use. */
 function deviceName(storage) {
   const known = storage.getItem(DEVICE_KEY);
   if (known) return known;
@@ -30,7 +29,7 @@ export class Notifications {
   #key;
   #storage;
 
-  /** The options replace parts of the browser in tests. */
+  /** Tests use the options to replace browser APIs. */
   constructor(
     client,
     {
@@ -52,7 +51,7 @@ export class Notifications {
     return (await worker?.pushManager?.getSubscription()) ?? null;
   }
 
-  /** Resolves to those that the worker shows now. */
+  /** Resolves with the notifications that the service worker is currently showing. */
   async listShown() {
     const worker = await this.#workers?.getRegistration(WORKER);
     return (await worker?.getNotifications?.()) ?? [];
@@ -71,8 +70,7 @@ export class Notifications {
     return (await this.#subscription()) !== null;
   }
 
-  /** Turns notifications on if they are off, and off if they are on. Returns
-   * whether they are on now. Errors have a text for people. */
+  /** Toggles push notifications and returns the new state. Errors have a user-facing message. */
   async toggle() {
     if (await this.isOn()) {
       await this.turnOff();
@@ -96,7 +94,7 @@ export class Notifications {
     try {
       await this.#register(subscription);
     } catch (error) {
-      await subscription.unsubscribe(); // else `toggle` would take it for on
+      await subscription.unsubscribe(); // otherwise `isOn` would report true
       throw error;
     }
   }
@@ -112,21 +110,22 @@ export class Notifications {
       url: endpoint,
       p256dh,
       auth,
-      // Only Chromium keeps a subscription after pushes that show nothing.
+      // Ask for silent pushes that dismiss read notifications. Browsers other than Chromium revoke the subscription
+      // after pushes that show nothing.
       ...(globalThis.navigator?.userAgentData && { clears: true }),
     });
   }
 
-  /** Registers this device again, if notifications are on. A new password makes
-   * the node forget all devices, and the browser may have got another push
-   * address while no page was open. */
+  /**
+   * Re-registers this device if push is on. A password change removes all devices from the server, and the push
+   * endpoint may have changed while no tab was open.
+   */
   async keepOn() {
     const subscription = await this.#subscription();
     if (subscription) await this.#register(subscription);
   }
 
-  /** Works without a connection too: then the node learns from the push service
-   * at its next push. */
+  /** Unsubscribes. This also works offline: the push service then informs the server at its next push. */
   async turnOff() {
     const subscription = await this.#subscription();
     if (!subscription) return;

@@ -1,18 +1,22 @@
-// Lets the page start without a network, see offline_worker.js.
+// Offline support: installs the service worker (offline_worker.js) and shows the offline banner before login.
 
 import { BASE } from "./base_url.js";
 import { t } from "./i18n/i18n.js";
 import { retryLogouts } from "./logins/pending_logouts.js";
 import { h } from "./ui/dom.js";
 
-/** Call this after the first view, so that the worker's downloads do not delay
- * it. Browsers have service workers only over HTTPS and on localhost. */
+/**
+ * Call this after the first render, so that the service worker's downloads do not delay it. Service workers are
+ * available only over HTTPS and on localhost.
+ */
 export function installWorker() {
-  navigator.serviceWorker?.register(`${BASE}/push_worker.js`).catch(() => {}); // the page works without it, and the next visit retries
+  navigator.serviceWorker?.register(`${BASE}/push_worker.js`).catch(() => {}); // optional; retried on the next visit
 }
 
-/** Says that the device has no network, or that a logout has not reached the server. After the
- * login, the banner replaces it. */
+/**
+ * Shows a banner if the device is offline or a logout has not reached the server. After login, the connection banner
+ * takes over.
+ */
 export function showOfflineNotice() {
   const text = h("span");
   const notice = h("div", { class: "banner shown offline-notice", role: "status" }, text);

@@ -1,22 +1,21 @@
-// The part of the service worker that lets the page start without a network. It
-// keeps the files of one build, and never an answer of the API: the client has its own cache.
+// The part of the service worker that lets the web client start offline. It caches the static files of one build. API
+// responses are never cached here, because the SDK has its own cache.
 //
-// The bundler defines BUILD: {version, files, catalogues}, the page's script first. The worker
-// of a new build waits until all old tabs are closed, so these can still load the
-// rest of their code.
+// The bundler defines BUILD as {version, files, catalogues}, with the main script first in `files`. A new build's
+// worker activates only after all old tabs have closed, so those tabs can still lazy-load their code.
 
 const { scope } = self.registration;
-/** Has the path, because several nodes may share a host. */
+/** Includes the scope, because several servers may share an origin. */
 const CACHE_PREFIX = `caucus ${scope} `;
 const CACHE = CACHE_PREFIX + BUILD.version;
 const PAGES = ["", "index.html", "admin"];
-/** A phone with a bad signal would otherwise show nothing for minutes. */
+/** Network timeout before the cached page is served. On a poor connection, a request can hang for minutes. */
 const PATIENCE_MS = 4000;
 
-/** If this fails, the old worker stays, and the next visit tries again. */
+/** Precaches this build. On failure, the old worker stays active and the next visit retries. */
 async function keepBuild() {
   const page = await fetch(scope);
-  // During an upgrade, a proxy may lead to nodes of two versions.
+  // During a rolling upgrade, a load balancer may serve the page and the worker from different versions.
   if (!(await page.clone().text()).includes(BUILD.files[0])) throw new Error("The page belongs to another build.");
   const cache = await caches.open(CACHE);
   const catalogue = BUILD.catalogues[await followPageLanguage()];
@@ -30,14 +29,15 @@ async function dropOtherBuilds() {
 }
 
 function findKept(url) {
-  return caches.match(url, { cacheName: CACHE, ignoreVary: true }).catch(() => undefined); // broken storage must not break the page
+  // Treat a storage error as a cache miss.
+  return caches.match(url, { cacheName: CACHE, ignoreVary: true }).catch(() => undefined);
 }
 
-/** Keeps the catalogue of a language that the person chooses later. */
+/** Fetches and caches the translations for a language that was selected after installation. */
 async function fetchAndKeep(request) {
   const response = await fetch(request);
   if (response.ok)
-    // broken storage must not break the page
+    // A storage error must not fail the request.
     await caches
       .open(CACHE)
       .then(cache => cache.put(request, response.clone()))
@@ -45,14 +45,14 @@ async function fetchAndKeep(request) {
   return response;
 }
 
-/** Asks the node first, so that a reload always brings the newest build. */
+/** Network first, so that a reload picks up the latest build. Falls back to the cached page. */
 async function loadPage(request) {
   const fetched = fetch(request);
   const response = await Promise.race([
     fetched.catch(() => null),
     new Promise(resolve => setTimeout(resolve, PATIENCE_MS)),
   ]);
-  // A proxy answers 502 or 503 for a dead node.
+  // Also use the cache on a 5xx status, which a reverse proxy returns when the node is down.
   return response?.status < 500 ? response : ((await findKept(scope)) ?? fetched);
 }
 

@@ -1,7 +1,6 @@
-// The service worker. It shows the node's pushes
-// as notifications, and a click opens the conversation. It is a classic script,
-// because not every browser allows modules here. Addresses are relative to it.
-// The bundler defines the functions of i18n/worker.js.
+// The part of the service worker that shows push notifications and opens their conversation on a click. It is a classic
+// script, because not all browsers support module workers, so the bundler injects the functions from i18n/worker.js.
+// URLs are relative to this script.
 
 function wordsOf({ type, kind, title, from: id, from_name: from = id, unread, text }) {
   if (type === "test") return { title: "Caucus", body: t("Notifications work on this device.") };
@@ -30,7 +29,7 @@ async function takePush(push) {
   if (type === "clear") return shown.forEach(notification => notification.close());
   await followPageLanguage();
   const { title, body } = wordsOf(push);
-  // An open page may have announced this message already.
+  // Do not alert again if an open tab has already shown a notification for this message.
   const renotify = !seq || !shown.some(({ data }) => data?.seq === seq && data.cause === cause);
   return self.registration.showNotification(title, {
     body,
@@ -43,14 +42,15 @@ async function takePush(push) {
 
 self.addEventListener("push", event => event.waitUntil(takePush(event.data.json())));
 
-/** Pages that were open before the worker belong to it only after this. It can
- * focus other pages, but not lead them to a conversation, and after `focus` the
- * browser allows no new window. */
+/**
+ * Claim tabs that were opened before this worker. An unclaimed tab can be focused but not navigated, and after `focus`
+ * the browser no longer allows opening a new window instead.
+ */
 self.addEventListener("activate", event => {
   event.waitUntil(self.clients.claim());
 });
 
-/** A conversation or a thread opens at its first unread message. */
+/** Opens the conversation or thread at its first unread message, in an existing tab if there is one. */
 async function show({ conv, thread }) {
   const address = `./#/c/${encodeURIComponent(conv)}${thread ? `/thread/${thread}` : ""}`;
   const pages = await self.clients.matchAll({ type: "window", includeUncontrolled: true });
@@ -60,9 +60,10 @@ async function show({ conv, thread }) {
   return page.navigate(address).catch(() => self.clients.openWindow(address));
 }
 
-/** Subscribes again when the browser has ended a subscription. The next page
- * tells the node, because a worker has no token. Some browsers do not say what
- * the old subscription was. */
+/**
+ * Resubscribes after the browser has expired the push subscription. The worker has no token, so the next page load
+ * registers the new subscription with the server. Some browsers do not provide `oldSubscription`.
+ */
 async function subscribeAnew({ oldSubscription, newSubscription }) {
   if (newSubscription) return;
   const key = oldSubscription?.options?.applicationServerKey ?? (await (await fetch("api/v1/push/key")).json()).key;

@@ -1,5 +1,4 @@
-// The session of the page: its token, which a new password or another
-// tab may replace, and how the session ends.
+// The web client's session. Handles logout and expiry, and token replacement by a password change or another tab.
 
 import {
   changePassword,
@@ -16,7 +15,7 @@ export class Session {
   #session;
   #client;
   #onEnd;
-  #changing = null; // a request under way that revokes tokens
+  #changing = null; // an in-flight request that revokes tokens
   #ended = false;
 
   /** `onEnd(expired)` is called when the session has ended; `expired` is false
@@ -37,16 +36,14 @@ export class Session {
     return !this.#session.usesSignOn;
   }
 
-  /** Each tab renews its own token, so the tabs of a user may have different
-   * ones. The browser remembers the last one. */
+  /** Saves a renewed token. Each tab renews its own token, and `localStorage` keeps the most recent one. */
   #renewed(session) {
     if (this.#ended)
-      logOut(session); // it was on its way when the user logged out
+      logOut(session); // the renewal was in flight during logout, so revoke this token too
     else this.#session = remember(session);
   }
 
-  /** Changes the password, which revokes all older tokens of the user. Throws
-   * if the node refuses. */
+  /** Changes the password, which revokes all of the user's older tokens. Throws if the server rejects the change. */
   changePassword(password, new_password) {
     return this.replaceToken(changePassword(this.#session, password, new_password));
   }
@@ -58,7 +55,7 @@ export class Session {
     await this.#client.request("token.renew", { token: this.token });
   }
 
-  /** `request` revokes all older tokens, and resolves with a new session. */
+  /** Adopts the new session from `request`, a pending request that revokes all older tokens. */
   async replaceToken(request) {
     this.#changing = request;
     try {
@@ -68,8 +65,7 @@ export class Session {
     }
   }
 
-  /** Logs out in this browser: the other tabs follow. `onEnd` gets
-   * `farewell`, an optional screen to show before the login. */
+  /** Logs out all tabs in this browser. `farewell`, passed to `onEnd`, is an optional screen to show afterwards. */
   logOut(farewell) {
     forgetUser(this.#session);
     this.#end(false, farewell);
@@ -83,10 +79,9 @@ export class Session {
     logOut(this.#session);
   }
 
-  /** Revokes all tokens of the user and ends the session. If the node refuses,
-   * it throws and the session continues. */
+  /** Revokes all of the user's sessions, including this one. On failure, throws and stays logged in. */
   async logOutEverywhere() {
-    // The node may close the connection before it answers.
+    // The server may close the WebSocket before the HTTP response arrives.
     this.#changing = logOutEverywhere(this.#session);
     try {
       await this.#changing;
@@ -104,8 +99,7 @@ export class Session {
 
   async #onUnauthorized() {
     const { user, token } = this.#session;
-    // The node may have revoked the token because of a request of this page:
-    // wait for the answer, which may bring a new token.
+    // This tab's own request may have revoked the token. Wait for its response, which may contain a new token.
     await this.#changing?.catch(() => {});
     if (this.#ended) return;
     const known = rememberedSession();
@@ -117,8 +111,7 @@ export class Session {
   #end(expired, farewell) {
     this.#ended = true;
     this.#client.close();
-    // An expired session stays in the browser: another tab may be storing a
-    // newer one right now, and this would delete the newer one.
+    // Leave an expired session in storage. Removing it could race with another tab that is saving a newer one.
     if (!expired) forgetSession(this.#session);
     this.#onEnd(expired, farewell);
   }

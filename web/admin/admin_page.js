@@ -33,7 +33,7 @@ export function adminPage(store, operate, signal) {
     off();
     body.replaceChildren(await contentFor(store, operate, signal));
   });
-  // A click on a notification sets the address of its conversation.
+  // Clicking a notification sets the URL hash to a conversation, so switch to the chat page.
   addEventListener(
     "hashchange",
     () => {

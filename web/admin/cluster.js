@@ -1,4 +1,4 @@
-// Shows the cluster and keeps it up to date: a tab, and all of /cluster.html.
+// The live cluster status, used for both the admin Cluster tab and /cluster.html.
 
 import { errorText } from "../i18n/errors.js";
 import { clusterView } from "../views/cluster.js";

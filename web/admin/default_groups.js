@@ -1,4 +1,4 @@
-// The groups that new people join, for operators.
+// Operator controls for default groups, which new users join automatically.
 
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
@@ -7,7 +7,7 @@ export function defaultGroupRow(box) {
   return h("label", { class: "check-row" }, box, t("Add new users to this group automatically"));
 }
 
-/** Reads the setting first, because `hello` may be old. */
+/** Adds or removes a default group. Fetches the current setting first, because the copy in `hello` may be stale. */
 export async function setDefaultGroup({ client, operate }, conv, isDefault) {
   const { settings } = await operate("GET", "admin/settings");
   const groups = settings

@@ -1,4 +1,4 @@
-// The tab with all groups of the server, also the closed ones.
+// The admin Groups tab, which lists all groups, including private ones.
 
 import { BASE } from "../base_url.js";
 import { t, tc } from "../i18n/i18n.js";
@@ -40,7 +40,7 @@ function defaultSwitch({ conv }, tab, attempt) {
   return defaultGroupRow(box);
 }
 
-/** An admin need not join a group to give it another owner. */
+/** Opens the member management dialog. An admin can use it, for example to change the owner, without joining. */
 function manageGroup(group, tab, list) {
   const { client, store } = tab;
   const { conv } = group;

@@ -1,4 +1,4 @@
-// The tab with everybody's invite links.
+// The admin tab that lists the invite links of all users.
 
 import { invitesPanel } from "../invites/invites.js";
 

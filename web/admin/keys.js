@@ -1,4 +1,4 @@
-// The tab with the service keys, for operators.
+// The API keys tab, for operators.
 
 import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
@@ -30,7 +30,7 @@ async function removeKey(name, operate) {
     await operate("DELETE", `admin/keys/${name}`);
 }
 
-/** Revokes page after page. Returns whether it has found anything. */
+/** Makes one paginated pass that revokes everything created with an API key. Returns whether it found anything. */
 async function revokeOnce(name, operate) {
   let hasFound = false;
   for (let after = ""; after !== undefined; ) {
@@ -44,7 +44,7 @@ async function revokeOnce(name, operate) {
   return hasFound;
 }
 
-/** Repeats, because a node may accept the key for a moment after its removal. */
+/** Repeats until a pass finds nothing, because a node may briefly accept the key after its removal. */
 async function revokeKey(name, operate) {
   if (
     !(await ask({

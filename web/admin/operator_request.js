@@ -1,12 +1,14 @@
-// Sends requests to the endpoints for operators.
+// Sends requests to the operator REST endpoints.
 
 import { BASE } from "../base_url.js";
 import { fetchJson } from "../client/http.js";
 
 const PATIENCE_MS = 20_000;
 
-/** Asks the page's own node, because no other one takes these requests from
- * this page. Returns the answer, or throws a CaucusError. */
+/**
+ * Always uses the node that served this page, because these endpoints reject cross-origin requests. Returns the
+ * response body, or throws a CaucusError.
+ */
 export function operatorRequest(token, method, path, fields) {
   return fetchJson(fetch, `${BASE}/api/v1/${path}`, {
     method,

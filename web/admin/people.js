@@ -1,4 +1,4 @@
-// The tab with all accounts: their roles, passwords and sessions.
+// The admin People tab, for managing users' roles, passwords and sessions.
 
 import { t } from "../i18n/i18n.js";
 import { linkBox } from "../invites/link_box.js";
@@ -149,7 +149,7 @@ async function eraseMessages({ user }, tab) {
     showChanged(await tab.client.removeUser(user, { messages: "erase" }), tab);
 }
 
-/** Replaces itself until the removal has ended, as long as it is in the page. */
+/** The row of a deleted account. While it is in the DOM, it polls the deletion's progress until that completes. */
 function removedRowOf(person, tab) {
   const {
     user,
@@ -178,7 +178,7 @@ function removedRowOf(person, tab) {
   );
   async function refresh() {
     if (row.isConnected)
-      // after an error, the same row asks again
+      // On an error, re-render the unchanged row, which schedules the next poll.
       showChanged(await tab.client.user(user).catch(() => ({ ...person })), tab);
   }
   if (!hasEnded) setTimeout(refresh, PROGRESS_POLL_MS);

@@ -1,14 +1,13 @@
-// Shows an admin how many reports are open.
+// A badge that shows admins the number of open abuse reports.
 
 import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { ADMIN_URL } from "./admin_page.js";
 
-/** No event announces a report, because no shard knows all admins. */
+/** New reports are polled. The server sends no event for them, because no shard has the list of all admins. */
 const POLL_MS = 15_000;
 
-/** Returns the badge, which is hidden while no report is open. The store's event `reports`
- * makes it count again. */
+/** Returns the badge, which is hidden when the count is zero. The store's `reports` event refreshes it. */
 export function reportBadge(store, signal) {
   const { client } = store;
   const badge = h("span", { class: "badge report-count", hidden: true });
@@ -28,7 +27,7 @@ export function reportBadge(store, signal) {
   return badge;
 }
 
-/** Its style sheet hides it together with its badge. */
+/** A link to the Reports tab. CSS hides the link whenever its badge is hidden. */
 export function reportsLink(store, signal) {
   return h(
     "a",

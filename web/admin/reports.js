@@ -1,4 +1,4 @@
-// The tab with the messages that people have reported.
+// The admin Reports tab, which lists the messages that users have reported.
 
 import { acceptsIds } from "../client/rollback.js";
 import { kindOf } from "../files/kinds.js";
@@ -12,12 +12,12 @@ import { nameOf, shortTimeOf, textOf } from "../ui/format.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
 import { pieces } from "../views/formatted_text.js";
 
-/** All reports about one message end together. */
+/** Closing one report closes all reports about the same message, so remove them all from the list. */
 function dropReports({ conv, seq }, list) {
   list.update(reports => reports.filter(report => report.conv !== conv || report.seq !== seq));
 }
 
-/** After a rollback, the seq may belong to another reported message. */
+/** Also identifies the message by id, because a server rollback can reassign its seq. */
 const preconditionOf = (report, client) => (acceptsIds(client) ? { id: report.message.id } : {});
 
 async function closeReport(report, client, list) {
@@ -38,7 +38,7 @@ async function deleteMessage(report, client, list) {
   dropReports(report, list);
 }
 
-/** An admin can judge a picture without saving it, and sees none unasked. */
+/** Renders a reported attachment. Images can be reviewed inline, but stay collapsed until the admin opens them. */
 function reportedFile(file, store) {
   return [
     fileCard(file, store),
@@ -48,7 +48,7 @@ function reportedFile(file, store) {
         {},
         h("summary", {}, t("Show image")),
         linkedImage(file.id, store, t("Reported image")),
-        // The sender has made it, so it may show something else.
+        // The sender supplies the thumbnail, so it may differ from the image.
         file.thumbnail && linkedImage(file.thumbnail, store, t("Thumbnail")),
       ),
   ];
@@ -58,7 +58,7 @@ function describeAuthor(message, profiles) {
   const { from, hook, hook_creator } = message;
   const person = user => `${isolate(profiles.bareNameOf(user))} (${isolate(`@${user}`)})`;
   if (!hook) return person(from);
-  // The creator comes first, because the poster chooses the rest.
+  // Name the incoming webhook's creator first, because whoever posts can choose any display name.
   const bot = profiles.authorOf(message);
   return hook_creator ? t("{name} via {bot}", { name: person(hook_creator), bot }) : bot;
 }
@@ -76,7 +76,7 @@ function rowOf(report, store, list) {
     "li",
     { class: "report" },
     recordText(reason || t("No reason given"), origin, shortTimeOf(ts)),
-    // As it was typed: formatting could hide where a link leads.
+    // Show the raw text, because rendered Markdown could hide a link's target.
     h(
       "blockquote",
       { class: "reported", dir: "auto" },

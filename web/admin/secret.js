@@ -1,4 +1,4 @@
-// What keys and webhooks share: a name, and a secret that is shown only once.
+// UI shared by API keys and webhooks: the name input, and the dialog that shows a new secret once.
 
 import { t } from "../i18n/i18n.js";
 import { copyButton } from "../invites/link_box.js";
@@ -18,7 +18,6 @@ export function showSecret(title, value) {
   );
 }
 
-/** The input for the name of a key or a webhook. */
 export function nameInput(placeholder) {
   return h("input", {
     required: true,

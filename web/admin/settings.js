@@ -1,4 +1,4 @@
-// The tab with the settings of the whole server, for operators.
+// The server settings tab, for operators.
 
 import { isolate, t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
@@ -28,7 +28,7 @@ async function encodeFile({ files: [file] }) {
   return { base64: btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join("")) };
 }
 
-/** An element with a picker for each file that `input` names. */
+/** Renders a file picker for each file reference (such as `key=`) in the setting's value. */
 function filePickers(input) {
   const element = h("div", { class: "stacked" });
   let shown;
@@ -47,7 +47,7 @@ function filePickers(input) {
   return element;
 }
 
-/** Returns all settings, or nothing if the operator wants to keep the data. */
+/** Saves a setting and returns all settings. Returns undefined if the operator cancels a change that deletes data. */
 async function putSetting(name, change, operate) {
   const path = `admin/settings/${name}`;
   try {

@@ -1,4 +1,4 @@
-// The tabs of /admin. The address names the open one: /admin#keys.
+// The tabs of /admin. The URL hash selects the open tab, as in /admin#keys.
 
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";

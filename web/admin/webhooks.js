@@ -1,4 +1,4 @@
-// The tab with the webhooks, for operators.
+// The Webhooks tab, for operators.
 
 import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
@@ -40,7 +40,7 @@ function webhookForm(operate, list) {
   const url = h("input", { type: "url", required: true, placeholder: "https://" });
   const types = h("input", { placeholder: t("All"), autocapitalize: "none" });
   async function action() {
-    // PUT would silently change the other one.
+    // Check for a duplicate name first, because PUT would silently overwrite the existing webhook.
     const known = await operate("GET", "webhooks");
     if (known.webhooks.some(hook => hook.name === name.value))
       throw new Error(t("A webhook with this name already exists."));

@@ -1,5 +1,5 @@
-// Announces the messages that are meant for the user, unless the user is looking at their
-// conversation. Closes notifications, also those of pushes, when their message is read.
+// Shows a browser notification and plays a sound for new messages, unless the user is viewing that conversation.
+// Dismisses notifications, including push notifications, once their message is read.
 
 import { BASE, keyOf } from "../base_url.js";
 import { messageSeqOf } from "../client/mentions.js";
@@ -8,12 +8,12 @@ import { authoredText } from "../ui/format.js";
 import { hashOf, threadHashOf } from "../ui/names.js";
 import { Chime } from "./chime.js";
 
-/** "off", "no pushes" or "on". Absent: the browser's permission decides. */
+/** Stores "off", "no pushes" or "on". If unset, the browser's notification permission decides. */
 const MODE_KEY = keyOf("notifications");
 const SOUND_KEY = keyOf("sound");
-/** In this time, a tab or device that shows the message has marked it as read. */
+/** Delay before notifying, which lets another tab or device mark the message as read first. */
 const WAIT_MS = 500;
-/** Quiet hours, and changes on other devices, take effect after at most this time. */
+/** How long notification settings are cached. Quiet hours and changes from other devices apply within this time. */
 const SETTINGS_LIFE_MS = 60_000;
 
 const chime = new Chime();
@@ -23,19 +23,19 @@ export class Alerts {
   #store;
   #pushes;
   #signal;
-  #waiting = new Map(); // conv -> the message to announce
-  #shown = new Map(); // tag -> a notification that the worker does not know
+  #waiting = new Map(); // conv -> the message waiting to trigger a notification
+  #shown = new Map(); // tag -> notification created by the page rather than the service worker
   #settings = null; // {answer, until, status}
   #closeTimer = null;
-  /** conv -> its head when the page had caught up for the first time. Null until then. */
+  /** conv -> latest seq at the end of the initial sync. Null until then. */
   #firstHeads = null;
 
-  /** `pushes`: the page's `Notifications`. Works until `signal` aborts. */
+  /** `pushes` is the `Notifications` instance that manages Web Push. Runs until `signal` aborts. */
   constructor(store, pushes, signal) {
     this.#store = store;
     this.#pushes = pushes;
     this.#signal = signal;
-    // A stream reports its end just before the conversation notes it.
+    // Deferred, because the event for a finished stream fires just before the conversation's state is updated.
     store.on("messages", event => this.#firstHeads && queueMicrotask(() => this.#onMessages(event)));
     store.client.on("mentioned", event => this.#firstHeads && this.#onMentioned(event).catch(() => {}));
     store.client.on("ready", () => {
@@ -60,7 +60,7 @@ export class Alerts {
     localStorage.setItem(SOUND_KEY, this.hasSound ? "off" : "on");
   }
 
-  /** Turns these notifications and pushes on or off, and tells the user. */
+  /** Toggles both in-page and push notifications, and confirms the result in a toast. */
   toggle() {
     return this.#store.attempt(async () => {
       const mode = await this.#switchPushes();
@@ -76,13 +76,12 @@ export class Alerts {
     });
   }
 
-  /** Whether `toggle` would turn them off. Unlike `isOn`, this is false after a
-   * logout has ended the pushes. */
+  /** Whether `toggle` would turn notifications off. Unlike `isOn`, it is false once a logout has unsubscribed push. */
   async isSwitchedOn() {
     return this.#isOnWithoutPushes || this.#pushes.isOn().catch(() => false);
   }
 
-  /** Whether they are off, although the person has not refused them. */
+  /** Whether to prompt for notifications: they are off, but the user has not declined them. */
   async mayOffer() {
     return (
       this.#store.client.knows("push.register") &&
@@ -92,7 +91,7 @@ export class Alerts {
     );
   }
 
-  /** Takes the whole way of a push, if this device gets pushes. */
+  /** Sends a test notification, through the push service if this device is subscribed. */
   sendTest() {
     return this.#store.attempt(async () => {
       await (this.#isOnWithoutPushes
@@ -129,7 +128,8 @@ export class Alerts {
       this.#settings = {
         status,
         until: now + SETTINGS_LIFE_MS,
-        // After a lasting error, the server has no such settings.
+        // On a temporary error, hide message text to be safe. A permanent error means that the server does not support
+        // these settings.
         answer: this.#store.client.persist("notifications.get", {}).catch(error => ({ hide_text: error.retry })),
       };
     return this.#settings.answer;
@@ -158,7 +158,7 @@ export class Alerts {
     );
   }
 
-  /** What has come since the last visit was pushed then, and the list shows it. */
+  /** Skips messages that arrived before this page load, because push notifications already covered them. */
   #onMessages({ conversation: one, messages }) {
     const head = this.#firstHeads.get(one.conv) ?? 0;
     this.#announce(
@@ -170,14 +170,14 @@ export class Alerts {
   #announce(one, messages) {
     const newest = messages.findLast(message => this.#notifies(one, message));
     if (!newest) return;
-    this.#store.profiles.load([newest.from]); // without waiting for it
+    this.#store.profiles.load([newest.from]); // prefetches the sender's name
     if (!this.#waiting.has(one.conv))
-      // after an error, the title still has a count
+      // Ignore errors: the tab title still shows the unread count.
       setTimeout(() => this.#notify(one).catch(() => {}), WAIT_MS);
     this.#waiting.set(one.conv, newest);
   }
 
-  /** An edit has added the user to a message, which may be old. */
+  /** Handles a mention added by an edit. The message may be too old to be loaded, so it is fetched. */
   async #onMentioned({ conversation, mention }) {
     const { messages } = await this.#store.client.getMessages(conversation.conv, [mention.target]);
     this.#announce(conversation, messages);
@@ -202,10 +202,10 @@ export class Alerts {
       });
   }
 
-  /** Replaces the notification with the same tag. */
+  /** Shows a notification, replacing any earlier one with the same tag. */
   async #show(title, content) {
     const options = { ...content, renotify: true, icon: `${BASE}/icon-192.png` };
-    // The worker must see it, or the push for the same message would sound again.
+    // If push is on, notify through the service worker, so that it does not alert again when the push arrives.
     const own = !(await this.#pushes.isOn().catch(() => false)) && showInPage(title, options);
     if (own) this.#shown.set(options.tag, own);
     else await (await navigator.serviceWorker.getRegistration()).showNotification(title, options);
@@ -224,13 +224,15 @@ export class Alerts {
   }
 }
 
-/** The `data` of a notification, as in push_worker.js. `cause` is a later entry that has
- * made the message news. */
+/**
+ * Builds a notification's `data` in the format of push_worker.js. `cause` is the seq of the later entry that triggered
+ * the notification, which here is the end of a stream.
+ */
 function dataOf({ conv, lastClose }, { seq, thread, thread_only }) {
   return { conv, seq, thread: thread_only && thread, cause: lastClose?.target === seq ? lastClose.seq : undefined };
 }
 
-/** Returns null on phones, where only the service worker may show one. */
+/** Creates a notification from the page. Returns null on phones, where only a service worker may do that. */
 function showInPage(title, options) {
   const { conv, thread } = options.data ?? {};
   try {

@@ -4,18 +4,18 @@ const NOTES_HZ = [784, 1175];
 const STEP_S = 0.09;
 const FADE_S = 0.35;
 const VOLUME = 0.15;
-/** A busy group must not ring all the time. */
+/** Minimum interval between sounds, so that a busy group does not chime constantly. */
 const PAUSE_MS = 3000;
 
 export class Chime {
   #context = null;
   #playedAt = -Infinity;
 
-  /** Call this in a click: browsers allow sound only from then on. */
+  /** Call this during a user gesture: browsers block audio until then. */
   unlock() {
     if (this.#context || !globalThis.AudioContext) return;
     this.#context = new AudioContext();
-    // A running context keeps the speakers awake.
+    // Suspend the context while it is idle, because a running AudioContext keeps the audio device awake.
     this.#context.resume().then(
       () => this.#isResting || this.#context.suspend(),
       () => {},

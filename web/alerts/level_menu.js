@@ -1,4 +1,4 @@
-// The bell of a conversation, with the menu of its notification level.
+// The bell button and menu that set a conversation's notification level.
 
 import { t } from "../i18n/i18n.js";
 import { icon, iconButton } from "../ui/dom.js";
@@ -14,14 +14,14 @@ const levels = () => ({
   nothing: { icon: "muted", label: t("Muted") },
 });
 
-/** At 1 at night, people mean the same day's morning by "tomorrow". */
+/** Returns the next 08:00 for "Mute until tomorrow". Before 04:00, users mean the morning of the same day. */
 function nextMorning(now) {
   const date = new Date(now);
   if (date.getHours() >= MORNING_HOUR / 2) date.setDate(date.getDate() + 1);
   return date.setHours(MORNING_HOUR, 0, 0, 0);
 }
 
-/** For example "Silenced until 8:00". */
+/** Describes the notification level, for example "Muted until 8:00". */
 export function levelText(one, now) {
   const { label } = levels()[one.levelAt(now)];
   const until = one.notify?.until;

@@ -1,5 +1,5 @@
-// The bar that offers notifications, once for each login. It comes with the first message
-// that the person writes or gets, because then an answer is worth waiting for.
+// A banner that offers to turn on notifications, once per session. It appears when the user first sends or receives a
+// message, because that is when notifications become useful.
 
 import { keyOf } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
@@ -7,7 +7,7 @@ import { h } from "../ui/dom.js";
 
 const ASKED_KEY = keyOf("notifications-offered");
 
-/** `signal` aborts when the login ends, and its pushes with it. */
+/** `signal` aborts when the session ends. That also ends the push subscription, so the next session asks again. */
 export function notificationOffer(store, alerts, signal) {
   const element = h("div", { class: "offer", role: "status" });
   const answer = (label, action) =>

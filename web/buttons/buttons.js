@@ -1,4 +1,4 @@
-// Draws the buttons of a message: an approval, or a poll with its counts.
+// Renders a message's buttons, as an approval or as a poll with vote counts.
 
 import { click } from "../client/buttons.js";
 import { bodyTextOf, isOpen } from "../client/entries.js";
@@ -9,9 +9,9 @@ import "./buttons.css";
 
 export { showPollDialog } from "./poll_dialog.js";
 
-/** Beyond this, views that are no longer in the page are dropped. */
+/** When more views than this are cached, those that are no longer in the DOM are evicted. */
 const VIEWS_MAX = 200;
-/** A click this soon after a text has changed was meant for what was there before. */
+/** Buttons are disabled for this long after the message changes, so that users do not approve text they never saw. */
 const PAUSE_MS = 1500;
 const viewsByStore = new WeakMap();
 
@@ -45,7 +45,7 @@ function decisionText({ actions, decided, edited }, { me, profiles }) {
 function statusText(message, store) {
   if (message.decided) return decisionText(message, store);
   const isForOthers = message.for && !message.for.includes(store.me);
-  // `listNames` only counts the people after the third.
+  // `listNames` shows only the first three names and counts the rest, so no other profiles are needed.
   const people = isForOthers && listNames(message.for.map((user, i) => (i < 3 ? store.profiles.nameOf(user) : user)));
   return [
     !message.once && tn("{count} vote", "{count} votes", sum(message.counts ?? [])),
@@ -56,7 +56,7 @@ function statusText(message, store) {
     .join(" · ");
 }
 
-/** Changes in place. If each vote replaced the buttons, a busy poll would lose clicks. */
+/** Updates the DOM in place. Recreating the buttons on every vote would lose clicks in a busy poll. */
 class ButtonsView {
   #store;
   #message;
@@ -65,7 +65,7 @@ class ButtonsView {
   #approved = h("blockquote", { dir: "auto" });
   #original = h("details", {}, h("summary", {}, t("Text at the time of the decision")), this.#approved);
   #isBusy = false;
-  #pause; // a timer
+  #pause; // the timer that re-enables the buttons
 
   constructor({ actions, once }, store) {
     this.#store = store;
@@ -91,14 +91,14 @@ class ButtonsView {
 
   draw(message) {
     const before = this.#message;
-    // A new approval may appear under the pointer, in the place of another one.
+    // Also disable a new approval briefly, because it may appear under the pointer where another one just was.
     if (before ? before.edited !== message.edited || before.stream !== message.stream : message.once)
       this.#startPause();
     this.#message = message;
     const { actions, once, counts = [], chosen, decided } = message;
     const total = sum(counts) || 1;
     this.#buttons.forEach((button, i) => {
-      // Not `disabled`, which would take the focus from whoever has just decided.
+      // Use `aria-disabled`, because `disabled` would remove keyboard focus from the button that was just pressed.
       button.ariaDisabled = String(!this.#isEnabled());
       button.ariaPressed = once && !decided ? null : String(actions[i].id === (decided?.action ?? chosen));
       if (once) return;
@@ -123,7 +123,7 @@ class ButtonsView {
     }, PAUSE_MS);
   }
 
-  /** A second click on the own vote takes it back. */
+  /** In a poll, clicking the selected option again retracts the vote. */
   async #click(action) {
     const store = this.#store;
     const message = this.#message;
@@ -134,7 +134,7 @@ class ButtonsView {
   }
 }
 
-/** Returns the same element for a message each time. The room and a thread each have one. */
+/** Returns a message's buttons. The element is cached, separately for the main timeline and the thread panel. */
 export function drawButtons(message, { store, thread }) {
   if (store.blocks.folds(message)) return undefined;
   const views = viewsByStore.get(store) ?? viewsByStore.set(store, new Map()).get(store);

@@ -1,9 +1,9 @@
-// Loads the code for buttons and polls when the page first needs it.
+// Lazy-loads the code for buttons and polls.
 
 let loaded;
 const load = () => import("./buttons.js");
 
-/** The buttons of a message, up to date. Undefined if it has none, or while they load. */
+/** Renders a message's buttons. Returns undefined if it has none, or while the module is loading. */
 export function buttonsOf(message, context) {
   if (message.actions && !loaded)
     load().then(
@@ -12,7 +12,7 @@ export function buttonsOf(message, context) {
         context.store.changed();
       },
       () => {},
-    ); // the next draw tries again
+    ); // a failed import is retried on the next render
   return message.actions && loaded?.drawButtons(message, context);
 }
 

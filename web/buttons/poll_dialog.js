@@ -1,4 +1,4 @@
-// The dialog that makes a poll.
+// The dialog for creating a poll.
 
 import { randomId } from "../client/timers.js";
 import { t } from "../i18n/i18n.js";
@@ -33,14 +33,14 @@ export function showPollDialog(store) {
   const { conv } = store.current;
   const question = h("input", { maxlength: QUESTION_LENGTH_MAX, autocomplete: "off", dir: "auto", autofocus: true });
   const options = optionFields();
-  const cids = new Map(); // so that a second attempt never makes a second poll
+  const cids = new Map(); // content -> idempotency key, so that a retry cannot create a second poll
   async function send() {
     const text = question.value.trim();
     const labels = [...new Set(options.labels())];
     if (!text || labels.length < 2) throw new Error(t("A poll needs a question and two different options."));
     const content = JSON.stringify([text, labels]);
     cids.set(content, cids.get(content) ?? randomId());
-    // Not through the outbox: after a refusal, the dialog still has all options.
+    // Bypass the outbox, so that the dialog stays open with its input if the server rejects the poll.
     await store.client.persist("msg.send", {
       conv,
       cid: cids.get(content),

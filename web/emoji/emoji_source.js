@@ -1,4 +1,4 @@
-// Suggests emoji after a colon. A source for views/suggestion_box.js.
+// Emoji :shortcode: autocomplete. A source for views/suggestion_box.js.
 
 import { t, tn } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
@@ -16,7 +16,7 @@ function optionOf({ emoji, label, codes }, typed) {
   };
 }
 
-/** `onChange()`: the emoji have been loaded. */
+/** `onChange()` is called once the emoji table has loaded. */
 export function emojiSource(onChange) {
   let table = [];
   // biome-ignore lint/correctness/noUnusedVariables: ??= reads it
@@ -27,7 +27,7 @@ export function emojiSource(onChange) {
     loading ??= loadEmoji().then(loaded => {
       table = loaded;
       if (table.length > 0) onChange();
-      else loading = null; // the next key tries again
+      else loading = null; // retried on the next keystroke
     });
     const found = isClosed
       ? table.filter(({ codes }) => codes.includes(code))

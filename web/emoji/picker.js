@@ -1,5 +1,5 @@
-// The emoji picker, for the composer and for reactions. It shows one group at a
-// time, because a browser needs long to draw all emoji.
+// The emoji picker for the composer and for reactions. It shows one category at a time, because rendering all emoji is
+// slow.
 
 import { t, tc } from "../i18n/i18n.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
@@ -8,7 +8,7 @@ import { isComposing, isTouchScreen, logicalKey } from "../ui/keys.js";
 import { searchEmoji } from "./search.js";
 import { loadEmoji, recentEmoji, rememberEmoji } from "./table.js";
 
-/** By Unicode's numbers. */
+/** Unicode emoji group number -> [icon, label]. */
 const emojiGroups = () =>
   new Map([
     [0, ["😀", t("Smileys")]],
@@ -49,8 +49,7 @@ export class EmojiPicker {
   #results = h("div", { class: "emoji-results", onKeydown: event => this.#onGridKey(event) });
   #status = h("p", { class: "hint", role: "status" });
 
-  /** `button` opens and closes it. `onPick(emoji)` is called after it has closed.
-   * `anchor`: the element to appear at. */
+  /** `button` toggles the picker, which is positioned at `anchor`. `onPick(emoji)` is called after it has closed. */
   constructor(button, { onPick, anchor = button }) {
     this.#onPick = onPick;
     this.#groups.append(
@@ -83,7 +82,7 @@ export class EmojiPicker {
   }
 
   async #prepare(anchor) {
-    // The style sheet keeps it inside the window.
+    // CSS clamps this position to the viewport.
     const { left, top } = anchor.getBoundingClientRect();
     this.element.style.setProperty("--left", `${left - GAP}px`);
     this.element.style.setProperty("--bottom", `${innerHeight - top + GAP}px`);
@@ -157,7 +156,7 @@ export class EmojiPicker {
 
   #onSearchKey(event) {
     if (isComposing(event) || !["Enter", "ArrowDown"].includes(event.key)) return;
-    event.preventDefault(); // Enter would send the composer's form
+    event.preventDefault(); // Enter would submit the composer's form
     const first = this.#results.querySelector("button");
     if (event.key === "Enter") first?.click();
     else first?.focus();

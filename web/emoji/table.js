@@ -1,5 +1,4 @@
-// All emoji, which the page loads only when somebody wants one or a text has a
-// code, and those that were used last in this browser.
+// The lazy-loaded emoji table, shortcode replacement, and this browser's recently used emoji.
 
 import { keyOf } from "../base_url.js";
 
@@ -8,8 +7,7 @@ const RECENT_MAX = 16;
 
 let loading = null;
 
-/** Returns [{emoji, label, group, codes, tags}], or none if it cannot be loaded. Then
- * the next call tries again. */
+/** Resolves with [{emoji, label, group, codes, tags}]. On failure, resolves with [] and retries on the next call. */
 export function loadEmoji() {
   loading ??= import("emoji-table").then(
     ({ default: table }) => {
@@ -24,12 +22,12 @@ export function loadEmoji() {
   return loading;
 }
 
-/** Codes in a row. 10:100:1 and std::cat::x have none. */
+/** Matches one or more adjacent shortcodes, but not 10:100:1 or std::cat::x. */
 const CODES = /(?<![\p{Cased}\d:/=])(?::[a-z\d_+-]{1,60}:)+(?![\p{Cased}\d:])/gu;
 
 let emojiByCode = new Map();
 let announceCodes;
-/** Resolves when texts must be drawn again, because their codes are now known. */
+/** Resolves when the emoji table has loaded, so that text containing shortcodes can be re-rendered. */
 export const codesLoaded = new Promise(resolve => {
   announceCodes = resolve;
 });
@@ -43,7 +41,7 @@ export function hasCodes() {
   return emojiByCode.size > 0;
 }
 
-/** Turns :tada: into 🎉. The first code loads the table, and stays until then. */
+/** Turns :tada: into 🎉. The first shortcode triggers loading the table. Until then, the text is unchanged. */
 export function replaceEmojiCodes(text) {
   return text.replace(CODES, codes => {
     if (!hasCodes()) loadEmoji();
@@ -51,12 +49,12 @@ export function replaceEmojiCodes(text) {
   });
 }
 
-/** The newest first. */
+/** Returns the recently used emoji, most recent first. */
 export function recentEmoji() {
   try {
     return localStorage.getItem(RECENT_KEY)?.split(" ") ?? [];
   } catch {
-    return []; // a frame may have no storage
+    return []; // storage may be blocked in an iframe
   }
 }
 
@@ -65,6 +63,6 @@ export function rememberEmoji(emoji) {
   try {
     localStorage.setItem(RECENT_KEY, recent.join(" "));
   } catch {
-    // Without storage, the picker only lacks its first rows.
+    // Storage is unavailable, so the picker will have no "Recent" section.
   }
 }

@@ -1,4 +1,4 @@
-// The forms to log in with a password, and to create an account.
+// The password login form and the registration form.
 
 import { login, register } from "../api.js";
 import { t } from "../i18n/i18n.js";
@@ -8,16 +8,14 @@ import { passwordField } from "./card.js";
 import { isUserId, nameRules, userIn } from "../ui/names.js";
 import { activationOf, suggestUsername } from "./links.js";
 
-/** Which usernames a form takes. People choose a new one from fewer characters,
- * so that nobody can look like someone else. */
+/** Username validation. Self-chosen usernames allow fewer characters, to prevent look-alike impersonation. */
 const anyId = () => ({ pattern: "[A-Za-z0-9._@\\|+=~\\-]+", title: nameRules() });
 const newId = () => ({
   pattern: "[a-z0-9][a-z0-9_.\\-]*",
   title: t("Lower-case letters, digits, dots, dashes and underscores"),
 });
 
-/** Converts the wide letters of Japanese keyboards, "ａｎｎａ", to plain ones. A
- * new username also gets small letters. */
+/** Normalises full-width letters from Japanese keyboards ("ａｎｎａ"), and lower-cases a new username. */
 function tidy(input) {
   const plain = input.value.normalize("NFKC").trim();
   const value = input.pattern === newId().pattern ? plain.toLowerCase() : plain;
@@ -37,7 +35,7 @@ function usernameInput(attributes) {
   });
 }
 
-/** Suggests a username, until the person types another one. */
+/** The display name input. It auto-fills the username until the user edits that field. */
 function nameInput(user) {
   let suggested = "";
   return h("input", {
@@ -52,9 +50,10 @@ function nameInput(user) {
   });
 }
 
-/** `Bob` and `bob` can be two people, so the name counts as it was typed. If
- * that fails, the capitals may have come from the keyboard. "Ben Okafor" means
- * the username that the page suggested, which Ben has never typed. */
+/**
+ * Usernames are case-sensitive, so this tries the name as typed, then in lower case in case the keyboard capitalised
+ * it. A display name such as "Ben Okafor" is converted to the username that registration suggested for it.
+ */
 async function logInAs(typed, password) {
   const plain = typed.normalize("NFKC").trim();
   const name = isUserId(plain) ? plain : suggestUsername(plain) || typed;
@@ -66,7 +65,7 @@ async function logInAs(typed, password) {
   }
 }
 
-/** `user`: the username to fill in. `notice`: a text to show first. */
+/** `user` pre-fills the username. `notice` is a message to show initially. */
 export function loginForm({ onSession, button, user: known, notice }) {
   const user = usernameInput({ ".value": known ?? "" });
   const password = passwordField(t("Password"), { isNew: false });
@@ -83,9 +82,10 @@ export function loginForm({ onSession, button, user: known, notice }) {
   return form;
 }
 
-/** `link`: {setup} or {invite}, with the code. `activation`: adds a field with
- * this text. Calls `onSession(session, conv)`, with the group that the person
- * has joined. */
+/**
+ * `link` is {setup: code} or {invite: code}. If `activation` is defined, the form has an activation link field with
+ * that value. On success, calls `onSession(session, conv)`, where `conv` is the group that the user joined, if any.
+ */
 export function registerForm({ onSession, button, link = {}, activation }) {
   const user = usernameInput({
     onInput: event => event.isComposing || tidy(event.target),
@@ -104,20 +104,20 @@ export function registerForm({ onSession, button, link = {}, activation }) {
   });
   let account = null;
 
-  /** An activation link may be for any id, whose account may have a name already. */
+  /** An activation link fixes the username, which may be any valid id. The account may already have a display name. */
   function followActivation() {
     const id = userIn(activationOf(invited.value));
     Object.assign(user, id ? { ...anyId(), value: id } : newId());
     name.required = !id;
     const [hash] = /#i=\S+/.exec(invited.value) ?? [];
     if (hash)
-      // an installed app has no address bar to paste it into
+      // Also accept a pasted invite link, because an installed PWA has no address bar.
       location.hash = hash;
   }
 
   async function action() {
     if (account?.user !== user.value)
-      // else only the login has failed
+      // Skipped on a retry where registration had succeeded and only the login failed.
       account = await register({
         user: user.value,
         password: password.input.value,

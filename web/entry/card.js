@@ -1,4 +1,4 @@
-// The parts that all screens before the conversations share.
+// Components shared by the login, registration and invite screens.
 
 import { t } from "../i18n/i18n.js";
 import { actionForm, field } from "../ui/dialog.js";
@@ -9,7 +9,7 @@ export function card(...children) {
   return serverCard(null, ...children);
 }
 
-/** A card under the name of `server`. */
+/** A card with the server's name as its header. */
 export function serverCard(server, ...children) {
   return h(
     "main",
@@ -28,7 +28,7 @@ export function heading(title, lead) {
   return [h("h1", {}, title), h("p", { class: "lead" }, lead)];
 }
 
-/** Says why a link leads no further. */
+/** A card with a message and one button, for example to explain why a link does not work. */
 export function messageCard(title, text, action, button = t("Continue")) {
   return card(heading(title, text), actionForm({ button, action }));
 }

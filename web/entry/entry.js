@@ -1,5 +1,4 @@
-// Leads a person from an address to a session: by the login, by single sign-on,
-// or by a setup link, an invite link or a reset link.
+// The flow from opening a URL to having a session: password login, SSO, and setup, invite or password reset links.
 
 import {
   acceptInvite,
@@ -52,7 +51,7 @@ class Entry {
   async start() {
     this.#show(loadingView());
     const { signal } = this.#done;
-    // After an expired session, use the next one that another tab gets.
+    // If the session has expired, a login in another tab also logs this tab in.
     if (this.#expired) followSession({ onSession: this.#finish }, signal);
     addEventListener(
       "hashchange",
@@ -72,7 +71,7 @@ class Entry {
     await this.#draw();
   }
 
-  /** Other addresses stay, so that a link to a group works after the login. */
+  /** Ends the login flow. Clears invite, setup and reset links from the URL, but keeps deep links to conversations. */
   #finish = (session, conv) => {
     if (this.#done.signal.aborted) return; // another tab's session is in use already
     this.#done.abort();
@@ -101,10 +100,10 @@ class Entry {
       : messageCard(t("This link does not work"), message, this.#skipLink);
   }
 
-  /** Returns the screen for the address, unless the person can go in at once. */
+  /** Returns the screen for the current URL, or finishes immediately if the user is already logged in. */
   async #view() {
     const link = entryLinkIn(location.hash);
-    // The browser also remembers a session that has ended.
+    // The saved session may have expired or been revoked, so verify it first.
     if (this.#session && (link || this.#signOnProblem) && (await whySessionEnded(this.#session))) this.#session = null;
     switch (link?.kind) {
       case "setup":
@@ -146,7 +145,7 @@ class Entry {
 
   async #reset(code) {
     const reset = await resetInfo(code);
-    // An admin who tries the link must not use it up.
+    // Prevents an admin who opens the single-use link from consuming it.
     if (this.#session && this.#session.user !== reset.user)
       return messageCard(
         t("This link is for {name}", { name: reset.user }),
@@ -161,8 +160,8 @@ class Entry {
   async #invite(code) {
     const [server, found] = await Promise.all([this.#session ? null : serverInfo(), inviteInfo(code)]);
     const invite = { ...found, code, isForGroup: "title" in found || "members" in found };
-    // The sign-on itself may have taken the last use. A used link does not say
-    // whether it leads to a group, and one to the server refuses.
+    // The SSO login may itself have consumed the invite's last use. A used invite no longer reveals whether it is for a
+    // group, so try to accept it, and ignore the error that a server-wide invite returns.
     if (invite.state === "used" && this.#session && this.#hasJustSignedOn)
       return this.#accept({ code, isForGroup: true }).catch(error =>
         error.retry ? this.#failure(error) : this.#finish(this.#session),
@@ -181,7 +180,7 @@ class Entry {
     return loginView({ server, invite, onSession: join, signOnProblem: this.#signOnProblem });
   }
 
-  /** `conv`: the person has joined this group by registering. */
+  /** `conv` is set if registration has already added the user to the group. */
   async #join(invite, session, conv) {
     this.#session = session;
     if (conv) this.#finish(session, conv);
@@ -194,15 +193,16 @@ class Entry {
   }
 }
 
-/** Calls `show(element)` for each screen, and at the end `onSession(session)`.
- * Optional: `session`, which the browser remembers, or `expired`, a session
- * that has just ended. */
+/**
+ * Runs the login flow. Calls `show(element)` for each screen, and finally `onSession(session)`. `options` may also
+ * contain `session`, the saved session, or `expired`, a session that has just ended.
+ */
 export function enter(options) {
   if (options.session && !entryLinkIn(location.hash) && !isBackFromProvider()) options.onSession(options.session);
   else new Entry(options).start();
 }
 
-/** Lets a person who is logged in open a link in this tab. */
+/** Reloads the page when a logged-in user opens an invite, setup or reset link in this tab. */
 export function followEntryLinks(signal) {
   addEventListener("hashchange", () => entryLinkIn(location.hash) && location.reload(), { signal });
 }

@@ -1,4 +1,4 @@
-// The last screen of somebody who has deleted their account.
+// The screen shown after users delete their own account.
 
 import { whySessionEnded } from "../api.js";
 import { errorText } from "../i18n/errors.js";
@@ -7,10 +7,10 @@ import { messageCard } from "./card.js";
 
 const POLL_MS = 1000;
 
-/** Shows the progress, which the node gives as its reason to refuse the token. */
+/** Polls the deletion's progress, which the server reports as the `reason` for rejecting the old token. */
 export function farewellCard({ token }, onClose) {
   const card = messageCard(t("Goodbye"), t("Your account is being deleted."), onClose, t("OK"));
-  card.querySelector(".login-foot").remove(); // it promises that messages are kept
+  card.querySelector(".login-foot").remove(); // the footer says that messages are stored safely
   const line = card.querySelector(".lead");
   line.setAttribute("role", "status");
   async function refresh() {

@@ -23,7 +23,7 @@ export function setupCard(code, onSession) {
   );
 }
 
-/** Anybody can choose any name, so the username stands beside it. */
+/** Shows the inviter's username next to the display name, because anyone can choose any display name. */
 function inviter({ creator, creator_name: name }) {
   return h(
     "span",
@@ -50,7 +50,7 @@ export function inviteHeading(invite, note = "") {
   return heading(place ? t("Join {place}", { place: h("bdi", {}, place) }) : t("Join a group"), [...lead, ` ${note}`]);
 }
 
-/** For a person who is logged in. A link alone must not put them in a group. */
+/** Asks a logged-in user to confirm, because merely opening a link must not add them to a group. */
 export function joinCard(invite, user, { onJoin, onSkip }) {
   if (!invite.isForGroup)
     return messageCard(

@@ -1,4 +1,4 @@
-// Reads the links that let people in, and suggests usernames. Plain functions.
+// Parses setup, invite, reset and activation links, and suggests usernames.
 
 import { foldName } from "../ui/names.js";
 
@@ -10,8 +10,7 @@ export function entryLinkIn(hash) {
   return name ? { kind: KINDS[name], code } : null;
 }
 
-/** The token of `caucus admin invite` in a link, or a bare one; "" if the
- * text is neither. */
+/** Extracts the token of `caucus admin invite` from an activation link or a bare token. Returns "" otherwise. */
 export function activationOf(text) {
   const [, token] = /(?:#activation=|^)([\w.-]+)$/.exec(text.trim()) ?? [];
   return token ?? "";

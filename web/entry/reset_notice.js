@@ -1,4 +1,4 @@
-// Tells a person who has reset their password, once in each browser.
+// Informs the user, once per browser, that an admin or operator has reset their password.
 
 import { keyOf } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
@@ -8,7 +8,7 @@ import { formatTime } from "../ui/format.js";
 
 const SEEN_KEY = keyOf("reset-seen");
 
-/** `reset`: `password_reset` of the node's greeting, if it has one. */
+/** `reset` is the optional `password_reset` field of the `hello` response. */
 export function showResetNotice(reset) {
   if (!reset || localStorage.getItem(SEEN_KEY) === String(reset.ts) || document.getElementById("reset-notice")) return;
   const time = formatTime(reset.ts, { dateStyle: "long", timeStyle: "short" });

@@ -1,5 +1,5 @@
-// Single sign-on: sends the person to the provider, and takes them back. Only
-// this tab remembers the attempt, so nobody else can finish it.
+// Single sign-on (SSO): redirects to the identity provider and handles the callback. The attempt is kept in
+// `sessionStorage`, so only this tab can complete it.
 
 import { finishSignOn, startSignOn } from "../api.js";
 import { BASE, keyOf } from "../base_url.js";
@@ -18,8 +18,7 @@ export function isBackFromProvider() {
   return query.has("state") && (query.has("code") || query.has("error"));
 }
 
-/** Restores the address that the person started at. Returns the new session, or
- * throws an error with a text for people. */
+/** Handles the SSO callback and restores the original URL. Returns the new session, or throws a user-facing error. */
 export function takeProviderAnswer() {
   const url = location.href;
   const { attempt, from = `${BASE}/` } = JSON.parse(sessionStorage.getItem(ATTEMPT_KEY)) ?? {};

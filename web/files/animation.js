@@ -1,8 +1,7 @@
-// Recognizes animated images, and removes their metadata without redrawing them, because
-// a canvas would keep only the first frame.
+// Detects animated images and strips their metadata without re-encoding, because a canvas keeps only the first frame.
 
 const CHUNKS_MAX = 100_000;
-/** The chunks that affect the pixels. */
+/** The chunk types to keep, because they affect how the image looks. */
 const PNG_CHUNKS = [
   "IHDR",
   "PLTE",
@@ -20,7 +19,7 @@ const PNG_CHUNKS = [
   "IEND",
 ];
 const WEBP_CHUNKS = ["VP8X", "ICCP", "ANIM", "ANMF"];
-/** In the chunk VP8X (RFC 9649, section 2.7). */
+/** The flags byte of the VP8X chunk (RFC 9649, section 2.7). */
 const WEBP_FLAGS = { offset: 20, animation: 0x02, metadata: 0x0c };
 
 const textAt = (view, start, size = 4) => new TextDecoder("latin1").decode(view.buffer.slice(start, start + size));
@@ -61,15 +60,17 @@ function readWebp(view) {
   return { type: "image/webp", cleaned: new Blob([view.buffer.slice(0, 12), content]) };
 }
 
-/** AVIF stores metadata among its frames, so only a file without any counts as clean. */
+/** AVIF metadata is interleaved with the frames and cannot be stripped, so only files without any are accepted. */
 function readAvif(view) {
   const hasMetadata = /Exif|application\/rdf\+xml|udta/.test(textAt(view, 0, view.byteLength));
   return { type: "image/avif", cleaned: hasMetadata ? null : new Blob([view]) };
 }
 
-/** Returns {type, cleaned} for an animated PNG, WebP or AVIF and for any GIF, whatever type
- * the file claims, and otherwise null. `cleaned` is a Blob without location and camera data,
- * or null if they cannot be removed. Cameras write no GIFs, so those stay as they are. */
+/**
+ * Returns {type, cleaned} for an animated PNG, WebP or AVIF and for any GIF, and null otherwise. The type is detected
+ * from the content. `cleaned` is a Blob without location and camera metadata, or null if that cannot be removed. GIFs
+ * are left unchanged, because cameras do not produce them.
+ */
 export async function readAnimation(file) {
   const start = textAt(new DataView(await file.slice(0, 32).arrayBuffer()), 0, 32);
   if (/^GIF8[79]a/.test(start)) return { type: "image/gif", cleaned: file };

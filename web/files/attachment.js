@@ -1,4 +1,4 @@
-// A file that the user has added to a message, on its way to the node.
+// Prepares and uploads one message attachment.
 
 import { randomId } from "../client/timers.js";
 import { t } from "../i18n/i18n.js";
@@ -10,7 +10,7 @@ let lastPreparation = Promise.resolve();
 
 export class Attachment {
   key = randomId();
-  /** The File. Of a message that was taken back: its entry of `files`. */
+  /** The File to upload, or an already uploaded `files` entry if an unsent message was returned to the composer. */
   source;
   /** From 0 to 1. */
   progress = 0;
@@ -18,7 +18,7 @@ export class Attachment {
   isStalled = false;
   miniature = null;
   error = null;
-  /** The entry for `files`, once the node has the file. */
+  /** The entry for the message's `files`, set once the upload is complete. */
   uploaded = null;
   #options;
   #attempt = null;
@@ -30,7 +30,7 @@ export class Attachment {
     this.#options = options;
   }
 
-  /** Begins the upload, and drops an earlier one. */
+  /** Starts the upload, cancelling any earlier attempt. */
   async start(isOriginal) {
     this.cancel();
     const { signal } = (this.#attempt = new AbortController());
@@ -39,7 +39,7 @@ export class Attachment {
     } catch (error) {
       if (signal.aborted) return;
       if (error.retry && this.#options.client.state !== "online")
-        // a long tunnel
+        // The upload timed out during a long offline period. Start again, which waits for a connection.
         return this.start(isOriginal);
       this.error = error;
     }
@@ -100,7 +100,7 @@ export class Attachment {
       })),
     };
     if (thumbnail)
-      // if it fails, the picture goes without it
+      // If the thumbnail upload fails, send the image without a thumbnail.
       uploaded.thumbnail = await client
         .upload(conv, thumbnail, {
           signal,
@@ -115,7 +115,7 @@ export class Attachment {
     return uploaded;
   }
 
-  /** If this fails, the node deletes them after a day. */
+  /** Deletes an unused upload and its thumbnail. If this fails, the server deletes them after a day. */
   #discard({ id, thumbnail }) {
     for (const upload of [id, thumbnail].filter(Boolean)) this.#options.client.cancelUpload(upload).catch(() => {});
   }

@@ -1,4 +1,4 @@
-// The part of a dialog that changes the picture of a person or a group.
+// A form field for changing a user's or group's avatar.
 
 import { t } from "../i18n/i18n.js";
 import { problemLine, textButton } from "../ui/dialog.js";
@@ -7,8 +7,10 @@ import { keepDrawn } from "./linked.js";
 import { prepareAvatar } from "./prepare.js";
 import { fileInput, knowsUploads } from "./sources.js";
 
-/** `conv`: null for the user's own picture. `face`: the avatar. `findId()`: the
- * current picture, if any. `save(id)`: sets it; "" removes it. */
+/**
+ * `conv` is null for the user's own avatar. `face` is the avatar element. `findId()` returns the current file id, if
+ * any. `save(id)` sets the avatar, or removes it if `id` is "".
+ */
 export function avatarField(store, { conv, face, findId, save }) {
   const problem = problemLine();
   const input = fileInput({ accept: "image/*" }, async ([file]) => {

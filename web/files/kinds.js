@@ -1,4 +1,4 @@
-// Decides how the page shows a file. Plain functions.
+// Pure functions that classify attachments and format their names and sizes.
 
 import { isolate, numberText, t, tn } from "../i18n/i18n.js";
 
@@ -8,9 +8,9 @@ const KINDS = {
   video: /^video\/(mp4|webm|ogg|quicktime)(;|$)/i,
   audio: /^audio\/(mpeg|mp4|aac|x-m4a|ogg|webm|wav|x-wav|flac)(;|$)/i,
 };
-/** Pictures load unasked, so a larger one is shown as a card. */
+/** Inline images load automatically, so larger images are shown as a download card instead. */
 const PICTURE_BYTES_MAX = 25 * 1024 * 1024;
-/** In CSS pixels. */
+/** Size limits for inline media, in CSS pixels. */
 const BOX = { width: 400, height: 320, least: 64 };
 
 /** "picture", "video", "audio" or "file". */
@@ -19,11 +19,10 @@ export function kindOf({ type = "", size }) {
   return kind === "picture" && size > PICTURE_BYTES_MAX ? "file" : kind;
 }
 
-/** The node cannot check how large an AVIF image is, so only the viewer shows one. */
+/** The server cannot check an AVIF image's dimensions, so the full image is shown only in the viewer. */
 export const isAvif = ({ type = "" }) => /^image\/avif(;|$)/i.test(type);
 
-/** The size on the screen. It depends only on the message, so nothing moves when
- * the file arrives. */
+/** Returns the display size from the message's metadata, so that the layout does not shift when the file loads. */
 export function boxOf(file) {
   const { width, height } = file.width > 0 && file.height > 0 ? file : { width: 320, height: 240 };
   const scale = Math.min(1, BOX.width / width, BOX.height / height);
@@ -31,12 +30,12 @@ export function boxOf(file) {
   return { width: fit(width), height: fit(height) };
 }
 
-/** A direction override could show "gpj.exe" as "exe.jpg". */
+/** Strips control characters, because a bidi override could display "gpj.exe" as "exe.jpg". */
 export function fileNameOf({ name = "" }) {
   return name.replace(/[\p{Cc}\p{Bidi_Control}]/gu, "") || t("file");
 }
 
-/** Counts in powers of 1024, as `--max-file` does. */
+/** Formats a size in powers of 1024, like `--max-file`. */
 export function sizeText(bytes) {
   const units = ["KB", "MB", "GB", "TB"];
   const power = Math.min(4, Math.floor(Math.log2(bytes || 1) / 10));
@@ -44,14 +43,13 @@ export function sizeText(bytes) {
   return power > 0 ? isolate(`${numberText(size)} ${units[power - 1]}`) : tn("{count} byte", "{count} bytes", size);
 }
 
-/** For example "PDF · 1.2 MB". The ending counts, because it decides what a
- * saved file does. */
+/** For example "PDF · 1.2 MB". Prefers the extension to the MIME type, since it decides how a saved file opens. */
 export function factsOf(file) {
   const ending = /\.(\w{1,8})$/.exec(fileNameOf(file))?.[1].toUpperCase();
   return `${ending ?? (file.type || t("File"))} · ${sizeText(file.size)}`;
 }
 
-/** Stands for a message without text, in lists and quotes. */
+/** Summarises a message that has attachments but no text, for lists and quotes. */
 export function filesText(files) {
   const arePictures = files.every(file => kindOf(file) === "picture");
   if (files.length > 1)

@@ -1,16 +1,15 @@
-// Elements that show a file. They follow the store by themselves, because an
-// address arrives late, expires, and changes with the node.
+// Elements that display a file and keep its signed URL current. A signed URL is fetched asynchronously, expires, and
+// changes on failover.
 
 import { h } from "../ui/dom.js";
 
-/** A picture that has failed loads again at the first redraw after this time,
- * which doubles with each failure. */
+/** Minimum delay before a failed image is retried on the next render. Doubles with each failure. */
 const RETRY_MS = 2000;
 
 /** store -> element -> draw */
 const drawings = new WeakMap();
 
-/** Calls `draw` now, and after each change while `element` is in the page. */
+/** Calls `draw` now, and after each store change while `element` is in the DOM. */
 export function keepDrawn(element, store, draw) {
   if (!drawings.has(store)) {
     drawings.set(store, new WeakMap());
@@ -24,8 +23,10 @@ export function keepDrawn(element, store, draw) {
   return element;
 }
 
-/** Its `data-state` is "loading", "loaded" or "failed". The node rejects an image that would
- * take too much memory to decode. Pass `isUnchecked` only for one that the user has opened. */
+/**
+ * Returns an <img> whose `data-state` is "loading", "loaded" or "failed". The server rejects images that would take too
+ * much memory to decode. `isUnchecked` skips that check, so set it only for an image that the user opened.
+ */
 export function linkedImage(id, store, alt = "", { isUnchecked = false } = {}) {
   let failures = 0;
   let retryAt = Infinity;
@@ -52,21 +53,21 @@ export function linkedImage(id, store, alt = "", { isUnchecked = false } = {}) {
   });
 }
 
-/** `tag`: "video" or "audio". With a new address it goes on where it was. */
+/** `tag` is "video" or "audio". Playback continues from the same position when the signed URL changes. */
 export function linkedPlayer(tag, id, store, label) {
   const player = h(tag, { controls: true, playsinline: true, preload: "metadata", "aria-label": label });
   return keepDrawn(player, store, () => {
     const url = store.links.urlOf(id);
-    // Without a connection the client tries all nodes in turn.
+    // Keep the current source while offline, because the URL changes with every node that the client tries.
     if (!url || url === player.src || (player.src && store.client.state !== "online")) return;
     const { currentTime, paused, playbackRate } = player;
     Object.assign(player, { src: url, currentTime, playbackRate });
-    if (!paused) player.play().catch(() => {}); // its controls show that it has stopped
+    if (!paused) player.play().catch(() => {}); // on failure, the player simply stays paused
   });
 }
 
 export function downloadLink(id, store, attributes, ...children) {
-  // At another node `download` has no effect, and an error would replace the page.
+  // Use a new tab: `download` is ignored for cross-origin URLs, so an error response would replace the app.
   const link = h("a", { download: true, target: "_blank", ...attributes }, ...children);
   return keepDrawn(link, store, () => {
     const url = store.links.urlOf(id);

@@ -1,5 +1,5 @@
-// The signed addresses of files. A view just asks for one, and gets nothing until
-// it is here. All addresses that one redraw lacks share one request.
+// A cache of signed file URLs. `urlOf` returns undefined until a URL has been fetched. Cache misses during one render
+// are batched into one request.
 
 import { baseOf } from "../client/account.js";
 import { realTimers } from "../client/timers.js";
@@ -7,17 +7,17 @@ import { realTimers } from "../client/timers.js";
 /** The node's limit for `file.link`. */
 const BATCH_MAX = 100;
 const RENEW_BEFORE_MS = 5 * 60_000;
-/** Doubles with each answer that lacks the file. */
+/** Retry delay for a file that is missing from the response. Doubles with each miss. */
 const RETRY_MS = 1000;
 const RETRY_MAX_MS = 10 * 60_000;
-/** Beyond this, the page forgets the addresses that are due anyway. */
+/** Above this cache size, entries that are due for renewal are evicted. */
 const KEPT_MAX = 5000;
 
 export class FileLinks {
   #client;
   #onChange;
   #timers;
-  /** id -> {path?, expires?, askAt, misses}, with times of the node */
+  /** id -> {path?, expires?, askAt, misses}. Times are in server time. */
   #links = new Map();
   #wanted = new Set();
   #isLoading = false;
@@ -28,7 +28,7 @@ export class FileLinks {
     this.#timers = timers;
   }
 
-  /** A valid address at the node that the client uses, or undefined. */
+  /** Returns a valid signed URL on the currently connected node, or undefined. */
   urlOf(id) {
     const now = this.#client.nodeTime();
     const { path, expires, askAt = 0 } = this.#links.get(id) ?? {};
@@ -48,7 +48,7 @@ export class FileLinks {
       const { links = [] } = await this.#client.fileLinks(ids).catch(() => ({}));
       this.#trim();
       for (const { id, path, expires } of links) {
-        // The second bound prevents a loop if the nodes' clocks differ.
+        // Wait at least a minute, so that clock skew between nodes cannot cause a renewal loop.
         const askAt = Math.max(expires - RENEW_BEFORE_MS, this.#client.nodeTime() + 60_000);
         this.#links.set(id, { path, expires, askAt });
         this.#wanted.delete(id);
@@ -59,7 +59,7 @@ export class FileLinks {
     this.#isLoading = false;
   }
 
-  /** A node that lags may not know a new file yet. */
+  /** Retries missing files with backoff, because a lagging replica may not have a new file yet. */
   #askLater(ids) {
     const waits = new Set();
     for (const id of ids) {

@@ -1,4 +1,4 @@
-// The files in a message: pictures, players, and cards.
+// Renders a message's attachments as images, media players and download cards.
 
 import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
@@ -48,7 +48,7 @@ export function fileCard(file, store, face) {
   );
 }
 
-/** A player has a card too, because the browser may lack the codec. */
+/** Media also gets a download card, because the browser may not support its codec. */
 function playerAndCard(file, message, store) {
   const kind = kindOf(file);
   if (!message.seq)
@@ -62,8 +62,7 @@ function playerAndCard(file, message, store) {
   ];
 }
 
-/** `oldRow`: the row that showed the message so far, if any. Its files move over,
- * so that a reaction does not stop a video. */
+/** Reuses the attachments from `oldRow`, the message's previous row, so that a re-render does not stop a video. */
 export function filesOf(message, store, oldRow) {
   if (!message.files?.length || store.blocks.folds(message)) return null;
   const isPicture = file => kindOf(file) === "picture";

@@ -1,6 +1,5 @@
-// Removes place and camera data from MP4 and QuickTime files. Such a file is a
-// tree of boxes. Those with metadata become padding of the same size, so all
-// offsets in the file stay right.
+// Strips location and camera metadata from MP4 and QuickTime files, which are trees of boxes. Metadata boxes are
+// replaced with padding of the same size, so all offsets in the file stay valid.
 
 const PARENTS = ["moov", "trak", "mdia"];
 const METADATA = ["udta", "meta", "uuid"];
@@ -10,7 +9,7 @@ const HEADER_BYTES = 8;
 async function readBox(blob, start, end) {
   const bytes = await blob.slice(start, start + 2 * HEADER_BYTES).arrayBuffer();
   const view = new DataView(bytes);
-  const shortSize = view.getUint32(0); // 0: up to the end; 1: 64 bits follow
+  const shortSize = view.getUint32(0); // 0: the box extends to the end; 1: a 64-bit size follows
   const size = shortSize === 1 ? Number(view.getBigUint64(8)) : shortSize || end - start;
   const content = start + HEADER_BYTES * (shortSize === 1 ? 2 : 1);
   if (start + size < content || start + size > end) throw new RangeError("a box has a wrong size");

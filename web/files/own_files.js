@@ -1,4 +1,4 @@
-// Lists the files that count for the user's quota.
+// A dialog that lists the files counting towards the user's storage quota.
 
 import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
@@ -53,7 +53,7 @@ export function showOwnFiles({ client }) {
     empty: t("You have no files."),
     rowOf,
     load: async after => {
-      await client.loadAllConversations(); // a missing one counts as left
+      await client.loadAllConversations(); // `placeOf` assumes that the user has left any unloaded group
       const { files, next } = await client.listUploads({ after });
       return { items: files, next };
     },

@@ -1,6 +1,5 @@
-// Prepares a file for its upload: measures it, makes its preview and thumbnail, and
-// removes place and camera data. A still image is drawn anew for that, which keeps
-// nothing but its pixels.
+// Prepares a file for upload: reads its dimensions, creates its blurred placeholder and thumbnail, and strips location
+// and camera metadata. Still images are stripped by re-encoding them through a canvas.
 
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
@@ -9,33 +8,33 @@ import { boxOf, isAvif, kindOf } from "./kinds.js";
 import { removeMp4Metadata } from "./mp4.js";
 import { encodePreview } from "./preview.js";
 
-/** Browsers do not know a type for all of these. */
+/** Photos are also detected by extension, because browsers report no MIME type for some of these formats. */
 const PHOTO_NAME = /\.(jpe?g|hei[cf]|tiff?|jxl|dng|cr[23]|nef|arw|orf|raf|rw2)$/i;
 const PHOTO_TYPE = /^image\/(jpeg|a?png|webp|avif|hei[cf]|tiff|jxl)$/;
 const MP4_TYPE = /^video\/(mp4|quicktime|x-m4v|3gpp)$/;
-/** These may be transparent. All others become JPEG. */
+/** Output formats for input types that support transparency. All other types become JPEG. */
 const OUTPUT_TYPES = { "image/png": "image/png", "image/webp": "image/webp", "image/avif": "image/webp" };
 const QUALITY = 0.86;
 const PHOTO_PIXELS_MAX = 6_000_000;
-/** Screenshots must stay sharp. This is the largest canvas of an iPhone. */
+/** PNGs get a higher limit so that screenshots stay sharp. This is the largest canvas that iOS supports. */
 const PNG_PIXELS_MAX = 16_000_000;
 const MINIATURE_SIDE = 100;
-/** A smaller picture needs no thumbnail. */
+/** Images up to this size need no thumbnail. */
 const SMALL_BYTES_MAX = 48 * 1024;
-/** Pixels of a thumbnail for each CSS pixel of its tile. */
+/** Thumbnail pixels per CSS pixel. */
 const THUMBNAIL_DENSITY = 2;
 const THUMBNAIL_QUALITY = 0.6;
 /** The node's limit. */
 const THUMBNAIL_BYTES_MAX = 1024 * 1024;
 const AVATAR_SIDE = 256;
-/** Then a video goes without its size and preview. */
+/** If a video does not load within this time, it is sent without dimensions and placeholder. */
 const VIDEO_PATIENCE_MS = 3000;
 
 function isPhoto({ type, name }) {
   return PHOTO_TYPE.test(type) || PHOTO_NAME.test(name);
 }
 
-/** Whether "original" makes a difference for this file. */
+/** Whether the file may contain camera metadata, so that the "Original" option applies. */
 export function mayHaveCameraData(file) {
   return isPhoto(file) || MP4_TYPE.test(file.type);
 }
@@ -69,7 +68,7 @@ function measure(source, { width, height } = source) {
   return { miniature, width, height, preview: encodePreview(miniature) };
 }
 
-/** Undefined if it would save little, or would hide an animation. */
+/** Returns undefined if a thumbnail would save little bandwidth or would hide an animation. */
 async function makeThumbnail(source, file, isAnimated = false) {
   const isOptional = !isAvif(file);
   if (kindOf(file) !== "picture" || (isOptional && (isAnimated || file.size <= SMALL_BYTES_MAX))) return undefined;
@@ -115,8 +114,10 @@ async function measureVideo(file) {
   return measured;
 }
 
-/** Returns {file, width?, height?, preview?, thumbnail?: Blob, miniature?: canvas}.
- * Throws instead of sending camera data that the user has not agreed to. */
+/**
+ * Returns {file, width?, height?, preview?, thumbnail?: Blob, miniature?: canvas}. Throws if camera metadata cannot be
+ * stripped, unless `isOriginal` is set.
+ */
 export async function prepareFile(file, { isOriginal }) {
   const mustClean = !isOriginal && mayHaveCameraData(file);
   if (isPhoto(file) || kindOf(file) === "picture") return preparePicture(file, mustClean);
@@ -127,7 +128,7 @@ export async function prepareFile(file, { isOriginal }) {
   };
 }
 
-/** Returns the middle of a picture as a small square File. */
+/** Crops an image to a small centred square and returns it as a File. */
 export async function prepareAvatar(file) {
   const bitmap = await createImageBitmap(file).catch(() => {
     throw new Error(t("This browser cannot read the image. Try a JPEG or a PNG."));
@@ -144,6 +145,6 @@ export async function prepareAvatar(file) {
     AVATAR_SIDE / side,
   );
   bitmap.close();
-  // Strangers can read the name of this file.
+  // Replace the file name, because other users can see it.
   return encode(canvas, { type: file.type, name: "avatar" });
 }

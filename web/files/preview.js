@@ -1,4 +1,4 @@
-// The blurred preview that travels in a message: a ThumbHash in base64.
+// The blurred image placeholder that is embedded in a message, as a base64 ThumbHash.
 
 import { rgbaToThumbHash, thumbHashToDataURL } from "thumbhash";
 
@@ -9,7 +9,7 @@ export function encodePreview(canvas) {
   return btoa(String.fromCharCode(...rgbaToThumbHash(width, height, data)));
 }
 
-/** A value for `background-image`. The sender may have put anything there. */
+/** Returns a CSS `background-image` value. `preview` is untrusted and may be malformed. */
 export function previewImageOf({ preview }) {
   try {
     const bytes = Uint8Array.from(atob(preview ?? ""), char => char.charCodeAt(0));

@@ -1,10 +1,12 @@
-// The ways in which a user gives files to the page: choose, paste and drop.
+// File input through the file picker, paste, and drag and drop.
 
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
-/** Ignores `uploads.off`, which may be out of date. If uploads are still off, the
- * node refuses the file and says why. */
+/**
+ * Whether the server supports uploads. Ignores `uploads.off`, which may be stale: if uploads are still disabled, the
+ * server rejects the file with an explanation.
+ */
 export function knowsUploads({ hello }) {
   return hello.uploads !== undefined;
 }
@@ -23,11 +25,11 @@ export function fileInput(attributes, onFiles) {
   });
 }
 
-/** Takes the files that are pasted or dropped in `zone`. */
+/** Calls `onFiles` with the files pasted or dropped into `zone`. */
 export function acceptFiles(zone, onFiles) {
   zone.addEventListener("paste", event => {
     const { files, types } = event.clipboardData;
-    // Office programs add a picture of the text that was copied.
+    // Office applications also put an image of copied text on the clipboard. Paste the text in that case.
     if (files.length === 0 || (types.includes("text/plain") && types.includes("text/rtf"))) return;
     event.preventDefault();
     onFiles([...files]);

@@ -1,6 +1,5 @@
-// The files above the message box. They upload while the user writes. A message
-// that is sent before they are done waits here, and the box is free again. Such a
-// message also survives a reload, see waiting_files.js.
+// The attachment tray above the composer. Files upload while the user types. A message sent before its uploads finish
+// waits in the tray, which frees the composer. waiting_files.js persists such messages across reloads.
 
 import { randomId } from "../client/timers.js";
 import { errorText } from "../i18n/errors.js";
@@ -13,7 +12,7 @@ import { mayHaveCameraData } from "./prepare.js";
 
 /** The node's limit for one message. */
 const FILES_MAX = 10;
-/** Of all drafts and waiting messages together. */
+/** The limit across all drafts and waiting messages. */
 const TRAY_FILES_MAX = 100;
 
 function canBeOriginal({ source }) {
@@ -31,23 +30,27 @@ export class Tray {
   #handlers;
   #conv;
   #draftKey;
-  /** The files of each message: [{key, conv, draftKey, attachments, isOriginal,
-   * message?, at?, isKept?, hasFailed?}]. A batch has its `message` once the user has sent it. */
+  /**
+   * One batch of attachments per message: [{key, conv, draftKey, attachments, isOriginal, message?, at?, isKept?,
+   * hasFailed?}]. `message` is set once the user has pressed Send.
+   */
   #batches = [];
   #warnBeforeUnload = event => event.preventDefault();
-  /** Ends all uploads. Kept messages wait for the next `#adopt`, in any tab. */
+  /** Cancels all uploads. Persisted messages are resumed by the next `#adopt`, in any tab. */
   #stop = () => {
     for (const { attachments } of this.#batches.filter(({ isKept }) => isKept))
       attachments
-        .filter(({ source }) => source instanceof Blob) // the others have no second copy
+        .filter(({ source }) => source instanceof Blob) // uploads without a local copy must not be deleted
         .forEach(attachment => attachment.cancel());
     this.#batches = this.#batches.filter(({ isKept }) => !isKept);
     this.#drop(() => true);
     this.#store.waitingFiles.releaseAll();
   };
 
-  /** `onChange()`: `hasFiles` may have changed. `onReturn(draftKey, text)`: a
-   * waiting message will not be sent. `onBlur()`: the focus needs a new place. */
+  /**
+   * `onChange()` is called when `hasFiles` may have changed. `onReturn(draftKey, text)` returns the text of a cancelled
+   * message to the composer. `onBlur()` is called when the focused element was removed.
+   */
   constructor(store, composerId, handlers) {
     this.#store = store;
     this.#composerId = composerId;
@@ -73,8 +76,7 @@ export class Tray {
     return this.#batches.find(batch => batch.draftKey === this.#draftKey && !batch.message);
   }
 
-  /** Adds Files, or the `files` of a message that was not sent. Throws for those
-   * beyond a limit. */
+  /** Attaches File objects, or the `files` entries of an unsent message. Throws if a limit is exceeded. */
   add(sources) {
     if (this.#batches.flatMap(batch => batch.attachments).length >= TRAY_FILES_MAX)
       throw new Error(t("Too many files are waiting to be sent."));
@@ -101,13 +103,13 @@ export class Tray {
     this.#update();
   }
 
-  /** Sends the open draft's files with this text, as soon as the node has all. */
+  /** Sends the open draft's attachments with this text, as soon as all uploads have finished. */
   send(text, replyTo, options) {
     const message = { text, replyTo, ...options };
     this.#onEdit(Object.assign(this.#draft, { message, at: this.#store.client.nodeTime() }));
   }
 
-  /** Call this when the user has changed a batch. */
+  /** Re-renders after the user has changed a batch, and persists the batch if it is waiting to be sent. */
   async #onEdit(batch) {
     this.#update();
     if (!batch.message || !this.#batches.includes(batch)) return;
@@ -161,7 +163,7 @@ export class Tray {
     this.#handlers.onChange();
   }
 
-  /** Only the tray of the open draft shows its errors itself. */
+  /** Shows a toast for a failed upload whose draft is not open. The open draft shows its errors inline. */
   #reportFailure(batch) {
     const { conv, draftKey, message, attachments, hasFailed } = batch;
     const error = message && attachments.find(attachment => attachment.error)?.error;

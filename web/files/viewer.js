@@ -1,5 +1,4 @@
-// Shows a picture large. Buttons, arrow keys and swipes lead to the other
-// pictures of the messages that are loaded.
+// The full-screen image viewer. Buttons, arrow keys and swipes move between the images in the loaded messages.
 
 import { direction, isolate, t } from "../i18n/i18n.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
@@ -13,7 +12,7 @@ import { downloadLink, linkedImage } from "./linked.js";
 const SWIPE_PIXELS = 50;
 const KEY_STEPS = { ArrowLeft: -1, ArrowRight: 1 };
 
-/** Returns [{message, file}] of the list that has the message `seq`. */
+/** Returns [{message, file}] for all images in the timeline, thread or pin list that contains the message. */
 function picturesAround({ conv, seq }, { current, reading, pins, blocks }) {
   if (current?.conv !== conv) return [];
   const lists = [(reading.excerpt ?? current.log).lines, reading.replies?.lines, pins.messages];
@@ -59,7 +58,7 @@ class Viewer {
     drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
   }
 
-  /** Its library is too large for the first view. The viewer also works without it. */
+  /** Lazy-loads the zoom library to keep the initial bundle small. The viewer also works without it. */
   async #addZoom() {
     const { Zoom } = await import("./zoom.js").catch(() => ({}));
     if (!Zoom || !this.#dialog.open) return;
@@ -70,7 +69,7 @@ class Viewer {
   #followSwipes() {
     let startX;
     this.#stage.addEventListener("pointerdown", ({ clientX, isPrimary }) => {
-      // A second finger zooms, and a drag moves a zoomed picture.
+      // Pinching, or dragging a zoomed image, is not a swipe.
       startX = isPrimary && !this.#zoom?.isZoomed ? clientX : NaN;
     });
     this.#stage.addEventListener("pointerup", ({ clientX }) => {
@@ -96,7 +95,7 @@ class Viewer {
     this.#pictures = picturesAround(this.#message, store);
     const index = this.#index;
     if (index < 0)
-      // its message was deleted
+      // The image's message was deleted.
       return this.#dialog.close();
     const { message, file } = this.#pictures[index];
     const caption = [
@@ -107,7 +106,7 @@ class Viewer {
       .map(isolate)
       .join(" · ");
     if (this.#caption.textContent !== caption) this.#caption.textContent = caption;
-    // `disabled` would take the focus away, and with it the arrow keys.
+    // Use `aria-disabled`, because `disabled` would drop the focus and break arrow key navigation.
     this.#previous.ariaDisabled = String(index === 0);
     this.#next.ariaDisabled = String(index === this.#pictures.length - 1);
     if (this.#drawnId !== file.id) this.#drawFile(file);

@@ -1,8 +1,8 @@
-// Keeps sent messages whose files are not uploaded yet, over reloads and closed tabs.
-// Only the tab that holds a message's lock uploads it. The browser passes the lock
-// on when that tab closes. Pages on plain http have no locks, and keep nothing.
+// Persists messages that are waiting for their uploads, so that they survive reloads and closed tabs. A Web Lock per
+// message ensures that only one tab uploads it, and passes to another tab when that one closes. Web Locks are
+// unavailable over plain HTTP, so nothing is persisted there.
 
-/** Beyond these limits, a message lasts only as long as its tab. */
+/** Total storage limits. A message that exceeds them is not persisted, and is lost if its tab closes. */
 const BYTES_MAX = 200 * 1024 * 1024;
 const FILES_MAX = 100;
 
@@ -13,10 +13,10 @@ function isWithinLimits(records) {
 
 export class WaitingFiles {
   #storage;
-  /** key -> the AbortController that gives up a lock, or the wait for it. */
+  /** key -> the AbortController that releases the lock or cancels the lock request. */
   #locks = new Map();
 
-  /** Without a `storage`, it keeps nothing. */
+  /** Without `storage`, nothing is persisted. */
   constructor(storage) {
     this.#storage = storage && navigator.locks ? storage : null;
   }
@@ -41,7 +41,7 @@ export class WaitingFiles {
     this.release(key);
   }
 
-  /** Leaves a record to another tab, or to the next `adopt`. */
+  /** Releases a record's lock, so that another tab or a later `adopt` can take it over. */
   release(key) {
     this.#locks.get(key)?.abort();
     this.#locks.delete(key);
@@ -51,7 +51,7 @@ export class WaitingFiles {
     [...this.#locks.keys()].forEach(key => this.release(key));
   }
 
-  /** Calls `onRecord` for each wanted record, as soon as no other tab has it. */
+  /** Calls `onRecord` for each record that matches `isWanted`, once this tab has acquired its lock. */
   async adopt(isWanted, onRecord) {
     const wanted = [...(await this.#update()).values()].filter(isWanted);
     for (const { key } of wanted.sort((a, b) => a.at - b.at))
@@ -76,10 +76,10 @@ export class WaitingFiles {
             onLocked(signal);
           }),
       )
-      .catch(() => {}); // released while it waited
+      .catch(() => {}); // the lock request was cancelled
   }
 
-  /** A storage that fails looks empty. */
+  /** Treats a storage error as empty storage. */
   async #update(change = stored => stored) {
     return (await this.#storage?.update(change).catch(() => null)) ?? new Map();
   }

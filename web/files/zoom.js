@@ -1,4 +1,4 @@
-// Zooms the viewer's picture: by buttons, keys, the wheel, a double click or two fingers.
+// Zoom for the image viewer, by buttons, keys, mouse wheel, double click or pinch.
 
 import Panzoom from "@panzoom/panzoom";
 
@@ -7,9 +7,9 @@ import { iconButton } from "../ui/dom.js";
 
 const SCALE_MAX = 12;
 const DOUBLE_CLICK_SCALE = 3;
-/** Panzoom measures the picture for its limits, which goes wrong during a transition. */
+/** Disables animation, because Panzoom computes wrong pan limits during a transition. */
 const AT_ONCE = { animate: false };
-/** How far an arrow key moves the picture, in CSS pixels. */
+/** How far an arrow key pans the image, in CSS pixels. */
 const PAN_PIXELS = 80;
 const KEY_PANS = { ArrowLeft: [1, 0], ArrowRight: [-1, 0], ArrowUp: [0, 1], ArrowDown: [0, -1] };
 
@@ -20,7 +20,7 @@ export class Zoom {
   ];
   #panzoom;
 
-  /** `stage` fills its parent in the open `dialog`. */
+  /** `dialog` must be open, and `stage` must fill its parent. */
   constructor(stage, dialog) {
     const panzoom = (this.#panzoom = Panzoom(stage, {
       minScale: 1,
@@ -39,7 +39,7 @@ export class Zoom {
   }
 
   get isZoomed() {
-    return this.#panzoom.getScale() > 1.01; // steps in and out leave a rounding error
+    return this.#panzoom.getScale() > 1.01; // tolerates rounding errors from zooming in and out
   }
 
   reset() {

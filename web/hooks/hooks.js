@@ -1,4 +1,4 @@
-// The incoming hooks of a group: create, show, list and revoke.
+// The dialog for creating, listing and revoking a group's incoming webhooks.
 
 import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
@@ -10,7 +10,7 @@ import { h } from "../ui/dom.js";
 import { nameOf, shortTimeOf } from "../ui/format.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
 
-/** A product decides by itself which programs write in its frames. */
+/** Always false in the embedded chat, where the host application controls which integrations may post. */
 export function mayManageHooks(group, client) {
   return actingRole(group, client) !== "member" && parent === window && client.knows("hook.list");
 }

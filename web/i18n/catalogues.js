@@ -1,4 +1,4 @@
-// The bundler replaces this module: for each file of locales/, it adds the language's tag
-// with a function that imports its catalogue. Without the bundler, there is only English.
+// The bundler replaces this stub with a map from language tag to a function that imports that language's catalogue from
+// locales/. Unbundled, the web client is English only.
 
 export const CATALOGUES = {};

@@ -1,8 +1,8 @@
-// Translates the errors of the node and of the client by their code.
+// Translates server and SDK errors by error code.
 
 import { isEnglish, t } from "./i18n.js";
 
-/** `detail` is the error's own text, for the codes that say too little without it. */
+/** `detail` is the original error message, which is included where the code alone is too vague. */
 function textsByCode(detail) {
   const fault = t("Something went wrong. Reload the page.");
   const loggedOut = t("Your session has ended. Please log in again.");
@@ -61,8 +61,10 @@ function textsByCode(detail) {
   };
 }
 
-/** The text for people. The page's own errors are translated already, and English readers get
- * the node's text, which is more specific. */
+/**
+ * Returns the user-facing message for an error. The web client's own errors are already translated. In English, the
+ * server's message is used, because it is more specific.
+ */
 export function errorText({ name, code, reason, message }) {
   if (name !== "CaucusError" || isEnglish()) return message;
   const texts = textsByCode(message);

@@ -1,5 +1,5 @@
-// Translates the page's texts (decision 0119). The English text is the key, as in gettext.
-// The bundler finds the calls of `t`, `tc` and `tn`, so their texts must be literals.
+// Translates UI strings (decision 0119). As in gettext, the English string is the key. The bundler extracts the strings
+// from calls to `t`, `tc` and `tn`, so they must be literals.
 
 import { CATALOGUES } from "./catalogues.js";
 
@@ -7,22 +7,22 @@ export const LANGUAGES = ["en", ...Object.keys(CATALOGUES)];
 
 const PLACEHOLDER = /\{(\w+)\}/g;
 const RTL_LANGUAGE = /^(ar|ckb|dv|fa|he|ps|sd|ug|ur|yi)\b/i;
-/** The blocks of right-to-left scripts, and the controls that change the direction. */
+/** Matches characters from right-to-left scripts, and right-to-left bidi controls. */
 const RTL_TEXT =
   /[\u0590-\u08ff\u200f\u202b\u202e\u2067\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 const ENGLISH = { tag: "en", messages: {} };
 
 let current = ENGLISH;
 let newestChoice;
-/** To make a formatter takes much longer than to use it. */
+/** A cache, because creating an Intl formatter is much slower than using one. */
 const formatters = new Map();
 
-/** The reader's tag, with its region if it has one, for example "de-AT". */
+/** The current language tag, including any region, for example "de-AT". */
 export const language = () => current.tag;
 
 export const direction = () => (RTL_LANGUAGE.test(current.tag) ? "rtl" : "ltr");
 
-/** The entry of LANGUAGES that a reader of `tag` reads, or undefined. */
+/** Returns the best match for `tag` in LANGUAGES, or undefined. */
 export function findLanguage(tag) {
   try {
     const { language: base, script, region } = new Intl.Locale(tag).maximize();
@@ -32,8 +32,10 @@ export function findLanguage(tag) {
   }
 }
 
-/** Loads the first language of `tags` (one tag, or a list) that has a catalogue. Falls back
- * to English, also if the download fails. Texts that are drawn already do not change. */
+/**
+ * Loads the first language in `tags` (one tag or a list) that has a catalogue. Falls back to English if there is none
+ * or the download fails. Does not update text that is already rendered.
+ */
 export async function setLanguage(tags) {
   const tag = [tags].flat().find(findLanguage) ?? "en";
   const choice = (newestChoice = CATALOGUES[findLanguage(tag)]?.().then(
@@ -44,9 +46,9 @@ export async function setLanguage(tags) {
   if (choice === newestChoice) current = loaded;
 }
 
-/** A formatter in the reader's language, for example `intl(Intl.PluralRules)`. */
+/** Returns a cached formatter for the current language, for example `intl(Intl.PluralRules)`. */
 export function intl(Formatter, options, tag = current.tag) {
-  // A formatter keeps its time zone, and people travel.
+  // Include the UTC offset in the key, because a formatter does not follow changes of the device's time zone.
   const key = JSON.stringify([Formatter.name, tag, options, new Date(0).getTimezoneOffset()]);
   if (!formatters.has(key)) formatters.set(key, new Formatter(tag, options));
   return formatters.get(key);
@@ -54,10 +56,10 @@ export function intl(Formatter, options, tag = current.tag) {
 
 export const isEnglish = () => /^en\b/i.test(current.tag);
 
-/** Our English is British, so the words that Intl adds to it must be too. */
+/** The UI uses British English, so words that Intl generates must use en-GB too. */
 const wordingTag = () => (isEnglish() ? "en-GB" : current.tag);
 
-/** "a, b and c" */
+/** Formats a list as "a, b and c". */
 export function listText(items) {
   return intl(Intl.ListFormat, {}, wordingTag()).format(items.map(isolate));
 }
@@ -71,13 +73,12 @@ export function numberText(number) {
   return intl(Intl.NumberFormat, { useGrouping: "min2" }).format(number);
 }
 
-/** Keeps a name from turning the text around it. Where all runs from left to right, it adds
- * nothing. */
+/** Wraps `text` in bidi isolates, so that it cannot reorder the surrounding text. Skipped if everything is LTR. */
 export function isolate(text) {
   return direction() === "rtl" || RTL_TEXT.test(text) ? `\u2068${text}\u2069` : text;
 }
 
-/** Returns a string. If a value is an element, returns a list of children for `h`. */
+/** Substitutes placeholders. Returns a string, or a list of children for `h` if any value is a DOM node. */
 function fill(text, values) {
   const parts = text.split(PLACEHOLDER).map((part, index) => {
     if (index % 2 === 0) return part;
@@ -87,17 +88,17 @@ function fill(text, values) {
   return parts.some(part => part.nodeType) ? parts : parts.join("");
 }
 
-/** `t("Remove {name}?", { name })` */
+/** Translates a string: `t("Remove {name}?", { name })`. */
 export function t(message, values) {
   return fill(current.messages[message] ?? message, values);
 }
 
-/** For an English text with two meanings: `tc("verb", "Archive")`. */
+/** Translates an ambiguous string in a context: `tc("verb", "Archive")`. */
 export function tc(context, message, values) {
   return fill(current.messages[`${context}\x04${message}`] ?? message, values);
 }
 
-/** `tn("{count} member", "{count} members", count)` */
+/** Translates a plural: `tn("{count} member", "{count} members", count)`. */
 export function tn(singular, plural, count, values) {
   const forms = current.messages[singular];
   const text = forms?.[intl(Intl.PluralRules).select(count)] ?? forms?.other ?? (count === 1 ? singular : plural);

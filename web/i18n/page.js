@@ -1,29 +1,29 @@
-// The language of a whole page: the person's choice, or else the browser's.
+// Selects the UI language from the user's setting, falling back to the browser's languages.
 
 import { keyOf } from "../base_url.js";
 import { direction, findLanguage, language, setLanguage } from "./i18n.js";
 
 const CHOICE_KEY = keyOf("language");
 
-/** An entry of LANGUAGES, or null. */
+/** Returns the language that the user selected in the settings, if any. */
 export function chosenLanguage() {
   try {
     return localStorage.getItem(CHOICE_KEY);
   } catch {
-    return null; // a frame may have no storage
+    return null; // storage may be blocked in an iframe
   }
 }
 
-/** "" means the browser's language. Views make their texts once, so the page reloads. */
+/** Saves the language ("" for the browser default) and reloads, because views translate their strings only once. */
 export function chooseLanguage(tag) {
   localStorage.setItem(CHOICE_KEY, tag);
   location.reload();
 }
 
-/** Call this before the first draw. `wanted` goes before the person's choice. */
+/** Call this before the first render. `wanted` overrides the user's setting. */
 export async function applyLanguage(wanted) {
   const chosen = chosenLanguage();
-  // The browser's own tag has the region, which decides how dates look.
+  // Prefer the browser's tag for the chosen language, because its region determines the date format.
   const regional = navigator.languages.find(tag => chosen && findLanguage(tag) === chosen);
   await setLanguage([wanted, regional, chosen, ...navigator.languages]);
   Object.assign(document.documentElement, { lang: language(), dir: direction() });

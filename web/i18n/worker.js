@@ -1,25 +1,25 @@
-// The service worker speaks the language of the last page. It cannot read `localStorage`, so
-// the page leaves its tag in a cache. Without one, the language is English.
+// Shares the UI language with the service worker. A worker cannot read `localStorage`, so the page stores the language
+// tag in Cache Storage. The default is English.
 
 import { findLanguage, isEnglish, language, setLanguage } from "./i18n.js";
 
 export { t, tn } from "./i18n.js";
 
 const CACHE = "caucus.language";
-/** The page and its worker are in one folder, so this is the same address for both. */
+/** A relative URL, which resolves identically for the page and the worker because they share a directory. */
 const ADDRESS = "language";
 
-/** For the page. */
+/** Called by the page to publish its language. */
 export async function shareLanguage() {
   try {
     if (!isEnglish() || (await caches.has(CACHE)))
       await (await caches.open(CACHE)).put(ADDRESS, new Response(language()));
   } catch {
-    // Without HTTPS there are no caches, and no worker either.
+    // Cache Storage requires HTTPS, but so does the service worker.
   }
 }
 
-/** For the worker. Returns the entry of LANGUAGES. */
+/** Called by the service worker to load the page's language. Returns the matching entry of LANGUAGES. */
 export async function followPageLanguage() {
   const shared = await caches.match(ADDRESS, { cacheName: CACHE }).catch(() => undefined);
   await setLanguage(await shared?.text());

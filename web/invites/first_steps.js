@@ -1,5 +1,4 @@
-// Leads somebody who is still alone here: first to a group, then to its link.
-// Leads a newcomer into a default group.
+// Onboarding: prompts the first admin to create a group and invite others, and opens a default group for new users.
 
 import { isDefaultGroup } from "../admin/default_groups.js";
 import { t } from "../i18n/i18n.js";
@@ -7,7 +6,7 @@ import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { mayInviteTo, showInvites } from "./invites.js";
 
-/** Stands in an empty list of conversations. Returns {element, draw}. */
+/** The prompt that admins see in an empty conversation list. Returns {element, draw}. */
 export function firstSteps(store, onNew) {
   const { client } = store;
   const element = h(
@@ -25,7 +24,7 @@ export function firstSteps(store, onNew) {
   return { element, draw };
 }
 
-/** Stands above a group with one member. Returns {element, draw}. */
+/** The invite prompt shown above a group that has only one member. Returns {element, draw}. */
 export function aloneBar(store) {
   const element = h(
     "div",
@@ -39,8 +38,10 @@ export function aloneBar(store) {
   return { element, draw };
 }
 
-/** Calls `open(conversation)` for somebody who has only default groups, and no address
- * yet. The groups may arrive a moment after the login. */
+/**
+ * Calls `open(conversation)` if the user is only in default groups and the URL selects no conversation. Waits for the
+ * first conversation, because default groups may be added shortly after login.
+ */
 export function welcomeNewcomer(store, open) {
   const { client } = store;
   const off = store.on("change", () => {

@@ -1,4 +1,4 @@
-// Invite links, for the server or for one group: make, show, list and revoke.
+// Creates, lists and revokes invite links to the server or to a group.
 
 import { t } from "../i18n/i18n.js";
 import { nodes } from "../nodes.js";
@@ -22,14 +22,18 @@ const endChoices = () => [
 const USES_MAX = 1_000_000;
 const endedTexts = () => ({ used: t("Limit reached"), expired: t("Expired"), revoked: t("Revoked") });
 
-/** Whether people can join the group while it is open. The id of a group that a
- * product has named can be guessed, so that group must also be public. */
+/**
+ * Whether users can join the group themselves once it is `open`. Backend-chosen ids (`a:`) are guessable, so those
+ * groups also need the `public` flag.
+ */
 export function isJoinable(group) {
   return group.public || !group.conv.startsWith("a:");
 }
 
-/** Whether the user can make links to this group. A product decides by itself
- * who is in the groups that it names or shows in a frame. */
+/**
+ * Whether the user can create invite links to this group. The host application controls membership in the embedded
+ * chat, and in groups with backend-chosen ids unless they have the `public` flag.
+ */
 export function mayInviteTo(group, client) {
   const { kind, open } = group;
   return (
@@ -131,7 +135,7 @@ function inviteForm(client, conv, onCreated) {
   );
 }
 
-/** The form and the list. Without `conv`: all links that the user may see. */
+/** The invite form and the list of existing links. Without `conv`, lists all links that the user may see. */
 export function invitesPanel(store, conv) {
   const { client, profiles } = store;
   const list = new PagedList({
@@ -163,7 +167,7 @@ export function invitesPanel(store, conv) {
   );
 }
 
-/** `group`: where the links lead; undefined lets the user choose. */
+/** `group` is the group to invite to. If it is undefined, the user chooses the target. */
 export function showInvites(store, group) {
   showDialog(
     group ? t("Invite to “{title}”", { title: nameOf(group) }) : t("Invite people"),

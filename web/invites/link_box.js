@@ -1,4 +1,4 @@
-// A link to hand to somebody: as a QR code, and as text to copy.
+// Displays a shareable link as a QR code and as copyable text.
 
 import { t } from "../i18n/i18n.js";
 import { copyText } from "../ui/clipboard.js";
@@ -24,7 +24,7 @@ export function qrCode(text) {
       svg.setAttribute("viewBox", `0 0 ${size} ${size}`);
       svg.append(svgElement("path", { d: squares.join("") }));
     })
-    .catch(() => svg.remove()); // the text still works
+    .catch(() => svg.remove()); // the link can still be copied as text
   return svg;
 }
 

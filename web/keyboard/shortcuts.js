@@ -1,4 +1,4 @@
-// The keys that work everywhere in the page, and the dialog that lists all keys.
+// Global keyboard shortcuts, and the dialog that lists them.
 
 import { t } from "../i18n/i18n.js";
 import { showDialog } from "../ui/dialog.js";
@@ -42,15 +42,14 @@ export function showKeys() {
   );
 }
 
-/** Listens until `signal` aborts. `list`: the ConversationList.
- * `onOpen(conversation)`: the user has chosen one. */
+/** Listens until `signal` aborts. `list` is the ConversationList. `onOpen(conversation)` handles a selection. */
 export function followKeys(store, { list, onOpen }, signal) {
   const actionOf = ({ key, ctrlKey, metaKey, altKey, shiftKey, target }) => {
     const hasCtrl = (ctrlKey || metaKey) && !altKey;
     if (hasCtrl && !shiftKey && key.toLowerCase() === "k") return () => new Switcher(store, onOpen).open();
     const step = { ArrowUp: -1, ArrowDown: 1 }[key];
     if (altKey && step) return () => (shiftKey ? list.openNextUnread(step) : list.openNext(step));
-    // In a box, "?" is text: it can be a whole message.
+    // In a text input, "?" must type the character, even if the input is empty.
     const asksForKeys = hasCtrl ? key === "/" : key === "?" && !target.matches("input, textarea");
     return asksForKeys ? showKeys : null;
   };
@@ -60,7 +59,7 @@ export function followKeys(store, { list, onOpen }, signal) {
       const action = !isComposing(event) && actionOf(event);
       if (!action || document.querySelector("dialog[open]")) return;
       event.preventDefault();
-      event.stopPropagation(); // the arrows mean something else to the views
+      event.stopPropagation(); // the views have their own arrow key handlers
       action();
     },
     { signal, capture: true },

@@ -1,4 +1,4 @@
-// The dialog of Ctrl+K: type a few letters, and go to a conversation or a person.
+// The quick switcher (Ctrl+K), which jumps to a conversation or user by name.
 
 import { t, tn } from "../i18n/i18n.js";
 import { PeopleSearch } from "../people/search.js";
@@ -8,7 +8,7 @@ import { h, icon, reconcile } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
 import { foldName } from "../ui/names.js";
 
-/** The list has at most this many conversations, and as many people. */
+/** Maximum number of results, for conversations and for users separately. */
 const ROWS_MAX = 6;
 
 export class Switcher {
@@ -17,7 +17,7 @@ export class Switcher {
   #search;
   /** [{key, name, hint, face(), find()}]; `find` returns the conversation. */
   #choices = [];
-  /** A key, because a new message may reorder the choices. */
+  /** The selected result's key. An index would not work, because a new message may reorder the results. */
   #chosen = null;
   #status = h("p", { role: "status" });
   #list = h("ul", { id: "switcher-list", role: "listbox", "aria-label": t("Conversations and people") });
@@ -34,7 +34,7 @@ export class Switcher {
   });
   #dialog;
 
-  /** `onOpen(conversation)`: the user has chosen it. */
+  /** `onOpen(conversation)` is called with the selected conversation. */
   constructor(store, onOpen) {
     this.#store = store;
     this.#onOpen = onOpen;

@@ -1,4 +1,4 @@
-// The card of a link: in a message, and above the box while the user writes.
+// Renders link previews, in messages and above the composer.
 
 import { linkedImage } from "../files/linked.js";
 import { t } from "../i18n/i18n.js";
@@ -6,13 +6,13 @@ import { h, iconButton } from "../ui/dom.js";
 import { parseText } from "../ui/markdown.js";
 import "./link_previews.css";
 
-/** After a typed character, the link may not be complete yet. */
+/** Debounce delay before fetching a preview, because the user may still be typing the URL. */
 const TYPING_PAUSE_MS = 700;
 
 const withoutWww = host => host.replace(/^www\./, "");
 const normalized = url => (URL.canParse(url) ? new URL(url).href : url);
 
-/** A site may redirect the node elsewhere than it does people. So a card names both hosts. */
+/** Shows both the link's host and the final host, because a site may redirect the server and users differently. */
 function hostsOf({ url, host }) {
   const hosts = new Set([URL.canParse(url) ? new URL(url).host : url, host].map(withoutWww));
   return h(
@@ -24,7 +24,7 @@ function hostsOf({ url, host }) {
 
 function cardOf(card, store) {
   const { url, title, description, picture } = card;
-  // Not reached by Tab: the text has the same link.
+  // Excluded from the tab order, because the message text contains the same link.
   return h(
     "a",
     { class: "link-card", href: url, target: "_blank", rel: "noopener noreferrer", tabindex: -1 },
@@ -39,7 +39,7 @@ function cardOf(card, store) {
   );
 }
 
-/** The addresses of web pages, outside of code. */
+/** Returns the HTTP(S) links in Markdown text, ignoring code. */
 function findLinks(text) {
   const linksIn = ({ href, children = [] }) => href ?? children.flatMap(linksIn);
   return parseText(text)
@@ -47,13 +47,16 @@ function findLinks(text) {
     .filter(href => /^https?:/.test(href));
 }
 
-/** The node knows no Markdown: it also keeps a card whose address is only another link's label. */
+/**
+ * Renders a preview only if the message really links to its URL. The server does not parse Markdown, so it also accepts
+ * a URL that appears only as the label of a different link.
+ */
 export function drawCard(box, { link_preview: card, body }, store) {
   box.hidden = !findLinks(body.text).map(normalized).includes(normalized(card.url));
   if (!box.firstChild) box.append(cardOf(card, store));
 }
 
-/** Links to this server may have secrets. */
+/** Returns the link to preview. Links to this server are never previewed, because they may contain secrets. */
 function findFirstLink(text) {
   const [url] = findLinks(text);
   return url?.includes(".") && !url.startsWith(`${location.origin}/`) ? url : undefined;
@@ -62,10 +65,10 @@ function findFirstLink(text) {
 class DraftCard {
   #bar;
   #store;
-  #draft = {}; // with its `url`
+  #draft = {}; // {conv, key, text, url}
   #timer;
-  #answer; // of `link.preview`, while its card is shown
-  #removed = new Map(); // by the draft's key: the link whose card the user has removed
+  #answer; // the `link.preview` response that is currently shown
+  #removed = new Map(); // draft key -> URL whose preview the user dismissed
 
   constructor(bar, store) {
     this.#bar = bar;
@@ -88,7 +91,7 @@ class DraftCard {
       this.#timer = setTimeout(() => this.#fetch(draft), isTyped ? TYPING_PAUSE_MS : 0);
   }
 
-  /** A link without a card is no error. */
+  /** Fetches the preview. Errors are ignored, because many links have none. */
   async #fetch(draft) {
     const { client } = this.#store;
     const answer = client.knows("link.preview") && (await client.previewLink(draft.conv, draft.url).catch(() => {}));
@@ -123,7 +126,7 @@ class DraftCard {
     this.#bar.replaceChildren();
   }
 
-  /** If this fails, the picture expires within a day. */
+  /** Deletes an unused preview image. If this fails, the image expires within a day. */
   #deletePicture(answer) {
     if (answer?.card.picture) this.#store.client.cancelUpload(answer.card.picture).catch(() => {});
   }

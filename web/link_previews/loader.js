@@ -1,11 +1,11 @@
-// Loads the code for link previews when the page first needs it.
+// Lazy-loads the code for link previews.
 
 import { h } from "../ui/dom.js";
 
-/** Without it, a link just has no card. */
+/** If the import fails, links are shown without previews. */
 const load = use => import("./link_previews.js").then(use, () => {});
 
-/** The card of a message. Its box has the final size at once, so that nothing jumps. */
+/** Returns a message's link preview. The container has a fixed size, so lazy loading does not shift the layout. */
 export function linkCardOf(message, store, oldRow) {
   const box =
     message.link_preview &&
@@ -18,8 +18,10 @@ export function linkCardOf(message, store, oldRow) {
   return box;
 }
 
-/** Shows the card of `draft`, which is {conv, key, text}, in the element `bar`. Once the code
- * is here, `bar.takeCard()` returns the option `link_preview` for the message. */
+/**
+ * Shows the link preview for `draft` ({conv, key, text}) in the element `bar`. Once the module has loaded,
+ * `bar.takeCard()` returns the message's `link_preview` option.
+ */
 export function followDraft(bar, store, draft) {
   bar.draft = draft;
   if (bar.takeCard || /:\/\/|www\./.test(draft.text)) load(({ updateBar }) => updateBar(bar, store));

@@ -41,7 +41,7 @@ export class ConversationList {
   #empty = h("p", { class: "list-empty", hidden: true });
   toolbar = h("div", { class: "list-filters" }, this.#buttons, this.#readAll);
 
-  /** `onOpen(conversation)`: a key has chosen one. */
+  /** `onOpen(conversation)` is called when a keyboard shortcut opens a conversation. */
   constructor(store, { onOpen }) {
     this.#store = store;
     this.#onOpen = onOpen;
@@ -62,7 +62,7 @@ export class ConversationList {
     return this.shown.length === 0 && this.#older.hidden && this.#empty.hidden;
   }
 
-  /** `wanted`: the folded text of a search, which also looks into the archive. */
+  /** `wanted` is the search query, normalised with `foldName`. Searches include archived conversations. */
   draw(wanted) {
     const store = this.#store;
     const { client } = store;
@@ -92,7 +92,7 @@ export class ConversationList {
   #open(one) {
     if (!one) return;
     if (this.shown.includes(one)) this.#rows.drawAround(one.conv)?.scrollIntoView({ block: "nearest" });
-    this.#store.open(one.conv); // at once, because the key may repeat before the address has changed
+    this.#store.open(one.conv); // immediately, because key repeat can be faster than `hashchange`
     this.#onOpen(one);
   }
 

@@ -1,4 +1,4 @@
-// A row of the list of conversations, with its menu.
+// One row in the conversation list, with its options menu.
 
 import { levelText } from "../alerts/level_menu.js";
 import { t, tc, tn } from "../i18n/i18n.js";
@@ -30,14 +30,14 @@ function menuItems(one, store) {
   } = one;
   const hasUnread = store.hasUnread(one);
   const markRead = () => {
-    // only what was there when the menu opened
+    // Mark only the messages that existed when the menu was opened.
     client.markRead(conv, head);
     client.markThreadRead(conv, null, head);
   };
   const archive = async () => {
     if (!(await move("archive"))) return;
     if (hasUnread)
-      // they would keep it in the main list
+      // Unread messages would keep the archived conversation in the main list.
       markRead();
     if (one === store.current) store.emit("navigate", "#/");
   };

@@ -6,8 +6,7 @@ const headings = () => ({ mentions: t("Mentions"), favourites: t("Favourites"), 
 
 export class Sections {
   #store;
-  /** The section "mentions" as it was drawn. The open conversation keeps its place while
-   * the user reads it. */
+  /** The Mentions section as last rendered, so that the open conversation stays there while the user reads it. */
   #mentioned = [];
 
   constructor(store) {
@@ -30,8 +29,7 @@ export class Sections {
     );
   }
 
-  /** The next conversation with unread messages in this direction, 1 or -1. Those that are
-   * meant for the user come first. */
+  /** Returns the next (1) or previous (-1) unread conversation, preferring those whose messages notify the user. */
   findUnread(step) {
     const rows = this.arrange("all").filter(item => !item.heading);
     if (step < 0) rows.reverse();

@@ -1,4 +1,4 @@
-// Makes a short name of a `User-Agent`. The order matters: most browsers also name older ones.
+// Turns a `User-Agent` into a short label. Pattern order matters: most browsers also claim to be other browsers.
 
 import { t } from "../i18n/i18n.js";
 import { beginningOf } from "../ui/format.js";
@@ -14,7 +14,7 @@ const BROWSERS = [
 const SYSTEMS = ["Android", "iPhone", "iPad", "Windows", "Mac", "CrOS", "Linux"];
 const NAME_LENGTH_MAX = 50;
 
-/** "Firefox on Linux". Any other program keeps its own text. */
+/** Returns, for example, "Firefox on Linux". An unrecognised user agent is shown as it is, truncated. */
 export function agentText(agent = "") {
   const browser = BROWSERS.find(([, pattern]) => pattern.test(agent))?.[0];
   const system = SYSTEMS.find(name => agent.includes(name))?.replace("CrOS", "ChromeOS");

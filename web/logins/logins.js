@@ -1,4 +1,4 @@
-// The dialog in which people see their logins, and end them.
+// The "Active sessions" dialog, where users review and revoke their sessions.
 
 import { endLogin, logins } from "../client/logins.js";
 import { t } from "../i18n/i18n.js";
@@ -9,7 +9,7 @@ import { shortTimeOf } from "../ui/format.js";
 import { PagedList } from "../ui/paged_list.js";
 import { agentText } from "./agent.js";
 
-/** The row for all logins from before the server kept the list. */
+/** The id of the row that represents all sessions created before the server tracked them. */
 const EARLIER = "0";
 
 function detailsOf({ id, address, began_ms, renewed_ms, expires_ms, pushes }, now) {

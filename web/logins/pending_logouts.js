@@ -1,4 +1,4 @@
-// Revokes the tokens of a logout. The browser keeps them until the server has acknowledged that.
+// Revokes tokens at logout. They stay in `localStorage` for retries until the server confirms the revocation.
 
 import { revokeToken } from "../api.js";
 import { keyOf } from "../base_url.js";
@@ -26,7 +26,7 @@ async function revokeAll(tokens) {
   onAttempt(readPending().length > 0);
 }
 
-/** Stores the tokens before any response arrives, because the tab may close. */
+/** Saves the tokens as pending without waiting for the response, because the tab may close first. */
 export function logOut({ token, earlierTokens = [] }) {
   const tokens = [token, ...earlierTokens];
   revokeAll(tokens);

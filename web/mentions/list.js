@@ -1,4 +1,4 @@
-// The one list of mentions and replies to the user, and the button that opens it.
+// The "Mentions and replies" dialog, which covers all conversations, and the button that opens it.
 
 import { messageSeqOf, unreadMentions } from "../client/mentions.js";
 import { t } from "../i18n/i18n.js";
@@ -35,7 +35,7 @@ function showMentions(store) {
   });
   const dialog = showDialog(listTitle(), list.element);
   dialog.classList.add("mentions");
-  // Text that was deleted or replaced must leave the screen.
+  // Reload the list when a listed message is edited or deleted, so that its old text disappears.
   const follow = ({ conversation, entries, changed }) => {
     const seqs = [
       ...changed.map(({ seq }) => seq),

@@ -1,4 +1,4 @@
-// Decides whom a text mentions, when the user sends or edits it (decision 0113).
+// Resolves the @mentions in a message to user ids when it is sent or edited (decision 0113).
 
 import { isLargeGroup } from "../client/conversation.js";
 import { t } from "../i18n/i18n.js";
@@ -6,7 +6,7 @@ import { mentionsIn } from "../ui/markdown.js";
 import { MENTION_SCOPES, nameFinder, nameStarts, searchTexts } from "../ui/mentions.js";
 import { isUserId } from "../ui/names.js";
 
-/** A message waits this long for names. Then it goes with those that are known. */
+/** Timeout for name lookups. After it, the message is sent with the mentions that can be resolved locally. */
 const LOOKUP_MS = 2000;
 const SEARCHES_MAX = 10;
 
@@ -18,7 +18,7 @@ function replaceNames(text, names, write) {
   );
 }
 
-/** Leaves out the names in code and in links, which only the parser knows. */
+/** Filters out @names inside code and links, by substituting placeholders and running the Markdown parser. */
 function inProse(text, names) {
   const probe = i => `probe${i}x`;
   const found = mentionsIn(
@@ -28,8 +28,10 @@ function inProse(text, names) {
   return names.filter((_, i) => found.includes(probe(i)));
 }
 
-/** Turns "@Anna Lee" into "@alee". `people`: Map id -> name. Returns {text, ambiguous}:
- * `ambiguous` is a typed name that several people have. */
+/**
+ * Turns "@Anna Lee" into "@alee". `people` maps user id -> display name. Returns {text, ambiguous}, where `ambiguous`
+ * is the first typed name that matches several users.
+ */
 export function withIds(text, people) {
   const find = nameFinder(people);
   const found = nameStarts(text).map(({ start, rest }) => ({ start, ...find(rest) }));
@@ -50,7 +52,7 @@ export function withIds(text, people) {
 
 export class MentionResolver {
   #store;
-  /** The last text that waits for names. Later ones must not overtake it. */
+  /** The promise of the latest pending lookup. Later messages wait for it, to preserve the send order. */
   #waiting = null;
 
   constructor(store) {
@@ -66,8 +68,7 @@ export class MentionResolver {
     );
   }
 
-  /** Returns `use({text, mentions, mentions_all})`. It runs at once, unless the node must
-   * be asked for names. */
+  /** Resolves mentions and returns `use({text, mentions, mentions_all})`. Synchronous unless a lookup is pending. */
   resolve(conv, text, use) {
     const lookup = this.#lookUp(conv, text);
     if (!lookup && !this.#waiting) return use(this.#read(conv, text, lookup));
@@ -89,8 +90,10 @@ export class MentionResolver {
     );
   }
 
-  /** Returns a promise of members' profiles, or nothing if the text needs none. Null, also
-   * as the promise's value: the node could not be asked in time. */
+  /**
+   * Fetches the member profiles needed to resolve the mentions in `text`. Returns undefined if none are needed, null if
+   * offline, and otherwise a promise of the profiles, which resolves with null on timeout.
+   */
   #lookUp(conv, text) {
     const { client, profiles } = this.#store;
     const members = this.#store.membersOf(conv) ?? new Map();
@@ -113,7 +116,8 @@ export class MentionResolver {
     return new Promise(resolve => {
       const done = new AbortController();
       const timer = setTimeout(resolve, LOOKUP_MS, null);
-      // Only the outbox survives a reload, and a phone may end a hidden page without a word.
+      // Stop waiting when the page is hidden, so that the message reaches the persistent outbox. Mobile browsers may
+      // kill a hidden page without warning.
       for (const name of ["pagehide", "visibilitychange"])
         globalThis.addEventListener?.(name, () => resolve(null), { signal: done.signal });
       lookup.then(found => {
@@ -133,7 +137,7 @@ export class MentionResolver {
     ]);
     people.delete(store.me);
     const { text, ambiguous } = withIds(typed, people);
-    // The node drops those who are not members.
+    // Unverified ids are safe to send, because the server ignores mentions of non-members.
     const mayBeMember = id => people.has(id) || (!this.#knowsAllMembers(conv) && isUserId(id) && /[a-z\d]$/i.test(id));
     const named = mentionsIn(text, id => MENTION_SCOPES.has(id) || mayBeMember(id));
     const all = ["everyone", "here"].find(scope => named.some(id => MENTION_SCOPES.get(id) === scope));

@@ -1,11 +1,11 @@
-// Takes the place of the composer, and says why the user cannot write.
+// Replaces the composer with an explanation when the user cannot post.
 
 import { t } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { shortTimeOf } from "../ui/format.js";
 
-/** "" if the user can write in the open conversation. */
+/** Returns why the user cannot post in the open conversation, or "" if they can. */
 function findReason(store) {
   const { peer, readOnly, role, mutedUntil } = store.current;
   if (store.profiles.get(peer).removed) return t("This account no longer exists.");
@@ -29,7 +29,7 @@ export function blockedBar(store) {
     element.hidden = !reason;
     unblock.hidden = !store.blocks.has(peer) || store.profiles.isRemoved(peer);
     if (text.textContent !== reason)
-      // a screen reader would repeat it
+      // Set the text only when it changes, or screen readers would announce it again.
       text.textContent = reason;
   }
   return { element, draw };

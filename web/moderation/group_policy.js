@@ -1,4 +1,4 @@
-// Who may write in a group, and what new members can read. Admins choose both.
+// Group settings for admins: who can post, and how much history new members see.
 
 import { t } from "../i18n/i18n.js";
 import { field } from "../ui/dialog.js";
@@ -26,7 +26,7 @@ export function groupPolicy(client, change) {
 
   function draw(group) {
     element.hidden = actingRole(group, client) === "member" || group.mutedUntil > 0 || !client.knows("conv.mute");
-    // Setting the same value would move the selection of an open list.
+    // Assigning even an unchanged value would move the highlight in an open dropdown.
     for (const [select, value] of [
       [writers, group.readOnly],
       [history, group.history],

@@ -1,4 +1,4 @@
-// The button with which a group's admin mutes a member, or ends the mute.
+// The button that lets a group admin time out a member (`conv.mute`) or end a timeout.
 
 import { t } from "../i18n/i18n.js";
 import { iconButton } from "../ui/dom.js";
@@ -11,7 +11,7 @@ const durations = () => [
   [t("Time out for 1 week"), 10_080],
 ];
 
-/** `mute(until)`: the admin has chosen a time of the node, or 0. */
+/** Calls `mute(until)` with the end of the timeout in server time, or with 0 to lift it. */
 export function muteButton(client, { name, isMuted, mute }) {
   const items = durations().map(([label, minutes]) => ({
     icon: "clock",

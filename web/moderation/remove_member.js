@@ -1,21 +1,20 @@
-// How a group's admin removes somebody, also one who has left in the meantime.
+// Lets a group admin remove and ban a user, even one who has already left.
 
 import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
 
-/** The server's admins may do in every group what its owner may do. */
+/** Returns the user's effective role in a group. Server admins act as owners of every group. */
 export function actingRole({ role }, client) {
   return client.hello.role === "admin" ? "owner" : role;
 }
 
-/** Whether the user may mute or remove somebody with this role. The rules are
- * in docs/reference/operations.md. */
+/** Whether the user may time out or remove a member with this role. See docs/reference/operations.md. */
 export function outranks(group, client, role = "member") {
   const mine = actingRole(group, client);
   return !group.mutedUntil && (mine === "owner" || (mine === "admin" && role === "member"));
 }
 
-/** Asks first. Returns whether the user has agreed. */
+/** Asks for confirmation, then removes the member. Returns whether the user confirmed. */
 export async function removeMember({ client, profiles }, conv, user) {
   const name = profiles.nameOf(user);
   const isWanted = await ask({
@@ -29,7 +28,10 @@ export async function removeMember({ client, profiles }, conv, user) {
   return isWanted;
 }
 
-/** A group may have no record of an author, such as an imported one. A mute makes it. */
+/**
+ * Removes and bans a user. That requires a member record, which the author of an imported message may lack. In that
+ * case, a zero-length `conv.mute` creates the record first.
+ */
 async function keepOut(client, conv, user) {
   try {
     await client.removeMembers(conv, [user]);
@@ -40,7 +42,7 @@ async function keepOut(client, conv, user) {
   }
 }
 
-/** The item for a message's menu, if the user may remove its author. */
+/** Returns the "Remove from group" menu item, if the user may remove this message's author. */
 export function removeAuthorItem({ conv, from, hook }, store) {
   const group = store.client.conversations.get(conv);
   const run = () =>

@@ -1,4 +1,4 @@
-// What users can do about somebody who bothers them: block and report.
+// Dialogs for blocking users and reporting messages.
 
 import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
@@ -9,7 +9,7 @@ import { summaryOf } from "../ui/markdown.js";
 import { recordText } from "../ui/paged_list.js";
 import { WindowedList } from "../ui/windowed_list.js";
 
-/** Fits the node's limit in bytes, in any script. */
+/** In characters. Stays within the server's byte limit for any UTF-8 text. */
 const REASON_MAX = 300;
 
 export async function toggleBlock({ blocks, profiles }, user) {

@@ -1,4 +1,4 @@
-// A person's card, and the dialog in which users edit their own.
+// The user profile card, and the dialog for editing one's own profile.
 
 import { avatarField } from "../files/avatar_field.js";
 import { isolate, t, tc } from "../i18n/i18n.js";
@@ -28,7 +28,7 @@ export async function editProfile(store) {
     about: h("input", { value: profiles.get(me).about, maxlength: ABOUT_MAX, autocomplete: "off", dir: "auto" }),
   };
   async function save() {
-    // A field that could not be loaded must not erase what the node has.
+    // Send only changed fields, so that a field that failed to load does not erase the stored value.
     const changes = Object.entries(inputs)
       .filter(([, input]) => input.value !== input.defaultValue)
       .map(([name, input]) => [name, input.value.trim()]);
@@ -60,8 +60,10 @@ async function talkTo(store, user, onTalk) {
   onTalk(conversation);
 }
 
-/** `onTalk(conversation)` opens a direct conversation. A frame has none: there,
- * the product around it decides about conversations and names. */
+/**
+ * Shows a user's profile card. `onTalk(conversation)` opens a direct conversation. A single-conversation embed omits
+ * it, which hides the "Message" and "Edit profile" buttons.
+ */
 export function showCard(store, user, onTalk) {
   const { client, profiles, blocks } = store;
   const isOwn = user === store.me;

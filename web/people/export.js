@@ -1,10 +1,10 @@
-// The dialog in which people download their own data.
+// The dialog in which users export their personal data.
 
 import { t } from "../i18n/i18n.js";
 import { actionForm, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
-/** Closing the dialog cancels the work. */
+/** Closing the dialog cancels the export. */
 export function showExport({ client, me }) {
   const closing = new AbortController();
   const status = h("p", { role: "status" });

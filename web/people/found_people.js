@@ -1,12 +1,13 @@
-// The people whom the search above the list of conversations has found.
+// The user results of the sidebar search.
 
 import { h, reconcile } from "../ui/dom.js";
 import { personLabel } from "./label.js";
 import { PeopleSearch } from "./search.js";
 
-/** Returns {element, draw(text, conversations)}, which leaves out the people of
- * those direct conversations. `onTalk(conversation)`: the user has chosen
- * somebody. `redraw()`: the node has answered. */
+/**
+ * Returns {element, draw(text, conversations)}. `draw` omits users whose direct conversation is already listed in
+ * `conversations`. Calls `onTalk(conversation)` when a user is selected, and `redraw()` when results arrive.
+ */
 export function foundPeople(store, { onTalk, redraw }) {
   const search = new PeopleSearch(store, redraw);
   const element = h("ul", { class: "rows found-people" });

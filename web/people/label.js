@@ -1,4 +1,4 @@
-// A person in a list of suggestions: the avatar, the name and the id.
+// Renders a user in a suggestion list: avatar, display name and username.
 
 import { isolate, t } from "../i18n/i18n.js";
 import { personAvatar } from "../ui/avatar.js";

@@ -1,4 +1,4 @@
-// Suggests people after an @. A source for views/suggestion_box.js.
+// Autocomplete for @mentions. A source for views/suggestion_box.js.
 
 import { t, tn } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
@@ -8,7 +8,7 @@ import { PeopleSearch } from "./search.js";
 
 const scopeHints = () => ({ everyone: t("All members"), here: t("Online members") });
 
-/** Only after two letters, so that Enter does not tell everybody by accident. */
+/** Suggests @everyone and @here only after two letters, so that Enter does not notify everyone by accident. */
 function scopeOptions(begun) {
   return Object.entries(scopeHints())
     .filter(([word]) => begun.length > 1 && word.startsWith(begun))
@@ -18,8 +18,10 @@ function scopeOptions(begun) {
     }));
 }
 
-/** `findConv()`: the conversation whose members can be mentioned, or null.
- * `onChange()`: the node has found more people. */
+/**
+ * `findConv()` returns the conversation whose members can be mentioned, or null. `onChange()` is called when search
+ * results arrive from the server.
+ */
 export function mentionSource(store, findConv, onChange) {
   const search = new PeopleSearch(store, onChange);
   return (text, caret) => {

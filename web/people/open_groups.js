@@ -1,4 +1,4 @@
-// Lists the open groups, and joins one: from the list, or by a pasted link.
+// Lets the user browse and join public groups, or join a group by pasting its link.
 
 import { t } from "../i18n/i18n.js";
 import { avatarOf } from "../ui/avatar.js";
@@ -15,7 +15,7 @@ function listsGroups(client) {
   return client.hello.directory === "all" && client.rights.includes("find");
 }
 
-/** The label of the switch that makes a group open. */
+/** The label of the checkbox that makes a group public. */
 export function openText(client) {
   return client.hello.directory === "all"
     ? t("Public: anyone on this server can find and join it")

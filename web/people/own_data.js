@@ -1,5 +1,4 @@
-// Packs the user's own data as a zip file: docs/reference/export_format.md.
-// The page loads this module only when somebody asks for that.
+// Exports the user's personal data as a zip file (docs/reference/export_format.md). This module is lazy-loaded.
 
 import { downloadZip } from "client-zip";
 
@@ -10,7 +9,7 @@ const PAGE_MAX = 100;
 
 const linesFile = (name, rows) => ({ name, input: new Blob(rows.map(row => `${JSON.stringify(row)}\n`)) });
 
-/** ".png" of "cat.png" or "image/png". Nothing else of a name reaches a path. */
+/** Returns ".png" for "cat.png" or "image/png". No other part of an untrusted file name is used in a zip path. */
 const extensionOf = name => /[./][a-z0-9]{1,8}$/i.exec(name)?.[0].replace("/", ".") ?? "";
 
 class OwnData {
@@ -55,7 +54,7 @@ class OwnData {
     return rows;
   }
 
-  // The next three yield the files that they meet, and return their JSON.
+  // The next three generators yield zip entries for the files that they download, and return JSON records.
 
   async *#account() {
     const { user } = this.#options;
@@ -74,7 +73,7 @@ class OwnData {
   }
 
   async *#messages(conv) {
-    const numbers = new Map(); // by seq
+    const numbers = new Map(); // seq -> message number in the export
     const rows = [];
     for (let page = { more: true, to_seq: 0 }; page.more; ) {
       page = await this.#ask("msg.history", { conv, after: page.to_seq, limit: PAGE_MAX });
@@ -129,11 +128,13 @@ class OwnData {
   }
 }
 
-/** `options`: {user, signal, onProgress(done, total)}, which counts conversations.
- * Returns {zip: Blob, missing: how many files it lacks}. */
+/**
+ * `options` is {user, signal, onProgress(done, total)}, with progress counted in conversations. Returns {zip: Blob,
+ * missing}, where `missing` is the number of files that the server no longer has.
+ */
 export async function packOwnData(client, options) {
   const data = new OwnData(client, options);
-  // First all entries, because a Response would hide the text of an error.
+  // Collect all entries first. Errors thrown while streaming into a Response would lose their message.
   const entries = [];
   for await (const entry of data.entries()) entries.push(entry);
   return { zip: await downloadZip(entries).blob(), missing: data.missing };

@@ -1,5 +1,5 @@
-// A field to choose several people. Enter takes the highlighted suggestion, or
-// else the text as ids: the directory does not show everybody.
+// A multi-select input for users. Enter accepts the highlighted suggestion. Without one, the text is taken as exact
+// usernames, because the directory does not list every user.
 
 import { t } from "../i18n/i18n.js";
 import { personAvatar } from "../ui/avatar.js";
@@ -12,21 +12,23 @@ import { PeopleSearch } from "./search.js";
 const SUGGESTIONS_MAX = 5;
 
 export class PeoplePicker {
-  /** The ids of the chosen people. */
+  /** The ids of the selected users. */
   users = [];
   #store;
   #options;
   #search;
   #suggested = [];
-  /** The suggestion that the arrow keys have led to. */
+  /** The suggestion selected with the arrow keys. */
   #pointedAt = null;
   #chips = h("span", { class: "chosen" });
   #problem = h("p", { class: "problem", role: "alert" });
   #list;
 
-  /** `options`: {id, label, button?, skip(id)?, suggestsAtOnce()?, onChange()?, authorIn()?}.
-   * `suggestsAtOnce`: whether an empty field has suggestions too. `authorIn`: the field
-   * takes one member of this conversation, who may be the user. */
+  /**
+   * `options` is {id, label, button?, skip(id)?, suggestsAtOnce()?, onChange()?, authorIn()?}.
+   * - `suggestsAtOnce()`: whether to show suggestions while the input is empty.
+   * - `authorIn()`: returns a conversation id. The picker then selects a single member, who may be the current user.
+   */
   constructor(store, options) {
     const { id, label, button } = options;
     this.#store = store;
@@ -64,7 +66,7 @@ export class PeoplePicker {
     return this.input.value.trim().replace(/^@/, "");
   }
 
-  /** "ann" leads to Anna only if it cannot be the id of somebody else. */
+  /** Auto-highlights the first suggestion, unless the typed text could be a different user's exact username. */
   get #highlighted() {
     if (this.#suggested.includes(this.#pointedAt)) return this.#pointedAt;
     const text = this.#text;
@@ -86,8 +88,7 @@ export class PeoplePicker {
     this.#add([]);
   }
 
-  /** Takes what is still in the field. Returns false, and says so, if that
-   * names nobody. */
+  /** Adds the text left in the input to the selection. Shows an error and returns false if it is not valid. */
   takeTyped() {
     const { good, bad } = namesIn(this.#highlighted ?? this.#text);
     if (bad.length > 0) this.#problem.textContent = t("No users found for “{text}”.", { text: this.#text });
@@ -110,7 +111,7 @@ export class PeoplePicker {
   #onInput() {
     this.#pointedAt = null;
     this.#problem.textContent = "";
-    // Phones do not report keys, only the new text of the field.
+    // Detect the comma in the input's value, because virtual keyboards do not report keys reliably.
     const isFinished = this.input.value.endsWith(",");
     if (isFinished) this.input.value = this.input.value.slice(0, -1);
     this.draw();
@@ -196,7 +197,7 @@ export class PeoplePicker {
         id: `${this.#list.id}-${user}`,
         role: "option",
         class: "mention-option",
-        // Keeps the focus in the field, and a phone's keyboard open.
+        // Keeps the input focused, so that the on-screen keyboard stays open.
         onMousedown: event => event.preventDefault(),
         onClick: () => this.#add([user]),
       },

@@ -1,4 +1,4 @@
-// The dialog that removes a person: the user, or somebody whom an admin chose.
+// The account deletion dialog, used both by users for their own account and by admins.
 
 import { t } from "../i18n/i18n.js";
 import { actionForm, field, showDialog } from "../ui/dialog.js";
@@ -13,8 +13,7 @@ function option(value, title, text) {
   );
 }
 
-/** `remove({messages})` throws if the node refuses. `proof`: an optional
- * element at the end of the form. */
+/** `remove({messages})` performs the deletion or throws. `proof` is an optional extra field, such as a password. */
 export function showRemoval({ title, button, user, remove, proof }) {
   const typed = h("input", { required: true, autocomplete: "off", autocapitalize: "none", spellcheck: "false" });
   async function action() {
@@ -45,7 +44,7 @@ export function showRemoval({ title, button, user, remove, proof }) {
   const dialog = showDialog(title, form);
 }
 
-/** The node wants a recent login for this, so a password logs in once more. */
+/** Deleting one's own account requires a recent login, so users with a password re-authenticate first. */
 export function showOwnRemoval({ client, me }, session, onRemoved) {
   const { hasPassword } = session;
   const password = h("input", { type: "password", required: true, autocomplete: "current-password" });

@@ -1,12 +1,11 @@
-// Finds people by a few letters: at once among those whom the page knows, and a
-// moment later in the node's directory.
+// Type-ahead user search. Matches cached users immediately, then adds results from the server's directory.
 
 import { StaleGuard } from "../client/stale_guard.js";
 import { suggestions } from "../ui/mentions.js";
 
 const TYPING_PAUSE_MS = 100;
 const FRESH_MS = 30_000;
-/** No name and no id is longer. */
+/** The maximum length of a display name or user id. */
 const TEXT_MAX = 64;
 
 export class PeopleSearch {
@@ -14,24 +13,26 @@ export class PeopleSearch {
   #redraw;
   #guard = new StaleGuard();
   #timer = null;
-  /** The newest question: {text, conv, at, answer?}. */
+  /** The latest query: {text, conv, at, answer?}. */
   #query = null;
-  /** The people of the last answer. They fill the time until the next one. */
+  /** The user ids from the latest response. They are reused until the next response arrives. */
   #found = [];
 
-  /** `redraw()`: the node has answered, so call `find` again. */
+  /** `redraw()` is called when results arrive from the server, and should call `find` again. */
   constructor(store, redraw) {
     this.#store = store;
     this.#redraw = redraw;
   }
 
-  /** Whether the last `find` has seen everybody who matches. */
+  /** Whether the results of the last `find` cover every matching user on the server. */
   get isComplete() {
     return this.#query?.answer?.more === false && this.#store.client.hello.directory === "all";
   }
 
-  /** Returns the ids that are known now, the best first. With `conv`, only its
-   * members. `skip(id)` leaves people out. `asAuthors`: also the user, and disabled people. */
+  /**
+   * Returns the matching user ids known so far, best match first. `conv` restricts the search to its members, and
+   * `skip(id)` excludes users. `asAuthors` includes the current user and disabled accounts.
+   */
   find(typed, { conv, asAuthors = false, skip = () => false, limit = 6 } = {}) {
     const store = this.#store;
     const text = typed.trim().replace(/^@/, "");
@@ -44,7 +45,7 @@ export class PeopleSearch {
     return [...new Set([...found.filter(user => user === text), ...familiar, ...found])].slice(0, limit);
   }
 
-  /** Forgets the node's answer. */
+  /** Cancels any pending search and clears the results. */
   reset() {
     clearTimeout(this.#timer);
     this.#guard.cancel();

@@ -1,14 +1,14 @@
-// Messages that the page has loaded apart from the client's log, which has only
-// the newest ones. They follow edits, deletions, reactions and replies too.
+// Base class for messages loaded outside the SDK's log, which holds only the latest ones. It keeps them up to date with
+// edits, deletions, reactions and reply counts.
 
 import { changed } from "../client/entries.js";
 import { StaleGuard } from "../client/stale_guard.js";
 
-/** Views ask again at each draw, so a failed load blocks the next one. */
+/** Delay after a failed load. Without it, views would retry on every render. */
 const RETRY_MS = 5000;
 
 export class Copies {
-  /** seq -> line */
+  /** seq -> message or system message */
   bySeq = new Map();
   isLoading = false;
   #guard = new StaleGuard();
@@ -18,7 +18,7 @@ export class Copies {
     this.conv = conv;
   }
 
-  /** Takes new entries, and older messages as they are now. */
+  /** Applies new log entries and refetched messages. */
   follow(entries) {
     this.#guard.record(entries);
     for (const entry of entries)
@@ -26,8 +26,7 @@ export class Copies {
         if (this.bySeq.get(seq)) this.bySeq.set(seq, changed(this.bySeq.get(seq), entry, this.store.me));
   }
 
-  /** Adds the messages of a page, and calls `onPage(page)`. Does nothing during
-   * another load. Returns whether it has loaded the page. */
+  /** Fetches a page of messages and calls `onPage(page)`. Returns false on failure, or if a load is in progress. */
   async load(op, fields, onPage) {
     if (this.isLoading) return false;
     const {

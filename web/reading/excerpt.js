@@ -1,25 +1,25 @@
-// A part of a conversation or of a thread, without holes. It starts anywhere and
-// grows in both directions. Once it has reached the end, new messages join it.
+// A contiguous window of a conversation's or thread's history. It can start at any seq and grow in both directions.
+// Once it reaches the latest message, new messages are appended to it.
 
 import { isLine } from "../client/entries.js";
 import { Copies } from "./copies.js";
 
 const PAGE = 40;
-/** Beyond this limit, the lines furthest from the reader are dropped. */
+/** Maximum window size. The messages furthest from the scroll position are evicted first. */
 export const LINES_MAX = 1000;
 
 export class Excerpt extends Copies {
-  /** It covers (base, seen], like the run of a MessageLog. */
+  /** The loaded range of seqs is (base, seen], as in MessageLog. */
   base;
   seen;
   hasOlder = true;
   hasNewer;
-  /** The seq of the thread's first message; undefined for all messages. */
+  /** The seq of the thread's root message, or undefined for the main timeline. */
   thread;
-  /** The seq that the reader is at. */
+  /** The seq at the current scroll position. */
   place = Infinity;
 
-  /** Starts empty, behind the seq `start`. */
+  /** Creates an empty window just after seq `start`. */
   constructor(store, { conv, log }, start, thread) {
     super(store, conv);
     this.base = this.seen = Math.min(start, log.head);
@@ -27,7 +27,7 @@ export class Excerpt extends Copies {
     this.thread = thread;
   }
 
-  /** Starts with the lines of the client's log around the seq `place`. */
+  /** Creates a window around seq `place` from the messages already in the SDK's log. */
   static ofLog(store, one, place, thread) {
     const { base, seen } = one.log;
     const lines = one.log.lines.filter(line => !thread || line.thread === thread);
@@ -72,7 +72,7 @@ export class Excerpt extends Copies {
       }
     super.follow(entries);
     if (!this.isLoading)
-      // an older page must still fit when it arrives
+      // Trimming during a load could leave a gap next to the arriving page.
       this.#trim();
   }
 
@@ -81,9 +81,9 @@ export class Excerpt extends Copies {
     return this.load("msg.history", { ...range, limit: PAGE, ...(thread && { thread }) }, onPage);
   }
 
-  /** Keeps the lines around the seq `middle`. */
+  /** Trims the window to `LINES_MAX` messages around seq `middle`. */
   #trim(middle = this.place) {
-    // A long thread must not push out the room's lines. A jump may lead to a reply.
+    // In the main timeline, drop thread-only replies so that they do not use up the limit. Keep a jump's target.
     for (const { seq, thread_only } of this.thread ? [] : this.bySeq.values())
       if (thread_only && seq !== this.place) this.bySeq.delete(seq);
     const { lines } = this;

@@ -1,11 +1,10 @@
-// The buttons over the main list: to the first unread message, to the next
-// mention of the user, and to the newest message.
+// The timeline's floating buttons, which jump to the first unread message, the next mention or the latest message.
 
 import { messageSeqOf } from "../client/mentions.js";
 import { t, tn } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 
-/** The button leads to at most this many mentions. */
+/** Maximum number of mentions that the "next mention" button tracks. */
 const MENTIONS_MAX = 100;
 
 function button(name, label, onClick, ...children) {
@@ -16,10 +15,12 @@ export class JumpButtons {
   #store;
   #list;
   #count = h("span", { class: "badge" });
-  /** The line above new messages that the user has seen. */
+  /** The position of the "New messages" divider that the user has already seen, or null. */
   #seenDivider = null;
-  /** seq -> whether the user has seen it. Reaching the end marks everything as
-   * read, but mentions further up must stay within reach. */
+  /**
+   * Mention seq -> whether it has been on screen. Tracked separately from the read position, because jumping to the end
+   * marks everything as read, and the button must still lead to the skipped mentions.
+   */
   #mentions = new Map();
 
   constructor(store, list, onNewest) {
@@ -88,7 +89,7 @@ export class JumpButtons {
 
   #goToMention() {
     const seq = Math.min(...this.#unseenMentions);
-    if (seq === Infinity) return; // a second click, while the first one is loading
+    if (seq === Infinity) return; // a second click while the first jump is still loading
     this.#mentions.set(seq, true);
     this.#store.reading.goTo(seq);
   }

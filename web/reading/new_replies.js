@@ -1,5 +1,5 @@
-// The bar above a conversation that leads to its threads with unread replies, or
-// else with a draft. Their first messages may be far up.
+// A bar above the timeline that links to a thread with unread replies or, failing that, with a draft. The thread's root
+// message may be far out of view.
 
 import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";

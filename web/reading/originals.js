@@ -1,18 +1,19 @@
-// The older messages that replies quote. One request loads all those that a
-// draw has asked for.
+// Loads the older messages that replies quote. Cache misses during one render are batched into one request.
 
 import { Copies } from "./copies.js";
 
 /** The node's limit for `msg.get`. */
 const BATCH_MAX = 100;
-/** More than the lists can quote at once. Beyond it, all are loaded anew. */
+/** Cache limit, well above what can be displayed at once. The cache is cleared when it grows larger. */
 const ORIGINALS_MAX = 20_000;
 
 export class Originals extends Copies {
   #wanted = new Set();
 
-  /** Returns the message, null if the node has none, or undefined until it is
-   * loaded. The next draw asks again for those that did not fit. */
+  /**
+   * Returns the message, null if it does not exist, or undefined while it is loading. Seqs that do not fit in the
+   * current batch are requested on the next render.
+   */
   get(seq) {
     if (!this.bySeq.has(seq)) {
       if (this.#wanted.size === 0) queueMicrotask(() => this.#loadWanted());
@@ -22,7 +23,7 @@ export class Originals extends Copies {
   }
 
   #loadWanted() {
-    // An answer may have come since the draw.
+    // Skip messages that have arrived since the render.
     const seqs = [...this.#wanted].filter(seq => !this.bySeq.has(seq)).slice(-BATCH_MAX);
     this.#wanted.clear();
     if (seqs.length === 0 || this.store.client.state !== "online") return;

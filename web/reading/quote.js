@@ -1,4 +1,4 @@
-// What a bubble shows of replies: the quoted line, and the number of replies.
+// Reply UI inside a message bubble: the quoted message and the reply count.
 
 import { kindOf } from "../files/kinds.js";
 import { linkedImage } from "../files/linked.js";
@@ -6,8 +6,7 @@ import { t, tn } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { hueOf } from "../ui/format.js";
 
-/** The quoted line for the message `seq`, as it is now: {from, name, text,
- * picture?}. */
+/** Returns the quote preview for message `seq`, in its current state: {from, name, text, picture?}. */
 export function quoteOf(seq, store) {
   const original = store.reading.messageAt(seq);
   if (!original)
@@ -36,7 +35,7 @@ export function quoteButton(seq, store, onGoTo) {
   return h(
     "button",
     {
-      // Not reached by Tab: from the keyboard, use the menu "More".
+      // Excluded from the tab order. Keyboard users have the same action in the "More" menu.
       type: "button",
       class: `quote hue-text-${hueOf(from)}`,
       tabindex: -1,

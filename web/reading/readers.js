@@ -10,7 +10,7 @@ import { PagedList } from "../ui/paged_list.js";
 /** The node's limit for `conv.members`. */
 const PAGE = 100;
 
-/** Map user -> {delivered, read} of the open conversation, if that is known. */
+/** Returns the open conversation's receipts as a Map: user -> {delivered, read}. Undefined if unavailable. */
 export function receiptsOf(store) {
   const one = store.current;
   return isLargeGroup(one) ? undefined : store.membersOf(one?.conv);
@@ -33,7 +33,7 @@ function peopleList(title, users, store) {
       ];
 }
 
-/** A large group sends no marks as events, but its pages of members have them. */
+/** Large groups send no receipt events, so read positions are fetched from the paginated member list. */
 function pagedReaders(seq, store) {
   const { client, profiles, me, openConv } = store;
   const list = new PagedList({
@@ -66,7 +66,7 @@ function knownReaders(seq, store) {
   ];
 }
 
-/** Opens the list at `anchor`. Except in a large group, it follows new receipts. */
+/** Opens the read receipts popover at `anchor`. It updates live, except in large groups. */
 export function showReaders(anchor, seq, store) {
   const element = h("div", {
     class: "menu readers",

@@ -1,5 +1,5 @@
-// Where the user reads in the open conversation: at its end or around an older
-// message, and in which thread. Each opening of a conversation has a new one.
+// Navigation state within the open conversation: the displayed part of its history, the open thread, and any pending
+// jump. A new instance is created each time a conversation is opened.
 
 import { messageSeqOf } from "../client/mentions.js";
 import { t } from "../i18n/i18n.js";
@@ -11,16 +11,15 @@ function covers(range, seq) {
 }
 
 export class Reading {
-  /** Shown instead of the client's log, or null. */
+  /** A window of older history that is displayed instead of the SDK's log, or null. */
   excerpt = null;
-  /** The first message of the open thread, or null. */
+  /** The seq of the open thread's root message, or null. */
   thread = null;
-  /** The reply that the thread was opened for, or null. */
+  /** The seq of the reply to scroll to when the thread opens, or null. */
   reply = null;
   /** The Excerpt with the replies of the open thread. Null until its conversation is known. */
   replies = null;
-  /** Where the list must scroll to: {seq, isExact, isQuiet, state}, or null. The
-   * state is "wanted", "loading" or "loaded". */
+  /** The pending jump, {seq, isExact, isQuiet, state}, or null. `state` is "wanted", "loading" or "loaded". */
   target = null;
   #store;
   #originals;
@@ -30,7 +29,7 @@ export class Reading {
     this.#originals = new Originals(store, store.openConv);
   }
 
-  /** Returns any message: null if it is gone, undefined while it is loading. */
+  /** Returns the message with this seq, fetching it if needed. Undefined while loading, null if it does not exist. */
   messageAt(seq) {
     if (seq < this.#store.current?.log.firstSeq) return null;
     return (
@@ -41,15 +40,16 @@ export class Reading {
     );
   }
 
-  /** Shows a message among those around it. Without `isExact`, any later line
-   * will do. With `isQuiet`, it neither stands out nor takes the focus. */
+  /**
+   * Jumps to a message, loading the surrounding history. If `isExact` is false, the next message after `seq` is also
+   * acceptable. `isQuiet` suppresses the highlight and the focus change.
+   */
   goTo(seq, { isExact = true, isQuiet = false } = {}) {
     this.target = { seq, isExact, isQuiet, state: "wanted" };
     this.loadTarget();
   }
 
-  /** Each draw walks all lines, so an excerpt takes over from a long log. `place`:
-   * the seq that the reader is at. */
+  /** Switches from a long log to a bounded window around seq `place`, because each render visits every message. */
   limitLines(place) {
     const one = this.#store.current;
     if (!this.excerpt && one.log.lines.length > LINES_MAX)
@@ -61,7 +61,7 @@ export class Reading {
     this.#store.changed();
   }
 
-  /** Call this again when the conversation or the connection has come. */
+  /** Loads the history for the pending jump. Call it again once the conversation or connection is available. */
   async loadTarget() {
     const { target } = this;
     const { current: one, client } = this.#store;
@@ -92,7 +92,7 @@ export class Reading {
     this.#store.changed();
   }
 
-  /** Returns the target once, as soon as it is loaded; otherwise null. */
+  /** Returns and clears the pending jump if its history has loaded. Otherwise returns null. */
   takeTarget() {
     const { target } = this;
     if (target?.state !== "loaded") return null;
@@ -101,15 +101,17 @@ export class Reading {
     return target;
   }
 
-  /** `thread`: its first message; null closes it. `reply`: the seq to show, or Infinity
-   * for the newest. By default, the first unread one. */
+  /**
+   * Opens the thread whose root has seq `thread`, or closes the panel if it is null. `reply` is the seq to scroll to,
+   * or Infinity for the latest reply. It defaults to the first unread reply.
+   */
   openThread(thread, reply = null) {
     Object.assign(this, { thread, reply, replies: null });
     this.#store.emit("thread");
     this.#store.changed();
   }
 
-  /** Returns `replies`, and begins them as soon as that is possible. */
+  /** Returns `replies`, creating it once the conversation is loaded. */
   prepareReplies() {
     const store = this.#store;
     const { current: one } = store;
@@ -125,18 +127,18 @@ export class Reading {
     return this.#store.unreadRepliesOf(this.#store.current).filter(reply => reply.thread === thread);
   }
 
-  /** Its seq, or undefined. */
+  /** The seq of the open thread's first unread reply, or undefined. */
   get firstUnreadReply() {
     const [first] = this.unreadIn(this.thread);
     return first && messageSeqOf(first);
   }
 
-  /** Takes new entries, and older messages as they are now. */
+  /** Applies new log entries and refetched messages to all loaded windows. */
   follow(entries) {
     for (const copies of [this.excerpt, this.target?.excerpt, this.replies, this.#originals]) copies?.follow(entries);
   }
 
-  /** The client has skipped entries, so every copy may be out of date. */
+  /** Discards all loaded windows after the SDK has skipped a gap, because they may have missed changes. */
   restart() {
     const { target, excerpt } = this;
     this.#originals = new Originals(this.#store, this.#store.openConv);

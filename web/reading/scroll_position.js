@@ -1,13 +1,13 @@
-// Where a list of messages is scrolled to. It stays at the newest message until the reader
-// scrolls away, whatever changes the size of the list or of its rows.
+// Tracks a message list's scroll position. The list sticks to the bottom, even when it or its rows are resized, until
+// the user scrolls up.
 
-/** This close to the end, in CSS pixels, the reader counts as being there. */
+/** Within this many CSS pixels of the bottom, the list counts as scrolled to the end. */
 const AT_END = 60;
-/** This close to an edge, the next page is wanted. */
+/** Within this many CSS pixels of either end, the next page is loaded. */
 const NEAR_EDGE = 400;
 
 export class ScrollPosition {
-  /** Whether the reader is at the newest message. */
+  /** Whether the list is pinned to the latest message. */
   follows = true;
   #hasNewer = false;
   #scroller;
@@ -57,8 +57,7 @@ export class ScrollPosition {
     return node.getBoundingClientRect().bottom <= this.#scroller.getBoundingClientRect().bottom + 1;
   }
 
-  /** Calls `draw`, which changes the rows. `hasNewer`: the last row will not be the
-   * newest message. */
+  /** Runs `draw` and keeps a pinned list at the bottom. `hasNewer`: the rows end before the latest message. */
   keep(hasNewer, draw) {
     this.#noticeScroll();
     this.#hasNewer = hasNewer;
@@ -83,9 +82,11 @@ export class ScrollPosition {
     this.#knownHeight = this.#scroller.clientHeight;
   }
 
-  /** The scroll event comes a frame late. A redraw before it must not pull
-   * readers back who have just left the end. But the browser also scrolls when the list
-   * changes its height, by less than the height of the window. */
+  /**
+   * Detects that the user has scrolled up. The scroll event arrives a frame late, and a render before it must not snap
+   * back to the bottom. If the list was resized, a move of less than the window height is attributed to the browser
+   * instead.
+   */
   #noticeScroll() {
     if (!this.follows) return;
     const movedUp = this.#knownTop - this.#scroller.scrollTop;

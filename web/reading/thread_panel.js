@@ -1,4 +1,4 @@
-// The panel beside a conversation: a message, its replies, and a box to answer.
+// The thread panel beside a conversation: the root message, its replies and a composer.
 
 import { BASE } from "../base_url.js";
 import { messageSeqOf } from "../client/mentions.js";
@@ -18,15 +18,15 @@ export class ThreadPanel {
   #replies = null;
   /** The seq that the list must still scroll to, if any. */
   #target;
-  /** The line "New messages" follows this seq. Null: there is none. */
+  /** The "New messages" divider is shown after this seq. Null for no divider. */
   #readUpTo = null;
   #wasLooking = true;
-  /** The reader has come here from the first unread reply, or has asked for the end. */
+  /** Whether visible replies count as read: the user has not skipped any unread ones, or has jumped to the end. */
   #isReadingOn = false;
   #wasAtEnd = false;
   #onClosed;
 
-  /** `onClosed()`: the user has closed it, so the focus needs a new place. */
+  /** `onClosed()` is called when the user closes the panel, so that the caller can move the focus. */
   constructor(store, { written, onClosed }) {
     this.#store = store;
     this.#onClosed = onClosed;
@@ -87,7 +87,9 @@ export class ThreadPanel {
     this.#afterMove();
   }
 
-  /** The list also follows its end while nobody looks, past replies that stay unread. */
+  /**
+   * Scrolls back to the first unread reply when the user returns, because the list auto-scrolls while they are away.
+   */
   #returnToUnseen() {
     const { isLooking, reading } = this.#store;
     if (isLooking && !this.#wasLooking && this.#list.position.follows && reading.firstUnreadReply)
@@ -123,7 +125,7 @@ export class ThreadPanel {
     const unread = reading.unreadIn(reading.thread);
     const hasSkipped = unread.some(({ seq, target }) => !target && seq < inView[0]?.seq);
     if (hasSkipped && this.#wasAtEnd && position.follows) {
-      // all at once after a reconnect
+      // A burst of replies, as after a reconnect, has pushed unread ones out of view. Scroll back to them.
       this.#aimAt();
       return this.#store.changed();
     }
@@ -133,7 +135,7 @@ export class ThreadPanel {
     if (this.#isReadingOn) client.markThreadRead(conv, reading.thread, unseen && unseen.seq - 1);
   }
 
-  /** The room also shows a reply that was not sent, but its composer would send it to all. */
+  /** Opens a failed reply for editing in its thread. The main composer would post it to the whole conversation. */
   #takeBack(entry) {
     const { reading } = this.#store;
     reading.openThread(reading.messageAt(entry.reply_to)?.thread ?? entry.reply_to);

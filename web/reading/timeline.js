@@ -1,5 +1,4 @@
-// The main list of a conversation. Decides where it scrolls to, when it loads
-// more, and when its messages count as read.
+// A conversation's main message list. Controls scrolling, pagination and when messages are marked as read.
 
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
@@ -7,7 +6,7 @@ import { typingText } from "../ui/format.js";
 import { MessageList } from "../views/message_list.js";
 import { JumpButtons } from "./jump_buttons.js";
 
-/** The text above the oldest line that the user can read. */
+/** The label shown above the oldest available message. */
 function startText(first, { current: { log }, me }) {
   if (log.firstSeq <= 1) return first ? t("The beginning of the conversation") : t("No messages yet. Say hello.");
   return first?.ev === "conv.member_added" && first.members.includes(me)
@@ -22,12 +21,12 @@ export class Timeline {
   #typing = h("div", { class: "typing-row", hidden: true });
   #reading = null;
   #hasScrolled = false;
-  /** The reader has come here from the first unread message, and not by a jump. */
+  /** Whether the user has scrolled here from the first unread message, rather than jumping past it. */
   #isReadingOn = false;
   #wasAtEnd = false;
-  /** The list has set out for an earlier message, which has not loaded. */
+  /** Whether an automatic jump to an earlier message is still loading. */
   #isGoingBack = false;
-  /** Conversation -> the seq at which the reader has left it. */
+  /** Conversation -> the seq at the scroll position when the user last viewed it. */
   #places = new WeakMap();
 
   constructor(store, composer) {
@@ -45,7 +44,7 @@ export class Timeline {
     this.element.append(...this.#buttons.elements);
   }
 
-  /** The settings take the place of the list, and on a narrow screen so does a thread. */
+  /** Whether the timeline is hidden by the settings page or, on a narrow screen, by the thread panel. */
   get isCovered() {
     return this.element.getClientRects().length === 0 || getComputedStyle(this.element).visibility === "hidden";
   }
@@ -115,7 +114,8 @@ export class Timeline {
   }
 
   #scrollToTarget() {
-    if (this.#reading.target && this.#reading.replies && this.isCovered) return this.#reading.openThread(null); // the next draw scrolls
+    // Close a thread panel that covers the timeline. The next render then scrolls.
+    if (this.#reading.target && this.#reading.replies && this.isCovered) return this.#reading.openThread(null);
     const target = this.#reading.takeTarget();
     if (!target) return;
     this.#hasScrolled = true;
@@ -126,8 +126,7 @@ export class Timeline {
     else if (seq) this.#list.reveal(seq);
   }
 
-  /** Once per opened conversation: scrolls to where the new messages begin, or else
-   * to where the reader has left it. */
+  /** Sets the initial scroll position: the first unread message, or else where the user left off. */
   #scrollOnce(one) {
     // Going to a message would close the thread that covers the list.
     if (this.#hasScrolled || !this.#store.isPrepared(one.conv) || this.isCovered) return;
@@ -140,15 +139,15 @@ export class Timeline {
   #goBackTo(seq) {
     this.#isGoingBack = true;
     this.#isReadingOn = false;
-    this.#list.position.toStart(); // if the load fails, older pages come from there
+    this.#list.position.toStart(); // if the jump fails, normal pagination continues from the top
     this.#reading.goTo(seq, { isExact: false, isQuiet: true });
   }
 
-  /** The seq at which new messages begin, if it is before the shown ones. */
+  /** Returns the first unread seq if it is older than the loaded messages, and otherwise null. */
   #findOlderUnread({ conv, log }) {
     const readUpTo = this.#store.dividerOf(conv);
     const { hasOlder, base, lines } = this.#reading.excerpt ?? log;
-    // Imported messages may follow the read mark, but they are not unread.
+    // Imported messages can come after the read position, but never count as unread.
     return readUpTo === null || !hasOlder || readUpTo >= base || lines[0]?.imported ? null : readUpTo + 1;
   }
 
@@ -160,7 +159,7 @@ export class Timeline {
     if (!list.position.follows) {
       if (this.#isReadingOn && list.lastSeen > one.read) this.#store.markSeen(list.lastSeen);
     } else if (this.#wasAtEnd && one.unreadFrom === null && one.unread > list.inView.length) {
-      // They have passed unseen: while nobody looked, or all at once after a reconnect.
+      // Unread messages scrolled past while the user was away, or arrived in a burst after a reconnect.
       this.#store.lookAway();
       this.#goBackTo(one.firstUnread);
     } else if (this.#isReadingOn || !this.#isGoingBack) {
@@ -171,7 +170,7 @@ export class Timeline {
   #afterMove() {
     const store = this.#store;
     const { current: one, reading } = store;
-    // On the way to a message, the user does not read what the list shows.
+    // Mark nothing as read while a jump is pending or the timeline is hidden.
     if (!one || reading !== this.#reading || reading.target || !this.#hasScrolled || this.isCovered) return;
     const { position } = this.#list;
     this.#buttons.draw();

@@ -1,4 +1,4 @@
-// Cuts the words around a match out of a message.
+// Builds the highlighted snippet for a search result.
 
 import { beginningOf, textOf } from "../ui/format.js";
 import { parseMessage, plainText, summaryOf } from "../ui/markdown.js";
@@ -6,10 +6,10 @@ import { parseMessage, plainText, summaryOf } from "../ui/markdown.js";
 const BEFORE_MAX = 30;
 const MATCH_MAX = 200;
 const PART_MAX = 200;
-/** More than a result has room for. */
+/** Maximum number of snippet segments, which is more than a result row can display. */
 const PARTS_MAX = 101;
 
-/** The last words of a text, without half a character. */
+/** Returns the last few words of `text`, without splitting a character. */
 function endOf(text) {
   const characters = [...text];
   return characters.length <= BEFORE_MAX
@@ -23,8 +23,10 @@ function endOf(text) {
 const LETTER = "[\\p{Cased}\\d]";
 const isLetter = character => new RegExp(LETTER, "u").test(character ?? "");
 
-/** Finds a match again after its formatting is gone. "art" is not marked in
- * "party", but "Art" is in "PopArt" if the node found it there. */
+/**
+ * Builds a regex that finds a server match in the text with its Markdown removed. It respects word boundaries: "art" is
+ * not highlighted in "party", but "Art" is in "PopArt" if the server matched it there.
+ */
 function patternOf(match, before) {
   const characters = [...match].slice(0, MATCH_MAX);
   const words = characters
@@ -36,16 +38,17 @@ function patternOf(match, before) {
   return start + words.join("[*_~`]{0,3}\\s[*_~`]{0,3}") + (endsWord ? `(?!${LETTER})` : "");
 }
 
-/** Returns texts, of which every second one is a match. They come from the
- * message's text without its formatting, or else from the name of the first file
- * that matches. `nameOf(id)` names the people whom it mentions. */
+/**
+ * Returns the snippet as a list of strings, with the matches at odd indices. The source is the message's plain text, or
+ * the name of the first matching file. `nameOf(id)` returns a mentioned user's display name.
+ */
 export function contextOf(message, nameOf) {
   const { files, matches } = message;
   if (!matches?.length) return [summaryOf(message, PART_MAX, nameOf)];
   const { file } = matches[0];
   const source = file === undefined ? textOf(message) : files[file].name;
   const text = file === undefined ? plainText(parseMessage(message), nameOf) : source;
-  // The node's places count the formatting too, so find their words again.
+  // The server's byte offsets refer to the Markdown source, so locate the matched words again in the plain text.
   const bytes = new TextEncoder().encode(source);
   const read = (start, end) => new TextDecoder().decode(bytes.subarray(Math.max(start, 0), end));
   const patterns = matches
@@ -53,6 +56,6 @@ export function contextOf(message, nameOf) {
     .sort((a, b) => b.end - b.start - (a.end - a.start))
     .map(({ start, end }) => patternOf(read(start, end), [...read(start - 4, start)].at(-1)));
   const parts = text.split(new RegExp(`(${patterns.join("|")})`, "iu"), PARTS_MAX);
-  // The only match may be hidden, such as the address of a link.
+  // There may be no visible match, for example if the search matched a link's URL.
   return parts.map((part, i) => (i === 0 && parts.length > 1 ? endOf(part) : beginningOf(part, PART_MAX)));
 }

@@ -1,5 +1,5 @@
-// The dialog that searches one conversation by words, person and date, and lists its
-// files. It keeps its results, so that the user can go through them one by one.
+// The dialog for searching one conversation by text, sender and date, and for browsing its files. Results are kept when
+// it closes, so that the user can visit them one by one.
 
 import { hasCodes } from "../emoji/table.js";
 import { linkedImage } from "../files/linked.js";
@@ -25,7 +25,7 @@ export class ConversationSearch {
   #store;
   #dialog = null;
   #conv = null;
-  /** The conversation's head when the dialog was last opened. */
+  /** The conversation's latest seq when the dialog was last opened. */
   #head = 0;
   #showsFiles = false;
   #text = h("input", { type: "search", maxlength: 80, autocomplete: "off", dir: "auto", autofocus: true });

@@ -1,16 +1,16 @@
-// The state of a search of messages, while the user types.
+// The state of a search-as-you-type message search.
 
 import { StaleGuard } from "../client/stale_guard.js";
 import { errorText } from "../i18n/errors.js";
 
 const TYPING_PAUSE_MS = 200;
-/** A page may be empty and still have a next one. One load reads this many. */
+/** A page can be empty without being the last. One load reads at most this many pages to find a result. */
 const EMPTY_PAGES_MAX = 10;
 
 export class MessageSearch {
   /** The fields of `msg.search`, or null. */
   query = null;
-  /** Those of the query before, until the first page has come. */
+  /** The results. The previous query's results stay until the first new page arrives. */
   messages = [];
   next;
   isLoading = false;
@@ -30,7 +30,7 @@ export class MessageSearch {
       client.on(name, () => this.find(this.query));
   }
 
-  /** Starts again, once the user pauses typing. */
+  /** Starts a new search after a debounce delay. */
   find(query) {
     clearTimeout(this.#timer);
     this.#guard.cancel();
@@ -66,7 +66,7 @@ export class MessageSearch {
     return page;
   }
 
-  /** Text that was deleted or replaced must leave the screen. */
+  /** Removes edited or deleted messages from the results and repeats the search, so that their old text disappears. */
   #follow({ conversation, entries, changed }) {
     const seqs = new Set([
       ...changed.map(({ seq }) => seq),

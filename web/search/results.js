@@ -1,4 +1,4 @@
-// The messages that match a search.
+// Renders message search results.
 
 import { hasCodes } from "../emoji/table.js";
 import { t } from "../i18n/i18n.js";
@@ -11,7 +11,7 @@ import { WindowedList } from "../ui/windowed_list.js";
 import { contextOf } from "./context.js";
 import { MessageSearch } from "./message_search.js";
 
-/** Unlike conversations, results are often years old. */
+/** Formats a result's time, including the year if it is not the current one. */
 export function timeOf(ms, now) {
   const date = new Date(ms);
   return date.getFullYear() === new Date(now).getFullYear()
@@ -27,7 +27,7 @@ export function markedText(message, nameOf) {
   );
 }
 
-/** A message as a row that leads to it: {version, build}. */
+/** Returns a result row that links to the message, as {version, build}. */
 export function resultOf(message, store) {
   const { conv, seq, from, ts, mentions = [] } = message;
   const nameOf = user => store.profiles.nameOf(user);
@@ -99,7 +99,7 @@ export function resultList(store, rowOf, heading) {
     rows.draw(shown);
     const statusText = query ? statusOf(search, shown.length) : "";
     if (status.textContent !== statusText)
-      // screen readers would repeat it
+      // Set the text only when it changes, or screen readers would announce it again.
       status.textContent = statusText;
     element.hidden = !query;
     more.hidden = !search.next;
@@ -108,7 +108,7 @@ export function resultList(store, rowOf, heading) {
   return { element, draw };
 }
 
-/** The results in all conversations, below their list. Returns {element, draw(text)}. */
+/** The sidebar's message results across all conversations. Returns {element, draw(text)}. */
 export function searchResults(store) {
   const { element, draw } = resultList(store, message => resultOf(message, store), h("h2", {}, t("Messages")));
   return { element, draw: typed => draw(store.client.hello.search && typed.trim() ? { text: typed.trim() } : null) };

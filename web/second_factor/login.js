@@ -1,4 +1,4 @@
-// The second step of a login: a code, or setting up an app where the server requires one.
+// The 2FA step of a login: asks for a one-time code, or enrols an authenticator app if the server requires 2FA.
 
 import { enableSecondFactor } from "../client/second_factor.js";
 import { t } from "../i18n/i18n.js";
@@ -20,8 +20,7 @@ async function enroll({ user, password }) {
   return session;
 }
 
-/** `repeat(otp)` sends the refused request again. Returns the session, or throws `refusal` if the
- * person gives up. */
+/** `repeat(otp)` retries the login with a code. Returns the session, or rethrows `refusal` if the user cancels. */
 export async function finishLogin(refusal, account, repeat) {
   const session = await (refusal.code === "otp_required" ? askForCode(repeat) : enroll(account));
   if (!session) throw refusal;

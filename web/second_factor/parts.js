@@ -1,4 +1,4 @@
-// The forms that a login and the settings share: for a code, a new app, and recovery codes.
+// 2FA forms shared by the login and the settings: code entry, enrolment and recovery codes.
 
 import { startSecondFactor } from "../client/second_factor.js";
 import { errorText } from "../i18n/errors.js";
@@ -20,7 +20,7 @@ function explain(error) {
   );
 }
 
-/** Returns {element, value}. `value()` converts the wide digits of Japanese keyboards. */
+/** Returns {element, value}. `value()` normalises full-width digits from Japanese keyboards. */
 function codeField(label, hint, attributes) {
   const input = h("input", {
     class: "secret",
@@ -39,7 +39,7 @@ export function otpField(label, attributes) {
   return codeField(label, t("You can also use a recovery code."), attributes);
 }
 
-/** Shows a form. Resolves with the result of `action()`, or with null if the person closes it. */
+/** Shows a form in a dialog. Resolves with the result of `action()`, or with null if the user cancels. */
 export function showForm(title, { action, ...options }, ...children) {
   let work = null;
   const dialog = showDialog(
@@ -58,14 +58,14 @@ export function showForm(title, { action, ...options }, ...children) {
       ...children,
     ),
   );
-  // A request that is under way may still succeed, and bring codes that nobody can show again.
+  // Wait for an in-flight request even after closing: it may return recovery codes, which cannot be fetched again.
   return new Promise(resolve => dialog.addEventListener("close", () => resolve(work?.catch(() => null) ?? null)));
 }
 
-/** By user. An app may have scanned a secret before its dialog was closed. */
+/** user -> pending TOTP secret. Reused when the dialog reopens, because the app may already have scanned it. */
 const unusedSecrets = new Map();
 
-/** A phone cannot scan its own screen, so it gets a link and a copy too. */
+/** Shows the QR code, plus a link and a copy button, because a phone cannot scan its own screen. */
 function secretBox({ secret, url }) {
   const copy = copyButton(t("Copy"), { value: secret });
   copy.className = "quiet";
@@ -78,8 +78,10 @@ function secretBox({ secret, url }) {
   );
 }
 
-/** `enable({secret, new_otp})` sends the request. `lead`: a text to show first. `proof`: more
- * elements. `replaces`: the user has a second factor. Resolves as `showForm` does. */
+/**
+ * Shows the 2FA enrolment form, and resolves like `showForm`. `enable({secret, new_otp})` sends the request. `lead` is
+ * introductory text, `proof` lists extra fields, and `replaces` is true if 2FA is already enabled.
+ */
 export async function showEnrollment(user, enable, { lead, proof = [], replaces }) {
   const start = unusedSecrets.get(user) ?? (await startSecondFactor(nodes, { user }));
   unusedSecrets.set(user, start);
@@ -102,7 +104,7 @@ export async function showEnrollment(user, enable, { lead, proof = [], replaces 
   );
 }
 
-/** Resolves when the person closes it. */
+/** Resolves when the user closes the dialog. */
 export function showRecoveryCodes(codes) {
   const value = codes.join("\n");
   const copy = copyButton(t("Copy"), { value });

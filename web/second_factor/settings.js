@@ -1,4 +1,4 @@
-// The dialog in which people manage their second factor.
+// The settings dialog for two-factor authentication (2FA).
 
 import { remember } from "../api.js";
 import { disableSecondFactor, enableSecondFactor, renewRecoveryCodes, secondFactor } from "../client/second_factor.js";
@@ -8,7 +8,7 @@ import { field, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { otpField, showEnrollment, showForm, showRecoveryCodes } from "./parts.js";
 
-/** Each change needs the same proof as a login. Returns {elements, value}. */
+/** The password and one-time code fields, which every 2FA change requires. Returns {elements, value}. */
 function proofFields(user, { hasFactor, autofocus }) {
   const password = h("input", {
     type: "password",

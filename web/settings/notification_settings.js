@@ -1,4 +1,4 @@
-// The settings for notifications: those of this browser, and those that the node keeps.
+// Notification settings, both for this browser and for the whole account.
 
 import { t, tc } from "../i18n/i18n.js";
 import { field, problemLine, textButton } from "../ui/dialog.js";

@@ -1,4 +1,4 @@
-// The page with everything that people set for themselves.
+// The user settings page.
 
 import { showOwnFiles } from "../files/own_files.js";
 import { LANGUAGES, t } from "../i18n/i18n.js";
@@ -20,7 +20,7 @@ function link(name, label, onClick) {
   return h("button", { type: "button", class: "menu-item", onClick }, icon(name), label, icon("forward"));
 }
 
-/** Each language has its own name, so that people find theirs on a page that they cannot read. */
+/** Lists each language by its native name, so that users can find theirs whatever the current language is. */
 function languageField() {
   const options = LANGUAGES.map(tag =>
     h(
@@ -67,7 +67,7 @@ function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLog
   ].filter(Boolean);
 }
 
-/** Returns {element, draw}. It takes the place of the conversation while `isOpen()`. */
+/** Returns {element, draw}. The page replaces the conversation pane while `isOpen()` is true. */
 export function settingsPage(store, { isOpen, onBack, ...actions }) {
   const heading = h("h2", { tabindex: -1 }, t("Settings"));
   const body = h("div", { class: "settings-body" });

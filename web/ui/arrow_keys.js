@@ -1,5 +1,4 @@
-// Lets the arrow keys, Home and End move the focus along a row or a
-// column of buttons, as people expect of toolbars and menus.
+// Keyboard navigation for toolbars and menus: the arrow keys, Home and End move the focus between their buttons.
 
 import { logicalKey } from "./keys.js";
 

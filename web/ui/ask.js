@@ -1,4 +1,4 @@
-// Small dialogs with a text and buttons, for example to confirm an action.
+// Alert and confirmation dialogs.
 
 import { t } from "../i18n/i18n.js";
 import { showDialog, uniqueId } from "./dialog.js";
@@ -14,7 +14,7 @@ export function showPrompt(title, text, ...buttons) {
   return dialog;
 }
 
-/** Resolves with true if the person confirms. */
+/** Resolves with true if the user confirms. */
 export function ask({ title, text, button }) {
   const dialog = showPrompt(
     title,

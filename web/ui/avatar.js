@@ -1,11 +1,10 @@
-// The avatar of a person (round) or a group (square).
+// Avatars: round for users, square for groups.
 
 import { keepDrawn, linkedImage } from "../files/linked.js";
 import { h } from "./dom.js";
 import { hueOf, initialsOf, nameOf } from "./format.js";
 
-/** `status`: the presence that the dot shows; undefined for no dot. `id`
- * chooses the colour. */
+/** `status` is the presence to show as a dot, if any. `id` determines the background colour. */
 function avatar(name, { shape = "person", size = "", status, id = name } = {}) {
   return h(
     "span",
@@ -18,7 +17,7 @@ function avatar(name, { shape = "person", size = "", status, id = name } = {}) {
   );
 }
 
-/** Covers the initials with the file `findId()`, whenever there is one. */
+/** Overlays the initials with an image whenever `findId()` returns a file id. */
 function withPicture(face, store, findId) {
   let drawnId = null;
   return keepDrawn(face, store, () => {
@@ -30,7 +29,7 @@ function withPicture(face, store, findId) {
   });
 }
 
-/** A person keeps their colour when their name changes. */
+/** The colour is derived from the user id, so it survives a change of display name. */
 export function personAvatar(user, store, options = {}) {
   const { profiles, blocks } = store;
   return withPicture(
@@ -44,7 +43,7 @@ export function authorAvatar({ from, hook }, store, options) {
   return hook ? avatar(hook, { ...options, shape: "group", id: from }) : personAvatar(from, store, options);
 }
 
-/** Only members may load a group's picture. Others see its initials. */
+/** Only members may load a group's avatar image. Non-members see its initials. */
 export function avatarOf(conversation, store, size = "") {
   const name = nameOf(conversation);
   if (!conversation.peer)

@@ -7,7 +7,7 @@ function copyBySelection(text) {
   const focused = document.activeElement;
   const box = h("textarea", { class: "visually-hidden", readonly: true }, text);
   box.style.top = "0";
-  box.style.whiteSpace = "pre"; // or code would lose its indentation
+  box.style.whiteSpace = "pre"; // preserves the indentation of code
   // Nothing outside of the topmost dialog can be selected.
   ([...document.querySelectorAll("dialog[open]")].at(-1) ?? document.body).append(box);
   box.focus({ preventScroll: true });
@@ -18,13 +18,13 @@ function copyBySelection(text) {
   return isCopied;
 }
 
-/** Returns whether it has worked. If not, it shows the text to copy by hand. */
+/** Returns whether the text was copied. On failure, shows it in a prompt for manual copying. */
 export async function copyText(text) {
   try {
     await navigator.clipboard.writeText(text);
     return true;
   } catch {
-    // over plain HTTP, and in most frames
+    // The Clipboard API is unavailable over plain HTTP and in most iframes.
     if (copyBySelection(text)) return true;
     prompt(t("Copy this:"), text);
     return false;

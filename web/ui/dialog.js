@@ -1,4 +1,4 @@
-// Dialogs, which exist only while they are open, and the parts of forms.
+// Modal dialogs and form helpers. A dialog is removed from the DOM when it closes.
 
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
@@ -6,12 +6,12 @@ import { h, iconButton } from "./dom.js";
 
 let lastId = 0;
 
-/** For elements that may be in the page several times. */
+/** Returns a unique DOM id, for components that can appear more than once. */
 export function uniqueId() {
   return `id-${++lastId}`;
 }
 
-/** Opens a dialog and returns it. It also ends when the user is logged out. */
+/** Opens a modal dialog and returns it. It is a child of #app, so logging out removes it. */
 export function showDialog(title, ...children) {
   const heading = h("h2", { id: uniqueId(), tabindex: -1 }, title);
   const dialog = h(
@@ -41,7 +41,7 @@ export function drawWhileOpen(dialog, store, draw) {
   draw();
 }
 
-/** `control`: an element around the input, if it has one. */
+/** Returns a labelled form field. `control` is an optional wrapper element that contains `input`. */
 export function field(label, input, hint, control = input) {
   input.id ||= uniqueId();
   if (hint) input.setAttribute("aria-describedby", `${input.id}-hint`);
@@ -74,8 +74,7 @@ export function problemLine() {
   return { element, attempt };
 }
 
-/** A form with one button, which runs `action()` and shows its error. `notice`:
- * a text to show until then. */
+/** Returns a form that runs `action()` on submit and shows any error. `notice` is shown until the first submit. */
 export function actionForm({ button, action, notice = "", style = "primary" }, ...children) {
   const problem = problemLine();
   problem.element.textContent = notice;

@@ -1,12 +1,13 @@
-// Small helpers that build the page. Text from people only ever
-// becomes a text node.
+// DOM helpers. Strings are always inserted as text nodes, never as HTML.
 
 import { t } from "../i18n/i18n.js";
 
 const SVG = "http://www.w3.org/2000/svg";
 
-/** Creates an element. `attributes`: handlers such as `onClick`, DOM properties as
- * `.name`, and HTML attributes. null, undefined and false leave one out. */
+/**
+ * Creates an element. `attributes` can contain event handlers (`onClick`), DOM properties (`.name`) and HTML
+ * attributes. Values that are null, undefined or false are skipped.
+ */
 export function h(tag, attributes = {}, ...children) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
@@ -120,8 +121,10 @@ export function iconButton(name, label, onClick, extra = {}) {
   );
 }
 
-/** Returns `make()`, or `fallback()` if that throws. Use it around what shows data of
- * other people, so that it breaks only its own place. Tests fail on the logged error. */
+/**
+ * An error boundary: returns `make()`, or `fallback()` if that throws. Use it when rendering other users' data, so that
+ * one malformed item cannot break the whole view. The error is logged, which fails tests.
+ */
 export function orElse(make, fallback) {
   try {
     return make();
@@ -134,15 +137,14 @@ export function orElse(make, fallback) {
 const brokenRow = () => h("li", { class: "hint" }, t("This cannot be shown."));
 
 /**
- * Makes the children of `parent` match `rows`, in order: [{key, version,
- * build, fallback?}]. If key and version are the same as before, the node stays, and
- * so do its focus, selection and animations. `build` gets the node that it replaces.
- * If it throws, `fallback` builds the row.
+ * Updates the children of `parent` to match the keyed list `rows`: [{key, version, build, fallback?}]. A row with an
+ * unchanged key and version keeps its DOM node, and thus its focus, selection and animations. `build` receives the node
+ * that it replaces. If `build` throws, `fallback` builds the row.
  */
 export function reconcile(parent, rows) {
   const known = parent.knownRows ?? new Map();
   const next = new Map();
-  // First, or all rows behind a removed one would be moved.
+  // Remove obsolete rows first. Otherwise every row after a removed one would be moved.
   const keys = new Set(rows.map(({ key }) => key));
   for (const [key, { node }] of known) if (!keys.has(key)) node.remove();
   let cursor = parent.firstChild;

@@ -1,5 +1,4 @@
-// Formats times, names and texts for people. Plain functions; the
-// current time is an argument.
+// Pure functions that format times, names and messages for display. The current time is passed as an argument.
 
 import { intl, listText, relativeTimeText, t, tn } from "../i18n/i18n.js";
 
@@ -16,7 +15,7 @@ function midnight(ms) {
   return new Date(ms).setHours(0, 0, 0, 0);
 }
 
-/** Whole days between two moments, counted by the calendar. */
+/** The number of calendar days between two times. */
 function daysBetween(ms, now) {
   return Math.round((midnight(now) - midnight(ms)) / DAY_MS);
 }
@@ -50,7 +49,7 @@ export function dayLabel(ms, now) {
   return dateOf(ms, now);
 }
 
-/** A short form for the right edge of a list row. */
+/** A compact timestamp for a list row. */
 export function listTime(ms, now) {
   const days = daysBetween(ms, now);
   if (days <= 0) return clockOf(ms);
@@ -84,14 +83,14 @@ export function nameOf(conversation) {
 
 export const unsupportedText = () => t("Unsupported message");
 
-/** The text of a message. Messages of other clients may have none. */
+/** Returns a message's text, or a placeholder. Third-party clients may send bodies without `text`. */
 export function textOf({ body, files, deleted }) {
   if (deleted !== undefined) return t("Message deleted");
   if (typeof body?.text === "string") return body.text;
   return files?.length ? "" : unsupportedText();
 }
 
-/** A message in one line, with its author before it. */
+/** Formats a one-line preview as "Name: text". */
 export function authoredText(name, text) {
   return t("{name}: {text}", { name, text });
 }
@@ -122,7 +121,7 @@ export function typingText(users, kind) {
   return t("Several people are typing");
 }
 
-/** A number from 0 to 9 for a colour. A name has the same one everywhere. */
+/** Hashes a name to a stable colour index from 0 to 9. */
 export function hueOf(name) {
   let hash = 0x811c9dc5;
   for (const byte of new TextEncoder().encode(name)) hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;

@@ -1,15 +1,14 @@
-// Gives a part that covers the conversation an entry in the browser's history, so
-// that Back closes only that part.
+// Browser history helpers. Overlays get their own history entry, so that the Back button closes only the overlay.
 
-/** The browser goes back a moment later, and would undo a change made until then. */
+/** Serialises history changes, because `history.back()` is asynchronous and would undo a change made meanwhile. */
 let goingBack = Promise.resolve();
 
-/** Calls `change()` as soon as the history stands still. */
+/** Runs `change()` once all earlier history changes have completed. */
 export function changeHistory(change) {
-  goingBack = goingBack.then(change).catch(() => {}); // Safari limits the rate of changes
+  goingBack = goingBack.then(change).catch(() => {}); // Safari throws if history changes too often
 }
 
-/** Return this from a `change`. */
+/** Goes back one entry. Return this promise from a `changeHistory` callback, so that later changes wait for it. */
 export function goBack() {
   history.back();
   return new Promise(resolve => addEventListener("popstate", resolve, { once: true }));
@@ -17,7 +16,7 @@ export function goBack() {
 
 export function closeOnBack(dialog) {
   if (parent !== window)
-    // the history belongs to the page around the frame
+    // An iframe must not modify the host page's history.
     return;
   const close = () => dialog.close();
   changeHistory(() => {

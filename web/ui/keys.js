@@ -1,15 +1,16 @@
-// What keys mean with an input method or on a touch screen.
+// Keyboard helpers for input methods (IME), right-to-left layouts and touch screens.
 
 import { direction } from "../i18n/i18n.js";
 
-/** Whether the key belongs to an input method, for example for Japanese. Safari
- * ends the composition before it reports the Enter that ended it; then only
- * the key code 229 tells. */
+/**
+ * Whether a key event is part of an IME composition, as in Japanese input. Safari clears `isComposing` before it
+ * reports the Enter that confirms the composition, so key code 229 is checked too.
+ */
 export function isComposing({ isComposing, keyCode }) {
   return isComposing || keyCode === 229;
 }
 
-/** The event's key. In a mirrored layout, the left and the right arrow change places. */
+/** Returns the event's key, with the left and right arrows swapped in right-to-left layouts. */
 export function logicalKey({ key }) {
   const mirrored = { ArrowLeft: "ArrowRight", ArrowRight: "ArrowLeft" }[key];
   return (direction() === "rtl" && mirrored) || key;

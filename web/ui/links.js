@@ -1,8 +1,6 @@
-// Finds web and mail addresses in what people write. Looks at each character a
-// fixed number of times, so that no text takes long.
+// Detects URLs and email addresses in message text. Runs in linear time, so that no input can freeze the page.
 
-/** An address ends before a blank, a quote, or punctuation that no address has,
- * such as “, （ or 。. It may have letters of all scripts. */
+/** A URL may contain letters of any script. It ends at whitespace, a quote, or punctuation such as “, （ or 。. */
 const LINK = new RegExp(
   "(?:https?://[\\p{L}\\p{N}\\p{So}\\[]" +
     "|(?<![a-z0-9@./-])www\\.[\\p{L}\\p{N}])" +
@@ -11,7 +9,7 @@ const LINK = new RegExp(
   "giu",
 );
 
-/** Not the mention @ann@a.org, nor git@a.org:app, db://ann:key@a.org or logo@2x.png. */
+/** Matches email addresses, but not the mention @ann@a.org, git@a.org:app, db://ann:key@a.org or logo@2x.png. */
 const MAIL = new RegExp(
   "(?<![\\p{Cased}\\d@./\\\\|+=%-][_~']{0,3})" +
     "([\\p{Cased}\\d][\\p{Cased}\\d._%+'-]{0,63}@(?!\\dx\\.)(?<!://\\S{1,128})" +
@@ -19,15 +17,14 @@ const MAIL = new RegExp(
     "(?![.-]?[\\p{Cased}\\d@]|:\\S)",
   "u",
 );
-/** A word that people could take for an address, also with a false dot. */
+/** Matches a word that looks like a URL or domain, even if it uses a look-alike character for the dot. */
 const LIKE_ADDRESS = /[\p{L}\p{N}][.·۔܁܂ꓸ]\p{L}|[a-z]。[a-z]|\d\.\d+\.\d+\.\d|:\/\/|^\.\p{L}/u;
 
 const OPENED_BY = { ")": "(", "]": "[", "}": "{" };
-/** At the end of an address, these belong to the sentence around it. */
+/** Trailing punctuation that belongs to the sentence rather than to the URL. */
 const SENTENCE = ".,;:!?'*`([{";
 
-/** The length of the address alone: without the end of the sentence, and
- * without a closing bracket whose opening one is before the address. */
+/** Returns the length of a matched URL, excluding trailing punctuation and any unbalanced closing bracket. */
 function lengthOf(address) {
   const open = { "(": 0, "[": 0, "{": 0 };
   let length = 0;
@@ -64,13 +61,12 @@ function mailParts(text) {
         .filter(part => part.text);
 }
 
-/** Splits a text at its links: [{text, href?}]. They begin with http://,
- * https:// or www., or are mail addresses. */
+/** Splits text into [{text, href?}]. Links start with http://, https:// or www., or are email addresses. */
 export function linkParts(text) {
   return webParts(text).flatMap(part => (part.href ? part : mailParts(part.text)));
 }
 
-/** The host that the browser would visit, or the mail address. */
+/** Returns a link's real host, or the email address of a mailto: link. */
 function targetOf(href) {
   try {
     const { host, pathname } = new URL(href);
@@ -80,18 +76,20 @@ function targetOf(href) {
   }
 }
 
-/** The host of https://bank.example@evil.example. Other addresses have none to show. */
+/** Returns the real host of a URL with user info, such as https://bank.example@evil.example. Otherwise undefined. */
 export function hostAfterLogin(href) {
   return /^https?:\/\/[^/\\?#]*@([^/\\?#]*)/i.exec(href)?.[1];
 }
 
-/** A text without what people overlook: accents, invisible characters, narrow blanks. */
+/** Strips characters that are easy to overlook: combining marks, invisible characters and narrow spaces. */
 export function visibleForm(text) {
   return text.replace(/[\p{M}\p{Default_Ignorable_Code_Point}\u2004-\u200a\u202f\u205f]/gu, "").normalize("NFKC");
 }
 
-/** Returns where a link leads if its label names another place, and else null.
- * `label` is in its `visibleForm`. */
+/**
+ * Phishing protection: returns a link's real host if its label looks like a different URL, and otherwise null. `label`
+ * must be normalised with `visibleForm`.
+ */
 export function hiddenTargetOf(href, label) {
   const hostIn = word =>
     word

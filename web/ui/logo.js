@@ -2,12 +2,12 @@
 
 import { h } from "./dom.js";
 
-/** `server`: the answer to `hello`, or of `serverInfo`. */
+/** `server` is the `hello` response or the result of `serverInfo`. */
 export function serverName(server) {
   return server?.server_name ?? "Caucus";
 }
 
-/** It costs no request, because the bundler puts the page's icon inline. */
+/** Reuses the favicon, which the bundler inlines, so the logo needs no extra request. */
 export function logo(size) {
   const { href } = document.querySelector("link[rel=icon]");
   return h("img", { src: href, alt: "", width: size, height: size });

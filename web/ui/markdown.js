@@ -1,7 +1,7 @@
-// Reads the formatting of a message, and keeps every typed letter and digit
-// (decision 0081). The result is a tree of plain objects, never HTML:
+// Parses a message's Markdown without ever hiding a typed letter or digit (decision 0081). The result is a tree of
+// plain objects, never HTML:
 //
-//   {text, user?}           text; with `user`, a mention
+//   {text, user?}           text, or a mention if `user` is set
 //   {tag, children, href?}  an element
 
 import { replaceEmojiCodes } from "../emoji/table.js";
@@ -13,18 +13,20 @@ import { BLOCK_MARK } from "./markdown/code_blocks.js";
 import { findMarks, readTokens } from "./markdown/tokens.js";
 import { MENTION_SCOPES, MENTIONS_MAX } from "./mentions.js";
 
-/** Further bare addresses and mentions stay plain text. Thousands of elements would
- * block the browser for half a second. */
+/**
+ * Maximum number of auto-detected links and mentions per message. The rest stay plain text, because thousands of
+ * elements would block the browser for half a second.
+ */
 const MARKS_MAX = 200;
-/** A summary reads only this much, because the list of conversations has many. */
+/** Previews parse only this many characters, because the conversation list renders many of them. */
 const SUMMARY_SOURCE_MAX = 1000;
 const BLOCKS = new Set(["blockquote", "ul", "ol", "li", "pre", "heading"]);
 const EMPHASES = new Set(["em", "strong", "s"]);
 const WORD = /[\p{L}\p{N}\p{So}]/u;
-/** A link's label is judged with this much of the text on each side. */
+/** How many characters on each side of a link's label are included in the check for misleading labels. */
 const LABEL_CONTEXT_MAX = 100;
 
-/** Whether the signs around these nodes are clearly no wildcards or pointers. */
+/** Whether the delimiters around these nodes are really emphasis, rather than glob wildcards or C pointers. */
 function isEmphasis(children, markup) {
   const text = flatten(children);
   const endsInPath = /[/\\]$/.test(children.at(-1)?.text ?? "");
@@ -33,13 +35,15 @@ function isEmphasis(children, markup) {
   return WORD.test(text) && !endsInBracket && (!endsInPath || isBoldFolder);
 }
 
-/** Before a number, the sign of an item may be a minus, or a field of cron. */
+/** Whether a list item starts with a number, in which case its marker may be a minus sign or a cron field. */
 function beginsWithNumber({ children: [, first] }) {
   return /^[\p{Sc}.]? ?\p{Nd}/u.test(first?.text ?? "");
 }
 
-/** A link's title would not do: a phone shows none. In a `bdi`, the label cannot
- * reverse the target. */
+/**
+ * Shows a link's real host in brackets after its label, because phones have no tooltips. The `bdi` element prevents
+ * bidi controls in the label from reversing the host.
+ */
 function targetNodes(target) {
   return target ? [{ text: " " }, { tag: "bdi", children: [{ text: `(${target})` }] }] : [];
 }
@@ -51,7 +55,7 @@ class TreeBuilder {
   #labelledLinks = new Set();
   #isUser;
   #blocks;
-  /** Beside a "+", a "-" means minus. */
+  /** Whether any list marker is "+". If so, "-" probably means minus, so markers are shown as typed. */
   #hasPlusItem;
 
   constructor({ tokens, blocks }, isUser) {
@@ -65,7 +69,7 @@ class TreeBuilder {
   #add(token) {
     const { type, content, nesting } = token;
     if (token.tag === "p") {
-      // Paragraphs are no elements, so that the time fits into the last line.
+      // Paragraphs become line breaks rather than elements, so that the timestamp can share the last line.
       const previous = this.#siblings.at(-1);
       if (nesting > 0 && previous && !BLOCKS.has(previous.tag) && previous.tag !== "marker") this.#addText("\n\n");
     } else if (nesting > 0) {
@@ -92,7 +96,7 @@ class TreeBuilder {
     const tag = token.type === "heading_open" ? "heading" : token.tag;
     const element = { tag, children: [], href: token.attrGet("href") };
     if (tag === "li")
-      // the browser's own numbers would replace the typed ones
+      // Keep the typed marker, because the browser would renumber the items.
       element.children.push({ tag: "marker", children: [{ text: `${token.info}${token.markup} ` }] });
     this.#siblings.push(element);
     this.#open.push(element);
@@ -101,25 +105,25 @@ class TreeBuilder {
   #closeElement({ markup }) {
     const { tag, href, children } = this.#open.pop();
     if (tag === "a" && !href)
-      // handlers[0]()
+      // An empty target indicates code rather than a link, as in handlers[0]().
       this.#undoElement("[", "]()");
     else if (tag === "a" && children.length === 0) children.push({ text: href }, ...targetNodes(hostAfterLogin(href)));
     else if (markup === "autolink")
-      // the label is the whole address
+      // An autolink's label is its whole URL, so the surrounding text need not be checked.
       children.push(...targetNodes(hiddenTargetOf(href, visibleForm(flatten(children)))));
     else if (tag === "a") this.#labelledLinks.add(this.#siblings.at(-1));
     else if (EMPHASES.has(tag) && !isEmphasis(children, markup)) this.#undoElement(markup, markup);
     else if (tag === "ul" && children.length > 1 && !this.#hasPlusItem && !children.some(beginsWithNumber))
-      children.forEach(item => item.children.shift()); // clearly bullets
+      children.forEach(item => item.children.shift()); // an ordinary list, so use normal bullets
   }
 
-  /** Replaces the last element with its content between the typed signs. */
+  /** Unwraps the last element, and restores its delimiters as literal text. */
   #undoElement(before, after) {
     const { children } = this.#siblings.pop();
     this.#siblings.push({ text: before }, ...children, { text: after });
   }
 
-  /** People read a label together with the text that touches it, in any element. */
+  /** Reveals the targets of misleading links. Includes adjacent text, since a fake URL can span several elements. */
   #showTargets() {
     let shown = "";
     const links = [];
@@ -168,7 +172,7 @@ class TreeBuilder {
   }
 }
 
-/** Returns the nodes of a text. `isUser(id)`: whether "@id" is a mention. */
+/** Parses Markdown into nodes. `isUser(id)` returns whether "@id" is a mention. */
 export function parseText(text, isUser = () => false, isTranslated = false) {
   const read = readTokens(text, { isUser, isTranslated }) ?? {
     tokens: [{ content: text.replaceAll(BLOCK_MARK, "\ufffd") }],
@@ -177,19 +181,21 @@ export function parseText(text, isUser = () => false, isTranslated = false) {
   return new TreeBuilder(read, isUser).roots;
 }
 
-/** Whether a hook or the importer for Slack or Mattermost has written the text. They
- * escape signs with backslashes. Their `cid` (apps/caucus/import/) survives an export. */
+/**
+ * Whether the text was converted by an incoming webhook or by the Slack or Mattermost importer, which escape
+ * punctuation with backslashes. Imports are recognised by their `cid` (apps/caucus/import/), which survives an export.
+ */
 function isTranslated({ hook, imported, cid }) {
   return Boolean(hook || (imported && /^(slack|mm|import)-/.test(cid)));
 }
 
-/** Returns the nodes of a message's text, or of a part of it. */
+/** Parses a message's text, or a part of it. */
 export function parseMessage(message, text = textOf(message)) {
   const isUser = id => message.mentions?.includes(id) || (message.mentions_all && MENTION_SCOPES.has(id));
   return parseText(text, isUser, isTranslated(message));
 }
 
-/** All users that a text mentions, without duplicates. Code mentions nobody. */
+/** Returns the distinct users mentioned in `text`, ignoring code. */
 export function mentionsIn(text, isUser) {
   const findUsers = ({ user, children = [] }) => user ?? children.flatMap(findUsers);
   return [...new Set(parseText(text, isUser).flatMap(findUsers))].slice(0, MENTIONS_MAX);
@@ -204,7 +210,7 @@ function flatten(nodes, nameOf = id => id) {
     .join("");
 }
 
-/** Nodes in one line, without formatting. `nameOf(id)` names mentioned people. */
+/** Flattens nodes into one line of plain text. `nameOf(id)` returns a mentioned user's display name. */
 export function plainText(nodes, nameOf) {
   return flatten(nodes, nameOf).replace(/\s+/g, " ").trim();
 }

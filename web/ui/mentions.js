@@ -1,4 +1,4 @@
-// Finds names after an @ in what people write. Plain functions.
+// Pure functions that parse @mentions and rank autocomplete suggestions.
 
 import { foldName } from "./names.js";
 
@@ -7,7 +7,7 @@ export const MENTIONS_MAX = 50;
 const SUGGESTIONS_MAX = 6;
 const NAME_MAX = 64;
 
-/** The words that mention all members, and their `mentions_all`. */
+/** Maps each group-wide mention keyword to its `mentions_all` value. */
 export const MENTION_SCOPES = new Map([
   ["everyone", "everyone"],
   ["channel", "everyone"],
@@ -15,23 +15,21 @@ export const MENTION_SCOPES = new Map([
   ["here", "here"],
 ]);
 
-/** Scripts that need no blank before or after a name. */
+/** Scripts in which a name need not be surrounded by spaces. */
 const UNSPACED =
   "[\\p{sc=Han}\\p{sc=Hira}\\p{sc=Kana}ー\\p{sc=Hang}\\p{sc=Thai}\\p{sc=Laoo}" + "\\p{sc=Khmr}\\p{sc=Mymr}]";
 const LETTER = `(?!${UNSPACED})[\\p{L}\\p{M}\\p{N}](?<!\\ufe0f)`;
-/** An @ inside a word does not count: mail and web addresses mention nobody. */
+/** Matches the @ that starts a mention, but not an @ inside a word, email address or URL. */
 const BEGIN = `(?<!(?:${LETTER})[_.|+=~-]?|[@/])[@＠]`;
 const NAMED = new RegExp(`${BEGIN}((?:${LETTER}|[_.@|+=~-])+)`, "gu");
 const SIGN = new RegExp(`${BEGIN}(?=[\\p{L}\\p{N}])`, "gu");
 const STARTS_WITH_LETTER = new RegExp(`^${LETTER}`, "u");
 const FIRST_WORDS = new RegExp(`^${UNSPACED}{1,2}|^((?:${LETTER})+)( (?:${LETTER})+)?`, "u");
 const BEGUN = new RegExp(`${BEGIN}([\\p{L}\\p{M}\\p{N}_.@|+=~-]{0,64})$`, "iu");
-/** What may follow a name: the end of the sentence, or a sign such as the + of
- * "@ann+1", which could also be part of a name. */
+/** Punctuation at which a username may end, although it is also valid inside one, as in "@ann." or "@ann+1". */
 const BEHIND = /[._-]*(?:[@|+=~]|$)/y;
 
-/** Returns the user at the start of `text`, or null. A name may end with a dot,
- * and so may a sentence: the longest name that exists counts. */
+/** Returns the user id at the start of `text`, or null. A trailing dot is ambiguous, so the longest known id wins. */
 function userOf(text, isUser) {
   for (let end = Math.min(text.length, NAME_MAX); end > 0; --end) {
     BEHIND.lastIndex = end;
@@ -43,7 +41,7 @@ function userOf(text, isUser) {
   return null;
 }
 
-/** Splits a text at the names of users: [{text, user?}]. */
+/** Splits text into mentions and plain text: [{text, user?}]. */
 export function mentionParts(text, isUser) {
   const parts = [];
   let end = 0;
@@ -58,20 +56,22 @@ export function mentionParts(text, isUser) {
   return parts;
 }
 
-/** Returns [{start, rest}]: where a name may follow an @, and the text from there on. */
+/** Returns [{start, rest}] for each possible mention: the index after its @, and the text that follows. */
 export function nameStarts(text) {
   return [...text.matchAll(SIGN)]
     .slice(0, MENTIONS_MAX)
     .map(({ index }) => ({ start: index + 1, rest: text.slice(index + 1, index + 2 + NAME_MAX).split("\n")[0] }));
 }
 
-/** The texts with which the directory finds the name that `rest` begins with. */
+/** Returns the directory search queries for the name at the start of `rest`. */
 export function searchTexts(rest) {
   return FIRST_WORDS.exec(rest)?.slice(0, 2).filter(Boolean) ?? [];
 }
 
-/** `people`: Map id -> name. Returns a function that finds the longest id, name or first
- * name at the start of a text: {length, users}, or null. */
+/**
+ * `people` maps user id -> display name. Returns a function that finds the longest id, display name or first name at
+ * the start of a string, as {length, users} or null.
+ */
 export function nameFinder(people) {
   const holders = new Map();
   for (const [user, name] of people) {
@@ -82,7 +82,7 @@ export function nameFinder(people) {
   return rest => {
     const [first] = mentionParts(`@${rest}`, id => people.has(id) || MENTION_SCOPES.has(id));
     const byId = first.user ? { length: first.user.length, users: [first.user] } : null;
-    // Otherwise the name "ann please" would take mentions from ann.
+    // An exact id wins. Otherwise a user with the display name "ann please" could hijack mentions of @ann.
     if (byId && (rest.startsWith(first.user) || MENTION_SCOPES.has(first.user))) return byId;
     for (let length = rest.length; length > (byId?.length ?? 0); --length) {
       const users =
@@ -95,16 +95,16 @@ export function nameFinder(people) {
   };
 }
 
-/** The unfinished name before the caret: {start, begun}, or null. `start` is
- * the position of its @. */
+/** Returns the partly typed mention before the caret as {start, begun}, or null. `start` is the index of its @. */
 export function begunAt(text, caret) {
   const match = BEGUN.exec(text.slice(0, caret));
   return match && { start: match.index, begun: match[1].toLowerCase() };
 }
 
-/** The users to suggest for `begun`: the one with this id, then those whose id
- * or a word of whose name starts with it, then those whose id contains it. In
- * scripts without case, a word may begin anywhere in a name. */
+/**
+ * Ranks users for the typed prefix `begun`: an exact id first, then a prefix of the id or of a word in the display
+ * name, then a substring of the id. In caseless scripts such as Chinese, any substring of the name matches too.
+ */
 export function suggestions(begun, users, nameOf = () => "") {
   const wanted = foldName(begun.slice(0, NAME_MAX + 1));
   const joined = text => text.replaceAll(" ", "");

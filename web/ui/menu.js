@@ -1,5 +1,4 @@
-// Menus and other small boxes that open beside a button. Escape, or a click
-// elsewhere, closes them.
+// Menus and popovers anchored to a button. Escape or a click outside closes them.
 
 import { direction } from "../i18n/i18n.js";
 import { arrowKeys } from "./arrow_keys.js";
@@ -11,7 +10,7 @@ function place(element, { top, left, right, bottom }) {
   const { offsetWidth: width, offsetHeight: height } = element;
   const fitsBelow = bottom + height + 2 * GAP < innerHeight;
   const end = Math.min(direction() === "rtl" ? left + width : right, innerWidth - GAP);
-  element.style.right = "auto"; // in a mirrored layout, it would win over `left`
+  element.style.right = "auto"; // in a right-to-left layout, `right` would override `left`
   element.style.left = `${Math.max(GAP, end - width)}px`;
   element.style.top = `${fitsBelow ? bottom + GAP : Math.max(GAP, top - height - GAP)}px`;
 }
@@ -19,10 +18,10 @@ function place(element, { top, left, right, bottom }) {
 /** Shows `element` below `anchor`, or above it if there is no room. */
 export function openPopover(anchor, element) {
   let edges = anchor.getBoundingClientRect();
-  // The content may grow, and a phone's keyboard may close.
+  // Reposition when the content grows or the on-screen keyboard closes.
   const observer = new ResizeObserver(() => {
     if (anchor.offsetParent)
-      // a redraw may have replaced or hidden it
+      // Measure only a visible anchor: a re-render may have replaced or hidden it.
       edges = anchor.getBoundingClientRect();
     place(element, edges);
   });
@@ -32,7 +31,7 @@ export function openPopover(anchor, element) {
     observer.disconnect();
     element.remove();
   });
-  // Everything outside of a modal dialog ignores clicks.
+  // Append inside the anchor's dialog, if any, because everything outside a modal dialog is inert.
   (anchor.closest("dialog, main") ?? document.body).append(element);
   element.showPopover();
   place(element, edges);
@@ -60,8 +59,7 @@ function menuItem({ icon: name, label, checked, run }) {
   );
 }
 
-/** Opens a menu at the button `anchor`. An item is {label, run, icon?,
- * checked?}, "-" for a line, or false to leave it out. */
+/** Opens a menu at `anchor`. Each item is {label, run, icon?, checked?}, "-" for a separator, or false to omit it. */
 export function openMenu(anchor, label, items) {
   const menu = arrowKeys(
     h(

@@ -1,13 +1,11 @@
-// Reads names of people and links to groups, as people type and paste
-// them, and the name in a token. Plain functions.
+// Parses and normalises usernames, display names and conversation links.
 
 import { claimsOf } from "../client/claims.js";
 import { t } from "../i18n/i18n.js";
 
 const USER = /^(?!\.{1,2}$)[a-z0-9._@|+=~-]{1,64}$/i;
 const LINK = /#\/c\/([^\s/]+)(?:\/(\d{1,15})|\/thread\/(\d{1,15}))?$/;
-/** Unicode does not split these into a letter and an accent. The node's directory
- * treats them alike (support/folding.cpp). */
+/** Letters that Unicode normalisation does not decompose. Mirrors the server's folding (support/folding.cpp). */
 const PLAIN_LETTERS = {
   ß: "ss",
   æ: "ae",
@@ -30,14 +28,14 @@ const PLAIN_LETTERS = {
   "\u06BE": "\u0647",
   "\u06C1": "\u0647",
   "\u06C3": "\u0647",
-  "\u06D5": "\u0647",
-}; // NFKD makes U+06D5 of U+06C0
+  "\u06D5": "\u0647", // NFKD decomposes U+06C0 to U+06D5
+};
 
 export const nameRules = () => t("Usernames can only have letters, digits and these characters: . _ - + = ~ @ |");
 
 export const isUserId = text => USER.test(text);
 
-/** A name without case, accents, invisible characters and repeated blanks. */
+/** Normalises a name for matching: removes case, accents, invisible characters and repeated whitespace. */
 export function foldName(name) {
   return name
     .normalize("NFKD")
@@ -70,14 +68,13 @@ async function findUnknown(store, names) {
   return names.filter(name => !profiles.some(({ user }) => user === name));
 }
 
-/** Splits a text at commas, semicolons and blanks. Returns {good: [name], bad:
- * [text]}. */
+/** Splits text at commas, semicolons and whitespace. Returns {good, bad}: the valid and the invalid usernames. */
 export function namesIn(text) {
   const words = text.split(/[\s,;]+/).filter(Boolean);
   return { good: words.filter(isUserId), bad: words.filter(word => !isUserId(word)) };
 }
 
-/** The address of a conversation within the page, or of a message in it. */
+/** Returns the URL hash of a conversation, or of a message in it. */
 export function hashOf(conv, seq) {
   return `#/c/${encodeURIComponent(conv)}${seq ? `/${seq}` : ""}`;
 }
@@ -86,22 +83,22 @@ export function threadHashOf(conv, thread) {
   return `${hashOf(conv)}/thread/${thread}`;
 }
 
-/** `base`: the address of the page, without a slash at the end. */
+/** Returns an absolute link. `base` is the web client's URL without a trailing slash. */
 export function linkOf(conv, base, seq) {
   return `${base}/${hashOf(conv, seq)}`;
 }
 
-/** The message of a link, or null. */
+/** Returns the seq in a message link, or null. */
 export function seqOf(text) {
   return Number(LINK.exec(text)?.[2]) || null;
 }
 
-/** The first message of a link's thread, or null. */
+/** Returns the root message's seq in a thread link, or null. */
 export function threadOf(text) {
   return Number(LINK.exec(text)?.[3]) || null;
 }
 
-/** The conversation of a link, or a bare id; null if the text is neither. */
+/** Extracts the conversation id from a link or a bare id. Returns null if `text` is neither. */
 export function convOf(text) {
   const trimmed = text.trim();
   const link = LINK.exec(trimmed);
@@ -113,8 +110,7 @@ export function convOf(text) {
   }
 }
 
-/** The user whom a token or an activation link is for; "" if it does not say. Only
- * the node checks whether the token is valid. */
+/** Returns the subject of an access or activation token, or "" if it has none. Does not verify the token. */
 export function userIn(token) {
   return claimsOf(token).sub ?? "";
 }

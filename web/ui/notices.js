@@ -1,11 +1,11 @@
-// Describes changes to a group in words. Plain functions.
+// Builds the text of system messages, such as "Ann added Bob".
 
 import { t, tc, tn } from "../i18n/i18n.js";
 import { durationText, listNames, shortTimeOf } from "./format.js";
 import { plainTopic } from "./markdown.js";
 
-// Each notice has a sentence of its own for the reader's own action, because the verb
-// changes in many languages. `name` is null then.
+// In this file, `name` is null when the current user performed the action. Each message has a separate "You" form,
+// because the verb changes in many languages.
 
 const writersTexts = () => ({
   off: t("everyone can post"),
@@ -70,8 +70,7 @@ function topicText(entry, name) {
   return name ? t("{name} set the topic: {topic}", { name, topic }) : t("You set the topic: {topic}", { topic });
 }
 
-/** Whether an entry changes only what a back end sets for its own use: rights, the check or
- * `data`. A customer learns nothing from a line about that. */
+/** Whether to hide an update because it changes only backend settings: permissions, moderation webhook or `data`. */
 export function isSilent(entry, earlier) {
   return (
     earlier !== null &&
@@ -81,9 +80,9 @@ export function isSilent(entry, earlier) {
   );
 }
 
-/** Null if the entry has changed no rule that a notice describes. */
+/** Describes a change to who can post, history visibility or permissions. Returns null if there is none. */
 function policyText(entry, name, earlier) {
-  // Without an earlier entry, either of the two may be the news.
+  // Without an earlier entry to compare with, either setting may have changed, so describe both.
   const tells = field => (earlier ? entry[field] !== earlier[field] : entry.read_only || entry.history);
   const [first, second] = [
     tells("read_only") && writersTexts()[entry.read_only ?? "off"],
@@ -98,7 +97,7 @@ function policyText(entry, name, earlier) {
   return name ? t("{name} changed the settings", { name }) : t("You changed the settings");
 }
 
-/** What the group is like now, or null if `renamingText` can say what has changed. */
+/** Describes a retention change, or the group's current state if there is no `earlier` entry. Otherwise null. */
 function stateText({ title, open, keep_messages_s }, earlier) {
   if (keep_messages_s !== earlier?.keep_messages_s)
     return keep_messages_s
@@ -123,8 +122,7 @@ function renamingText({ title, open }, name, earlier) {
     : t("You named the group “{title}” and made it private", { title });
 }
 
-/** An entry has the new title and openness, but not what has changed. The entry
- * before it shows that. */
+/** A `conv.updated` entry contains the full new state, so compare it with `earlier` to find what changed. */
 function groupText(entry, name, earlier) {
   const state = stateText(entry, earlier);
   if (state)
@@ -136,7 +134,7 @@ function groupText(entry, name, earlier) {
   return name ? t("{name} made the group private", { name }) : t("You made the group private");
 }
 
-/** `earlier`: the previous entry with title and openness, if it is known. */
+/** Returns a system message's text. `earlier` is the previous entry with the group's settings, or null. */
 export function noticeText(entry, me, earlier, nameOf = id => id) {
   const name = entry.from === me ? null : nameOf(entry.from);
   const people = entry.members && namesOf(entry, me, nameOf);

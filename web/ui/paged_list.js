@@ -1,4 +1,4 @@
-// A list whose rows the node sends in pages, with a button for the next page.
+// A paginated list with a "Show more" button.
 
 import { StaleGuard } from "../client/stale_guard.js";
 import { isolate, t } from "../i18n/i18n.js";
@@ -6,7 +6,7 @@ import { problemLine, textButton } from "./dialog.js";
 import { h } from "./dom.js";
 import { WindowedList } from "./windowed_list.js";
 
-/** A page may be empty and still have a next one. One click reads this many. */
+/** A page can be empty without being the last. One load reads at most this many pages to find an item. */
 const EMPTY_PAGES_MAX = 10;
 const TYPING_PAUSE_MS = 150;
 
@@ -20,8 +20,10 @@ export class PagedList {
   #more = textButton(t("Show more"), () => this.#load(this.#next));
   #list;
 
-  /** `load(after)` resolves with {items, next?}. `rowOf(item)` returns an `li`.
-   * `empty`: the text for no rows. Call `reload` to begin. */
+  /**
+   * Options: `load(after)` resolves with {items, next?}, `rowOf(item)` returns an `li`, and `empty` is the empty-state
+   * text. Call `reload` to load the first page.
+   */
   constructor(options) {
     this.#options = options;
     const list = h("ul", { class: "records", "aria-label": options.label });
@@ -58,7 +60,7 @@ export class PagedList {
     return this.#problem.attempt(action);
   }
 
-  /** Shows `change(items)`. A changed item must be a new object. */
+  /** Replaces the items with `change(items)`. An item is re-rendered only if it is a new object. */
   update(change) {
     const hasFocus = () => this.element.contains(document.activeElement);
     const hadFocus = hasFocus();
@@ -86,7 +88,7 @@ export class PagedList {
   }
 }
 
-/** The two lines of a row. `details` are joined; empty ones are left out. */
+/** Renders a row's title, with the non-empty `details` joined on a second line. */
 export function recordText(title, ...details) {
   return h(
     "span",

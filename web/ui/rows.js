@@ -1,21 +1,20 @@
-// Turns messages into the rows of a conversation: days, the line above
-// new messages, notices, and bubbles in groups. Plain functions.
+// Converts messages into timeline rows: date separators, the "New messages" divider, system messages and bubbles.
 
 import { isNotice } from "../client/entries.js";
 import { sameDay } from "./format.js";
 import { isSilent, noticeText } from "./notices.js";
 
-/** Messages of one person within this time form a group of bubbles. */
+/** Consecutive messages from one author within this interval are grouped visually. */
 const GROUP_MS = 5 * 60_000;
 
 /**
- * Returns [{type: "day", ts} | {type: "divider", seq} | {type: "notice", seq,
- * text} | {type: "message", message, own, first, last, entry?}].
- * `lines`: messages and notices. `pending`: entries of the outbox. `first` and
- * `last`: the message's position in its group of bubbles. `readUpTo`: the line
- * for new messages stands above the first later one; null for no line.
- * `thread`: the thread that the rows show; without it, they show the room.
- * `nodeTime(at)`: the node's time for a time of this device.
+ * Returns [{type: "day", ts} | {type: "divider", seq} | {type: "notice", seq, text} |
+ * {type: "message", message, own, first, last, entry?}]. `first` and `last` mark the ends of a group of bubbles.
+ * - `lines`: the messages and system messages.
+ * - `pending`: the outbox entries.
+ * - `readUpTo`: the "New messages" divider goes after this seq. Null for no divider.
+ * - `thread`: the thread being shown, or undefined for the main timeline.
+ * - `nodeTime(at)`: converts device time to server time.
  */
 export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread, nodeTime = at => at }) {
   const items = [
@@ -36,8 +35,8 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread, nod
   ];
   const rows = [];
   let divided = readUpTo === null || readUpTo < base;
-  let previous = null; // the message above, if the next one may join it
-  let earlier = null; // the last notice that had the title
+  let previous = null; // the previous row, if the next message can be grouped with it
+  let earlier = null; // the latest system message that contains the group's settings
   let day = null;
   for (const { entry, ...line } of items) {
     if (isNotice(line) ? isSilent(line, earlier) : !thread && staysInThread(line, entry)) continue;
@@ -75,7 +74,7 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread, nod
   return rows;
 }
 
-/** The room shows a reply that was refused, because its thread may be closed by now. */
+/** Failed thread replies also appear in the main timeline, because the user may have closed the thread panel. */
 function staysInThread({ thread_only }, entry) {
   return thread_only && entry?.state !== "failed";
 }
@@ -85,9 +84,8 @@ function joins(earlier, later) {
 }
 
 /**
- * How far other people are with the user's own message: "sent", "delivered" or
- * "read". `members`: Map user -> {delivered, read}; without it, "sent". In a
- * group, all others must have received or read the message.
+ * Returns the receipt status of the user's own message: "sent", "delivered" or "read". In a group, a status applies
+ * only once all other members have reached it. `members` maps user -> {delivered, read}; if absent, returns "sent".
  */
 export function tickOf(seq, members, me) {
   const others = [...(members ?? [])].filter(([user]) => user !== me).map(([, marks]) => marks);

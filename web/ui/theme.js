@@ -1,13 +1,13 @@
-// Gives a frame the theme, the colours and the font of the page around it.
+// Applies the host page's theme, colours and font to the embedded chat.
 
 const BLACK = [0, 0, 0];
 const WHITE = [255, 255, 255];
-/** The backgrounds on which accented text is hardest to read (css/base.css). */
+/** The backgrounds in css/base.css that give accent-coloured text the lowest contrast. */
 const LIGHT_GROUND = [238, 240, 245];
 const DARK_GROUND = [31, 37, 49];
-/** What WCAG asks of text. */
+/** The WCAG minimum contrast ratio for text. */
 const CONTRAST_MIN = 4.5;
-/** option -> the variable of css/base.css that takes it as it is */
+/** Embed option -> the CSS variable in css/base.css that it sets directly. */
 const VARIABLES = { background: "--canvas", panel: "--panel", text: "--text", font: "--font" };
 
 const mix = (from, to, share) => from.map((value, i) => Math.round(value + (to[i] - value) * share));
@@ -25,7 +25,7 @@ function contrastOf(one, other) {
   return Math.max(ratio, 1 / ratio);
 }
 
-/** Moves the accent towards `ink` until it is readable as text on `ground`. */
+/** Blends the accent colour towards `ink` (black or white) until it has enough contrast on the background `ground`. */
 function shadesOf(accent, ground, ink) {
   const soft = mix(ground, accent, 0.1);
   let text = accent;
@@ -33,7 +33,7 @@ function shadesOf(accent, ground, ink) {
   return { text, deep: mix(text, ink, 0.2), soft };
 }
 
-/** [red, green, blue] of any CSS colour, or null. A mix computes to one known form. */
+/** Parses any CSS colour to [red, green, blue], or null. `color-mix` makes the computed value `color(srgb ...)`. */
 function channelsOf(colour) {
   const { style } = document.documentElement;
   style.accentColor = "";
@@ -42,7 +42,7 @@ function channelsOf(colour) {
   return channels && channels.slice(1).map(share => Math.round(255 * Math.min(1, Math.max(0, parseFloat(share) || 0))));
 }
 
-/** The CSS variables for an accent. Own bubbles get exactly this colour. */
+/** Derives the CSS variables from an accent colour. The user's own message bubbles use that colour unmodified. */
 function paletteOf(accent) {
   const light = shadesOf(accent, LIGHT_GROUND, BLACK);
   const dark = shadesOf(accent, DARK_GROUND, WHITE);

@@ -1,16 +1,16 @@
-// A list of any length that draws only the rows near the view. Padding stands for
-// the others (docs/internals/decisions/0117-a-light-page.md).
+// A virtualised list: renders only the rows near the viewport, and replaces the others with padding
+// (docs/internals/decisions/0117-a-light-page.md).
 
 import { reconcile } from "./dom.js";
 
 const ROWS_MAX = 100;
-/** Beyond this, fewer rows are drawn, but always those in view and some spare ones. */
+/** Above this many DOM elements, fewer rows are rendered, but always the visible ones and a few extra. */
 const ELEMENTS_MAX = 1500;
 const SPARE_ROWS_MIN = 4;
 
 const clamp = (value, least, most) => Math.max(least, Math.min(most, value));
 
-/** The element that scrolls `node`, or else the document. */
+/** Returns the nearest scrollable ancestor of `node`, or the document. */
 function scrollAreaOf(node) {
   const parent = node.parentElement ?? node.parentNode.host;
   if (!parent) return document;
@@ -22,22 +22,26 @@ export class WindowedList {
   #options;
   #area = null;
   #items = [];
-  /** The drawn items are [start, end). */
+  /** The index range of the rendered items is [start, end). */
   #start = 0;
   #end = 0;
   #size = ROWS_MAX;
-  /** In CSS pixels: the guess for a row that is not drawn, and for all rows above. */
+  /** The estimated height of an unrendered row, and the top padding, in CSS pixels. */
   #rowHeight = 48;
   #above = 0;
 
-  /** `keyOf(item)`: by default the item itself. `rowOf(item)` returns {version, build,
-   * fallback?} for `reconcile`. `onDraw()`: rows have come or gone. `isHistory`: the
-   * items are a part of a longer list, and older ones arrive above the view. */
+  /**
+   * Options:
+   * - `keyOf(item)`: defaults to the item itself.
+   * - `rowOf(item)`: returns {version, build, fallback?} for `reconcile`.
+   * - `onDraw()`: called after each render.
+   * - `isHistory`: the items are a window of a longer list, and older items get prepended.
+   */
   constructor(list, options) {
     this.#list = list;
     this.#options = { keyOf: item => item, ...options };
     list.style.overflowAnchor = "none";
-    // For a list that was drawn while it was hidden.
+    // Measure again when the list becomes visible, in case it was rendered while hidden.
     new IntersectionObserver(this.followView).observe(list);
   }
 
@@ -50,12 +54,12 @@ export class WindowedList {
     return this.#measure()?.rows.map(({ index }) => this.#items[index]) ?? [];
   }
 
-  /** Undefined unless the row is drawn. */
+  /** Returns a row's DOM node, or undefined if the row is not rendered. */
   nodeOf(key) {
     return this.#list.knownRows?.get(key)?.node;
   }
 
-  /** The rows in view stay where they are on the screen. */
+  /** Renders `items`, keeping the visible rows at the same position on screen. */
   draw(items) {
     const view = this.#measure();
     const anchor = view && this.#findAnchor(view, items);
@@ -65,7 +69,7 @@ export class WindowedList {
     if (view.isAtEnd && view.rows.length === 0) this.#scroller.scrollTop = this.#scroller.scrollHeight;
   }
 
-  /** Returns the row's node, which the caller must scroll to. */
+  /** Renders the rows around `key` and returns its node. The caller must scroll to that node. */
   drawAround(key, items = this.#items) {
     const count = this.#measure()?.count ?? 1;
     this.#items = items;
@@ -73,7 +77,7 @@ export class WindowedList {
     return this.nodeOf(key);
   }
 
-  /** Draws other rows if the view has come near the edge of the drawn ones. */
+  /** Shifts the rendered range when the viewport approaches either end of it. */
   followView = () => {
     if (!this.#list.isConnected) return this.#area?.removeEventListener("scroll", this.followView);
     const view = this.#measure();
@@ -96,8 +100,10 @@ export class WindowedList {
     return items.findIndex(item => this.#options.keyOf(item) === key);
   }
 
-  /** Null while the list is hidden. `rows`: the drawn ones in view. The view needs
-   * `count` items from `first` on, which is a guess where it shows padding. */
+  /**
+   * Measures the viewport, or returns null if the list is hidden. `rows` are the visible rendered rows. `first` and
+   * `count` give the range of items that fills the viewport, estimated where it currently shows padding.
+   */
   #measure() {
     if (this.#list.getClientRects().length === 0) return null;
     this.#area = scrollAreaOf(this.#list);
@@ -123,8 +129,10 @@ export class WindowedList {
     return Math.floor(clamp((y - top) / (height || 1), 0, 1) * this.#items.length);
   }
 
-  /** The first row in view that keeps the row above it, so that the view does not
-   * follow a row which moves away. Returns {key, top, shift of its index}. */
+  /**
+   * Picks the scroll anchor: the first visible row that moves together with its predecessor, so that the viewport does
+   * not follow a single reordered row. Returns {key, top, shift}, where `shift` is the change in its index.
+   */
   #findAnchor({ rows, first }, items) {
     if (first === 0 && !this.#options.isHistory) return null;
     let previous = null;
@@ -150,7 +158,7 @@ export class WindowedList {
     }
     this.#pad(this.#start * this.#rowHeight);
     if (this.#start === 0 || anchor)
-      // otherwise a new guess would move the view
+      // Only re-estimate at the top or with an anchor. Elsewhere, a new row height would shift the content.
       this.#guessRowHeight();
     if (anchor && this.nodeOf(anchor.key)) this.#restore(anchor);
     if (focusedRow && !focused.matches(":focus")) this.#refocus(focused, focusedRow.node, this.nodeOf(focusedKey));
@@ -186,7 +194,9 @@ export class WindowedList {
     this.#list.style.paddingBlock = `${above}px ${below}px`;
   }
 
-  /** Setting `scrollTop` ends a swipe on iOS, so the padding takes a small error. */
+  /**
+   * Restores the anchor row's position. Prefers padding, because setting `scrollTop` stops momentum scrolling on iOS.
+   */
   #restore({ key, top }) {
     const findDrift = () => this.nodeOf(key).getBoundingClientRect().top - top;
     const drift = findDrift();
@@ -194,7 +204,7 @@ export class WindowedList {
     if (Math.abs(findDrift()) >= 0.5) this.#scroller.scrollTop += findDrift();
   }
 
-  /** The same control of a rebuilt row takes the focus, or else a row itself. */
+  /** Restores focus after a row was rebuilt: to the corresponding control if possible, and otherwise to a row. */
   #refocus(focused, oldRow, newRow) {
     const [before, after] = [oldRow, newRow].map(row => [...(row?.querySelectorAll(focused.localName) ?? [])]);
     const control = before.length === after.length && after[before.indexOf(focused)];

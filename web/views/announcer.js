@@ -1,16 +1,15 @@
-// Tells screen readers about new messages.
+// Announces new messages to screen readers.
 
 import { mentionsUser } from "../client/mentions.js";
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 import { authoredText } from "../ui/format.js";
 
-/** Returns an element that screen readers read aloud: new messages in the open
- * conversation, and mentions of the user in others. */
+/** Returns an ARIA live region for new messages in the open conversation, and for mentions in other conversations. */
 export function announcer(store) {
   const region = h("div", { class: "visually-hidden", "aria-live": "polite" });
   let announced;
-  // A screen reader can still go to the region, so it must not keep deleted text.
+  // Clear the live region when its message is deleted, because screen reader users can still navigate to it.
   store.client.on("entries", ({ conversation }) => {
     if (conversation.conv === announced?.conv && conversation.log.at(announced.seq)?.deleted) region.textContent = "";
   });

@@ -1,5 +1,4 @@
-// The bar that says that there is no connection, and what happens
-// next.
+// The connection banner, shown while disconnected, with a countdown to the next attempt.
 
 import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
@@ -16,7 +15,7 @@ function isServerReady() {
   );
 }
 
-/** A connection also fails if the server rejects its `hello`, which is not a proxy's fault. */
+/** Tests only the WebSocket handshake, so that a rejected `hello` is not blamed on a reverse proxy. */
 function canOpenSocket() {
   const socket = new WebSocket(`${BASE.replace(/^http/, "ws")}/ws`);
   return new Promise(resolve => {

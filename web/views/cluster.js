@@ -1,5 +1,4 @@
-// Shows the nodes of a cluster: how many shards each one leads and
-// stores, its clients and its lag.
+// Renders the cluster's health and, for each node, its leader and replica counts, connections and lag.
 
 import { isolate, t, tn } from "../i18n/i18n.js";
 import { h, reconcile } from "../ui/dom.js";
@@ -72,14 +71,13 @@ function verdict({ health, summary, problems, advice }) {
   );
 }
 
-/** `draw(cluster)` takes the answer of /api/v1/admin/cluster. `stale(why)`:
- * what the page shows may be out of date. */
+/** `draw(cluster)` renders the response of /api/v1/admin/cluster. `stale(why)` marks the view as outdated. */
 export function clusterView() {
   const health = h("div", {});
   const summary = h("p", { class: "cluster-summary" }, t("Loading…"));
   const problem = h("p", { class: "problem", role: "alert" });
   const nodes = h("ul", { class: "nodes" });
-  // It has no controls, so the keyboard needs something to focus for scrolling.
+  // Focusable so that keyboard users can scroll the view, which contains no controls.
   const element = h("div", { class: "cluster", tabindex: 0 }, problem, health, summary, nodes);
   function draw(cluster) {
     const groups = Math.max(...cluster.nodes.map(node => Math.max(node.leaders, node.replicas, node.placed)), 1);

@@ -1,6 +1,5 @@
-// The box to write and edit messages. Enter sends, and Shift+Enter
-// makes a new line; on touch screens a button sends. Every change is saved as a
-// draft, see state/drafts.js.
+// The message composer. Enter sends and Shift+Enter inserts a new line, except on touch screens, which use the Send
+// button. Every change is saved as a draft (state/drafts.js).
 
 import { openPollDialog } from "../buttons/loader.js";
 import { isMessage } from "../client/entries.js";
@@ -17,13 +16,12 @@ import { textOf } from "../ui/format.js";
 import { isComposing, isTouchScreen } from "../ui/keys.js";
 import { SuggestionBox } from "./suggestion_box.js";
 
-/** How often to tell others that the user is typing, and the pause after which
- * typing has ended. */
+/** How often the typing indicator is refreshed, and the idle time after which it stops. */
 const TYPING_EVERY_MS = 3000;
 const TYPING_PAUSE_MS = 5000;
 /** Below the node's limit of 16 KiB for a body. */
 const TEXT_BYTES_MAX = 16_000;
-/** A jump to the new message would mark those before it as read. */
+/** Shown instead of scrolling to a sent message, which would mark the unread messages above it as read. */
 export const sentBelowText = () => t("Your message is below the unread ones.");
 
 export class Composer {
@@ -32,19 +30,21 @@ export class Composer {
   #onSent;
   #onLeave;
   #conv = null;
-  #thread; // the seq of the thread that the box belongs to, if any
+  #thread; // the root seq of this composer's thread, if any
   #draftKey = null;
-  #replyTo; // the seq of the message that the draft answers, if any
+  #replyTo; // the seq of the message being replied to, if any
   #hasTyped = false; // since the draft was loaded
   #toldAt = -Infinity;
   #pauseTimer = null;
   #edited = null; // the message that is being edited
-  #below = ""; // the draft that comes back after an edit
+  #below = ""; // the draft to restore when the edit ends
   #suggestions;
   #tray;
 
-  /** `written`: has the unsent messages. `onSent()`: a new message was sent.
-   * `onLeave()`: the user has pressed Escape, with nothing to cancel. */
+  /**
+   * `written` is the storage for unsent messages. `onSent()` is called after sending a new message. `onLeave()` is
+   * called on Escape when there is no edit or reply to cancel.
+   */
   constructor(store, { written, onSent, onLeave, ...names }) {
     this.#store = store;
     this.#written = written;
@@ -108,7 +108,7 @@ export class Composer {
         class: "send",
         "aria-label": t("Send"),
         disabled: true,
-        // Keeps the focus in the box, so that a phone's keyboard stays open.
+        // Keeps the textarea focused, so that the on-screen keyboard stays open.
         onMousedown: event => event.preventDefault(),
       },
       icon("send"),
@@ -194,7 +194,7 @@ export class Composer {
   }
 
   #addFiles(files) {
-    const isHidden = this.element.offsetParent === null; // by `blockedBar`
+    const isHidden = this.element.offsetParent === null; // `blockedBar` has replaced the composer
     if (isHidden || !this.#checkUploads()) return;
     this.#store.attempt(() => this.#tray.add(files));
     this.input.focus();
@@ -221,7 +221,7 @@ export class Composer {
     this.#draftKey = draftKey;
     this.#tray.open(conv, draftKey);
     this.#load();
-    // In a frame, this would take the focus from the page around it.
+    // Never autofocus in an iframe, which would steal the focus from the host page.
     if (matchMedia("(hover: hover)").matches && parent === window && !isTypingElsewhere) this.input.focus();
   }
 
@@ -231,7 +231,7 @@ export class Composer {
     this.#tray.open(null, null);
   }
 
-  /** Another tab has changed a draft. Ignored while the user writes here. */
+  /** Reloads a draft that another tab has changed, unless the user is typing in this tab. */
   redrawDraft(draftKey) {
     if (draftKey === this.#draftKey && !(document.hasFocus() && this.#hasTyped)) this.#load();
   }
@@ -244,8 +244,7 @@ export class Composer {
     this.#show(text, edited);
   }
 
-  /** `text`: the draft of a new message. `edited`: {message, text}, shown over
-   * it. */
+  /** Shows the draft `text`. If `edited` ({message, text}) is set, shows that edit and keeps the draft for later. */
   #show(text, edited) {
     this.#below = text;
     this.#edited = edited?.message ?? null;
@@ -258,7 +257,7 @@ export class Composer {
 
   #drawReply() {
     this.toRoomRow.hidden = !this.#thread || this.#edited !== null || !this.#store.client.knows("mark.thread");
-    // The composer keeps its conversation after the user has closed it.
+    // `#conv` may no longer be the open conversation, in which case the quote cannot be looked up.
     this.replyBar.hidden = !this.#replyTo || this.#edited !== null || this.#store.current?.conv !== this.#conv;
     if (this.replyBar.hidden) return;
     const { name, text } = quoteOf(this.#replyTo, this.#store);
@@ -282,7 +281,7 @@ export class Composer {
     this.input.focus();
   }
 
-  /** Starts to edit a message. The draft of a new one comes back afterwards. */
+  /** Starts editing a message. The current draft is restored afterwards. */
   edit({ conv, seq, id, body, files }) {
     const message = { conv, seq, id, body, files };
     this.#show(this.#edited ? this.#below : this.input.value, { message, text: textOf(message) });
@@ -296,7 +295,7 @@ export class Composer {
     this.input.focus();
   }
 
-  /** Puts a message that was not sent back into the box, before the draft. */
+  /** Moves a failed message back into the composer, in front of the current draft. */
   takeBack(entry) {
     const begun = this.#edited ? this.#below : this.input.value;
     this.#replyTo = entry.reply_to ?? this.#replyTo;
@@ -317,7 +316,7 @@ export class Composer {
   }
 
   #onKey(event) {
-    // A key that an input method uses is not a command for this page.
+    // Ignore keys that an input method (IME) or the autocomplete list handles.
     if (isComposing(event) || this.#suggestions.onKey(event)) return;
     if (event.key === "Escape") {
       event.preventDefault();
@@ -380,8 +379,7 @@ export class Composer {
     this.#onSent();
   }
 
-  /** The seq that a reply in the thread names. Its first message may be hidden, or
-   * have expired. */
+  /** Returns `reply_to` for a thread reply: the root, or the latest reply if the root is hidden or has expired. */
   #findThreadMessage() {
     const { current, reading } = this.#store;
     return this.#thread < current.log.firstSeq ? reading.replies.lines.at(-1)?.seq : this.#thread;
@@ -393,7 +391,7 @@ export class Composer {
     const edited = { message, text };
     this.#endEdit();
     if (text === textOf(message)) return;
-    // Keep the edit until the node has it: no reload and no error may lose it.
+    // Keep the edit as a draft until the server acknowledges it, so that it survives a reload or an error.
     this.#store.drafts.keep(key, { text: this.input.value, edited, replyTo: this.#replyTo });
     const done = await this.#store.edit(message, text);
     const { edited: kept, ...draft } = this.#store.drafts.get(key);
@@ -402,10 +400,10 @@ export class Composer {
     if (key === this.#draftKey && (!done || this.#edited)) this.#load();
   }
 
-  /** Fits the box, the button and the card of a link to the text. */
+  /** Updates the textarea's height, the Send button and the link preview to match the text. */
   #fit() {
     const { input } = this;
-    // If the box shrank during the measurement, the browser would scroll the messages.
+    // Fix the container's height while measuring. If it shrank, the browser would scroll the message list.
     const box = input.parentElement;
     box.style.minHeight = getComputedStyle(box).height;
     input.style.height = "auto";

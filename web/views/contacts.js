@@ -1,5 +1,4 @@
-// The dialog of the user's contacts: shows who is online, opens
-// conversations with them, adds and removes contacts.
+// The contacts dialog: shows presence, opens direct conversations, and adds or removes contacts.
 
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
@@ -65,7 +64,7 @@ export class ContactsDialog {
     this.#search.reset();
     this.input.value = "";
     this.problem.textContent = "";
-    // The input gets no focus: a phone's keyboard would hide the list.
+    // No autofocus, because the on-screen keyboard would cover the list.
     this.#dialog = showDialog(t("Contacts"), this.form, this.suggestions, this.problem, this.empty, this.list);
     this.#dialog.classList.add("contacts-dialog");
     this.#draw();
@@ -92,8 +91,10 @@ export class ContactsDialog {
     return this.#attempt(() => withNames(this.#store, [user], ([id]) => this.#store.contacts.add(id)), user);
   }
 
-  /** "Ann Lee" is one person, not two ids. But "ann" leads to her only if it
-   * cannot be the id of somebody else. */
+  /**
+   * Resolves the typed text to user ids. Uses the best search result, so that "Ann Lee" is not read as two usernames,
+   * unless the text could be a different user's exact username.
+   */
   #findTyped() {
     const text = this.input.value.trim();
     const isName = !isUserId(text) || this.#search.isComplete;

@@ -1,4 +1,4 @@
-// Builds the elements of a message's text from the tree of ui/markdown.js.
+// Renders the Markdown tree from ui/markdown.js as DOM nodes.
 
 import { t } from "../i18n/i18n.js";
 import { copyText } from "../ui/clipboard.js";
@@ -8,18 +8,18 @@ import { MENTION_SCOPES } from "../ui/mentions.js";
 
 const COPIED_MS = 2000;
 
-/** Finds piles of accents on one letter, also of Thai and Lao vowels and emoji
- * modifiers. A browser's time to place them grows with the square of their
- * number, and no language has more than a few. */
+/**
+ * Matches long stacks of combining marks ("Zalgo" text), including Thai and Lao vowels and emoji modifiers. Their
+ * layout takes quadratic time, and no language needs more than a few.
+ */
 const PILED_UP = /([\p{M}\p{Emoji_Modifier}\u0e33\u0eb3]{10})([\p{M}\p{Emoji_Modifier}\u0e33\u0eb3]+)/gu;
 
-/** The vowels are letters, so they stay, with blanks between them. */
+/** Drops the excess marks. Thai and Lao vowels count as letters, so they are kept, split up by spaces. */
 function flattenPile(_, kept, excess) {
   return kept + excess.replace(/\P{L}/gu, "").replace(/.{1,10}/g, " $&");
 }
 
-/** Splits a text into several nodes, which look like one. A browser's time to
- * break a word into lines grows with the square of the word's length. */
+/** Splits text into chunks for separate text nodes, because line-breaking one long word takes quadratic time. */
 export function pieces(text) {
   return text.replace(PILED_UP, flattenPile).match(/[^]{1,500}\p{M}*/gu) ?? [];
 }
@@ -48,11 +48,11 @@ function build(node, buildMention) {
         : pieces(text);
   const children = node.children.flatMap(child => build(child, buildMention));
   switch (tag) {
-    case "a": // the title shows where it leads, whatever its text claims
+    case "a": // the tooltip always shows the real URL
       return h("a", { href, title: href, target: "_blank", rel: "noopener noreferrer nofollow" }, children);
     case "pre":
       return codeBlock(children);
-    case "heading": // a real one would become part of the page's outline
+    case "heading": // a real heading element would pollute the document outline
       return h("strong", { class: "heading" }, children);
     case "marker":
       return h("span", { class: "marker" }, children);
@@ -61,8 +61,7 @@ function build(node, buildMention) {
   }
 }
 
-/** Returns the nodes of a message's text. `buildMention(id, typed)` returns the
- * element of a mention. */
+/** Renders a message's text. `buildMention(id, typed)` returns the element for a mention. */
 export function formattedText(message, buildMention) {
   return parseMessage(message).flatMap(node => build(node, buildMention));
 }

@@ -1,4 +1,4 @@
-// The dialog of a group: its topic, its members, its settings, and the button to leave.
+// The group details dialog: topic, members, settings and the Leave button.
 
 import { avatarField } from "../files/avatar_field.js";
 import { mayManageHooks, showHooks } from "../hooks/hooks.js";
@@ -58,8 +58,7 @@ export class GroupDialog {
   #onLeft;
   #conv = null;
   #members;
-  /** The user's choice for `open`, and the seq of its entry. Redraws show the
-   * choice until that entry is here. */
+  /** The optimistic value of the "Public" checkbox, as {open, seq}. It is shown until log entry `seq` arrives. */
   #choice = null;
 
   /** `onLeft()`: the user has left the group. */
@@ -199,7 +198,7 @@ export class GroupDialog {
       choice.seq = entry.seq ?? 0; // no seq: nothing has changed
     });
     if (choice.seq === Infinity)
-      // it has failed
+      // The update failed, so revert the checkbox.
       choice.seq = 0;
     this.#draw();
   }

@@ -1,5 +1,4 @@
-// The members of a group: a search among them, their rows with what the user may
-// change, and the form that adds people.
+// A group's member list, with search, role and moderation controls, and a form for adding members.
 
 import { t } from "../i18n/i18n.js";
 import { muteButton } from "../moderation/mute_button.js";
@@ -15,7 +14,7 @@ import { WindowedList } from "../ui/windowed_list.js";
 const roles = () => ({ owner: t("Owner"), admin: t("Admin"), member: t("Member") });
 const TYPING_PAUSE_MS = 150;
 
-/** Says in the page's words why the last owner cannot go. */
+/** Rethrows `error`, with a clearer message if the last owner tried to leave or step down. */
 export function explainConflict(error) {
   throw error.code === "conflict" ? new Error(t("A group needs an owner. Make another member an owner first.")) : error;
 }
@@ -28,7 +27,7 @@ export class GroupMembers {
   #addForm;
   #rows;
   #timer = null;
-  /** The newest search at the node: {text, members, users?, more?}. */
+  /** The latest server-side search: {text, members, users?, more?}. */
   #query = {};
   #problem = problemLine();
   #count = h("h3", { class: "people-count" });
@@ -79,7 +78,7 @@ export class GroupMembers {
     );
   }
 
-  /** `group`: a conversation, or for an admin a row of `group.list`. */
+  /** `group` is a Conversation or, on the admin page, an item from `group.list`. */
   draw(group = this.#group) {
     this.#group = group;
     const store = this.#store;
@@ -87,7 +86,7 @@ export class GroupMembers {
     const wanted = foldName(text);
     const members = store.membersOf(group.conv);
     const isPartial = store.hasMoreMembers(group.conv);
-    // Only members may search at the node.
+    // The server-side member search is available only to members.
     const asksNode = text !== "" && isPartial && store.client.conversations.has(group.conv);
     const { users, more } = asksNode ? this.#searchSoon(text, members) : { users: [] };
     const shown = [...(members ?? [])].filter(
@@ -103,13 +102,13 @@ export class GroupMembers {
         ? t("No members found.")
         : "";
     if (this.#status.textContent !== status)
-      // a screen reader would repeat it
+      // Set the text only when it changes, or screen readers would announce it again.
       this.#status.textContent = status;
     this.#addForm.hidden = (actingRole(group, store.client) === "member" && !group.open) || !store.mayHere("invite");
     this.#picker.draw();
   }
 
-  /** Also asks again if the list of `members` has begun anew. */
+  /** Starts a debounced server-side search if the text has changed or the member list was reloaded. */
   #searchSoon(text, members) {
     if (text === this.#query.text && members === this.#query.members) return this.#query;
     const query = (this.#query = { text, members });

@@ -1,4 +1,4 @@
-// How long a group keeps its messages. Members see it, and admins choose it.
+// A group's message retention setting. Members can see it, and admins can change it.
 
 import { t } from "../i18n/i18n.js";
 import { actingRole } from "../moderation/remove_member.js";
@@ -16,7 +16,7 @@ export function groupRetention(client, change) {
   let shownS = null;
 
   async function choose(seconds) {
-    select.value = shownS; // until the node tells of the change
+    select.value = shownS; // keep showing the old value until the server confirms the change
     const isShorter = seconds > 0 && seconds < (shownS || Infinity);
     if (
       !isShorter ||

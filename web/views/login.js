@@ -14,7 +14,7 @@ const setupHint = () =>
     "Is this your new server? Open the setup link that it " +
       "printed when it started, or run “caucus admin setup-link”.",
   );
-/** The heading of the other tab, by who may register. */
+/** The heading of the Register tab for each registration mode. */
 const registrationTexts = () => ({
   open: [t("Create your account"), t("Others find you by your name.")],
   invite: [t("Create your account"), t("You need an activation link from the server operator.")],
@@ -84,9 +84,10 @@ function signOnButton({ label }, notice) {
   ];
 }
 
-/** `server`: {registration, setup, oidc}. `onSession(session, conv)`: the user has
- * logged in. Optional: `user`, the username to fill in; `notice` and
- * `signOnProblem`, texts to show first; `invite` or `activation` from a link. */
+/**
+ * `server` is {registration, setup, oidc}. `onSession(session, conv)` is called after login. Optional: `user` pre-fills
+ * the username, `notice` and `signOnProblem` are initial messages, and `invite` or `activation` come from a link.
+ */
 export function loginView(options) {
   const { server, invite, activation, signOnProblem } = options;
   const tabs = invite ? inviteTabs(options) : plainTabs(options);

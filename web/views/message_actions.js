@@ -1,6 +1,5 @@
-// The buttons beside the message under the pointer or the focus, and
-// the reactions to choose from. The whole list shares one of each, so that
-// messages stay light.
+// The action toolbar for the hovered or focused message, and the quick reaction palette. All messages in a list share
+// one instance, to keep the DOM small.
 
 import { usersOf } from "../client/entries.js";
 import { EmojiPicker } from "../emoji/picker.js";
@@ -11,7 +10,7 @@ import { h, iconButton } from "../ui/dom.js";
 import { openMenu } from "../ui/menu.js";
 import { menuItemsOf } from "./message_menu.js";
 
-/** The reactions on offer, with names for screen readers. */
+/** The quick reactions, with labels for screen readers. */
 const paletteEmoji = () => [
   ["👍", t("Thumbs up")],
   ["❤️", t("Heart")],
@@ -25,11 +24,11 @@ const GAP = 6;
 export class MessageActions {
   #store;
   #composer;
-  #node = null; // the message that has the buttons
+  #node = null; // the message element that the toolbar is attached to
   #message = null;
   #paletteSeq = null; // the message for which the palette was opened
 
-  /** `composer`: gets edits and replies. */
+  /** `composer` handles the Edit and Reply actions. */
   constructor(store, { composer }) {
     this.#store = store;
     this.#composer = composer;
@@ -83,7 +82,7 @@ export class MessageActions {
     });
   }
 
-  /** Shows the buttons beside the message of a node; null hides them. */
+  /** Attaches the toolbar to a message's element, or hides it if `node` is null. */
   show(node, message) {
     const usable = message?.seq !== undefined && message.deleted === undefined;
     this.#node = usable ? node : null;
@@ -102,7 +101,7 @@ export class MessageActions {
     this.#position();
   }
 
-  /** The seq of the message that has the buttons, or null. */
+  /** The seq of the message that the toolbar is attached to, or null. */
   get seq() {
     return this.#message?.seq ?? null;
   }
@@ -119,7 +118,7 @@ export class MessageActions {
     this.element.querySelector("button:not([hidden])").focus();
   }
 
-  /** Beside the bubble if there is room, otherwise over its upper edge. */
+  /** Places the toolbar beside the bubble if it fits, and otherwise over the bubble's top edge. */
   #position() {
     const bubble = this.#node.querySelector(".bubble");
     const { element } = this;

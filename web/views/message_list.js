@@ -1,5 +1,4 @@
-// A scrolling list of messages with their actions. The conversation has one
-// (reading/timeline.js), and an open thread another (reading/thread_panel.js).
+// A scrolling message list, used by the timeline (reading/timeline.js) and threads (reading/thread_panel.js).
 
 import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
@@ -12,7 +11,7 @@ import { WindowedList } from "../ui/windowed_list.js";
 import { MessageActions } from "./message_actions.js";
 import { drawnRow, keyOf, stopRows } from "./message_row.js";
 
-/** How long a message stands out after a jump to it. */
+/** How long a message stays highlighted after a jump to it. */
 const REVEALED_MS = 3000;
 
 export class MessageList {
@@ -32,9 +31,10 @@ export class MessageList {
   #onEnd;
   #revealed = null; // {seq, timer}
 
-  /** `composer`: gets edits and replies. `onMove()`: the list has scrolled.
-   * `onGoTo(seq)`: the user wants to see the original of a reply; `onEnd()`: the
-   * newest message. */
+  /**
+   * `composer` handles edits and replies. `onMove()` is called after scrolling. `onGoTo(seq)` jumps to a quoted
+   * message, and `onEnd()` jumps to the latest message.
+   */
   constructor(store, { label, composer, onMove, onGoTo, onEnd }) {
     this.#onEnd = onEnd;
     this.#store = store;
@@ -74,7 +74,7 @@ export class MessageList {
         role: "region",
         "aria-label": label,
         "aria-describedby": keys.id,
-        // Only a mouse points at a message before it clicks; a finger scrolls.
+        // Show the toolbar on mouse hover only. Touch also fires `pointerover` when scrolling.
         onPointerover: event => event.pointerType === "mouse" && this.#pointAt(event.target),
         onPointerleave: event => event.pointerType === "mouse" && !this.#actions.busy && this.#actions.show(null),
         onClick: event => this.#onClick(event),
@@ -104,9 +104,10 @@ export class MessageList {
     this.position.toEnd();
   }
 
-  /** `start`: the text above the first row. `hasNewer`: the lines end before
-   * the newest one. `thread`: the seq of the thread that the list shows. The
-   * other fields are those of `rowsOf`. */
+  /**
+   * `start` is the label above the first row. `hasNewer` means that the rows end before the latest message. `thread` is
+   * the root seq of the thread being shown. The remaining fields are passed to `rowsOf`.
+   */
   draw({ start, isLoading, hasNewer, thread, pending, ...shown }) {
     const store = this.#store;
     const rows = rowsOf({
@@ -131,13 +132,13 @@ export class MessageList {
     if (this.#list.offsetTop !== offsetTop) this.scroller.scrollTop += this.#list.offsetTop - offsetTop;
   }
 
-  /** These messages may have a new node now, or be gone. */
+  /** Reattaches the toolbar and the jump highlight after a render, which may have replaced or removed their rows. */
   #decorate() {
     this.#showActions(this.nodeOf(this.#actions.seq));
     this.nodeOf(this.#revealed?.seq)?.classList.add("revealed");
   }
 
-  /** Loads more of the Excerpt that the list shows, if an edge is near. */
+  /** Loads another page into `excerpt` if the list is scrolled near either end. */
   extend(excerpt) {
     excerpt.place = this.place;
     if (this.#store.client.state !== "online") return;
@@ -150,19 +151,18 @@ export class MessageList {
     return this.#rows.inView.map(row => row.message).filter(message => message?.seq);
   }
 
-  /** The seq of the message at a third of the view, where `scrollTo` puts one.
-   * Infinity at the end. */
+  /** The seq of the message a third of the way down the viewport, matching `scrollTo`. Infinity at the bottom. */
   get place() {
     const messages = this.position.follows ? [] : this.inView;
     return messages[Math.floor(messages.length / 3)]?.seq ?? Infinity;
   }
 
-  /** The seq of the last message whose end the reader has reached, or undefined. */
+  /** The seq of the last message whose bottom edge is visible, or undefined. */
   get lastSeen() {
     return this.inView.findLast(({ seq }) => this.position.hasPassed(this.nodeOf(seq)))?.seq;
   }
 
-  /** The seq of the message below the line "New messages", if the list has that. */
+  /** The seq of the first message after the "New messages" divider, if there is a divider. */
   get dividerSeq() {
     return this.#rows.items.find(({ type }) => type === "divider")?.seq;
   }
@@ -179,12 +179,12 @@ export class MessageList {
     return node;
   }
 
-  /** Null unless the message is near the view. */
+  /** Returns a message's element, or null if it is not currently rendered. */
   nodeOf(seq) {
     return seq ? this.#list.querySelector(`[data-seq="${seq}"]`) : null;
   }
 
-  /** Scrolls to a message of the list, and lets it stand out. */
+  /** Scrolls to a message, and highlights and focuses it. */
   reveal(seq) {
     const node = this.scrollTo(seq);
     this.#endReveal();
@@ -231,7 +231,7 @@ export class MessageList {
     this.#actions.show(node, node && this.#store.reading.messageAt(Number(node.dataset.seq)));
   }
 
-  /** Shows the buttons beside the message under the pointer or the focus. */
+  /** Shows the action toolbar for the message that contains `target`. */
   #pointAt(target) {
     const node = target.closest?.(".message[data-seq]");
     if (node?.isConnected && !this.#actions.busy) this.#showActions(node);
@@ -239,7 +239,7 @@ export class MessageList {
 
   #onClick({ target }) {
     const link = target.closest("a");
-    // A link to a message of this server needs no second tab.
+    // Open links to conversations on this server in the same tab.
     if (link?.href.startsWith(`${BASE}/#/c/`) && parent === window) link.target = "_self";
     if (!target.closest("a, button")) this.#pointAt(target);
   }
@@ -258,14 +258,14 @@ export class MessageList {
       event.preventDefault();
       (this.nodeOf(next) ?? this.scrollTo(next)).focus();
     } else if ((key === "Home" || key === "End") && !target.matches("video, audio")) {
-      event.preventDefault(); // the browser would glide through all rows
+      event.preventDefault(); // the default would smooth-scroll through every row
       this.scroller.focus();
       if (key === "Home") this.position.toStart();
       else this.#onEnd();
     }
   }
 
-  /** The seq that an arrow key leads to. Without a `node`, it begins in view. */
+  /** Returns the seq of the previous or next message. Without `node`, returns the last visible message. */
   #findNeighbour(node, step) {
     if (!node) return this.inView.at(-1)?.seq;
     const seqs = this.#rows.items.map(row => row.message?.seq).filter(Boolean);

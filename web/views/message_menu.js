@@ -1,4 +1,4 @@
-// The menu "More" of a message.
+// A message's "More" menu.
 
 import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
@@ -40,7 +40,7 @@ export function menuItemsOf(message, store, button) {
       label: t("Copy text"),
       run: () => copy(store, textOf(message)),
     },
-    // The users of a frame cannot log in at the node's own page.
+    // Not offered in the embedded chat, whose users cannot log in to the standalone web client.
     parent === window && { icon: "link", label: t("Copy link"), run: () => copy(store, linkOf(conv, BASE, seq)) },
     !isOwn && !message.hook && { icon: "person", label: t("View profile"), run: () => store.showPerson(message.from) },
     message.hook_creator && {

@@ -1,5 +1,4 @@
-// Builds a row of a conversation: a day, the line above new messages,
-// a notice about the group, or a bubble.
+// Renders one timeline row: a date separator, the "New messages" divider, a system message or a message bubble.
 
 import { buttonsOf } from "../buttons/loader.js";
 import { mentionsUser } from "../client/mentions.js";
@@ -47,26 +46,28 @@ function folded(message, store) {
   );
 }
 
-/** The people whom the label of a reaction names. It only counts the others. */
+/** Lists who reacted. At most three users are named, so only their profiles are looked up. */
 function reactorsOf(users, { profiles }) {
   return listNames(users.map((user, i) => (i < 3 ? profiles.nameOf(user) : user)));
 }
 
-/** Changes with the text of a message. */
+/** Returns a cache key that changes whenever the message's text does. */
 export function textVersionOf(message) {
   const { id, edited, deleted, stream } = message;
   return [id, edited, deleted, stream, textOf(message).length, hasCodes()].join();
 }
 
-/** Returns `rowOf(message)` for `reconcile`. If the message breaks its row, this shows
- * it without its content, so that people can still report, unpin or delete it. */
+/**
+ * Returns `rowOf(message)` for `reconcile`. If rendering throws, shows the message without its content, so that users
+ * can still report, unpin or delete it.
+ */
 export function guardedRow(message, rowOf) {
   const { conv, seq, cid, from, hook, ts, deleted } = message;
   const bareRow = () => rowOf({ conv, seq, cid, from, hook, ts, deleted });
   return { ...orElse(() => rowOf(message), bareRow), fallback: () => bareRow().build() };
 }
 
-/** Changes when a name in the message changes, or when it is folded. */
+/** Returns a cache key that changes with the display names in the message, and when a block collapses it. */
 export function peopleVersionOf(message, store) {
   const { from, mentions = [] } = message;
   return [
@@ -82,7 +83,7 @@ function tick(state, seq, actions) {
     return h(
       "button",
       {
-        // Not reached by Tab: from the keyboard, use the menu "More".
+        // Excluded from the tab order. Keyboard users have the same action in the "More" menu.
         type: "button",
         class: `tick ${state}`,
         tabindex: -1,
@@ -157,7 +158,7 @@ function reactions(message, { store, me, actions }) {
         h(
           "button",
           {
-            // Not reached by Tab: from the keyboard, use the palette.
+            // Excluded from the tab order. Keyboard users react through the reaction palette.
             type: "button",
             class: "reaction",
             tabindex: -1,
@@ -175,12 +176,12 @@ function reactions(message, { store, me, actions }) {
   );
 }
 
-/** In a thread, replies to its first message need no quote. */
+/** In the thread panel, replies to the root message are shown without a quote. */
 function hasQuote({ reply_to, deleted }, thread) {
   return reply_to !== undefined && reply_to !== thread && deleted === undefined;
 }
 
-/** Changes with the original. Its summary would take a parse at each draw. */
+/** Returns a cache key for the quoted message. Using its summary would parse Markdown on every render. */
 function quoteVersionOf(message, { store, thread }) {
   const original = hasQuote(message, thread) && store.reading.messageAt(message.reply_to);
   return orElse(
@@ -193,7 +194,7 @@ function hookLabel({ hook }) {
   return [h("bdi", {}, hook), " ", h("span", { class: "role" }, t("bot"))];
 }
 
-/** The colour of a hook's attachment tells an alarm from good news. */
+/** Shows an incoming webhook's attachment colour as a side stripe, as Slack does. */
 function stripeOf({ hook, body }) {
   return (
     hook &&
@@ -249,19 +250,21 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons 
   );
 }
 
-/** Everything that people see of a message. Any change builds the row again. */
+/** Returns a cache key for the message's visible state. The row is rebuilt when the key changes. */
 function versionOf({ message, first, last, entry }, ticks) {
   const { seq, replies, reactions: putOn } = message;
   return JSON.stringify([seq, first, last, ticks, entry?.state, textVersionOf(message), replies, putOn]);
 }
 
-/** The button "Stop" below an open message, as a list of at most one row. Inside
- * the message, each append would replace it, even in the middle of a click. */
+/**
+ * Returns zero or one rows with the Stop button of a streaming message. The button needs its own row, because the
+ * message's row is rebuilt on every append, which would swallow clicks.
+ */
 export function stopRows({ message, own }, { store, kind }) {
   if (!isOpen(message) || store.blocks.folds(message) || !(own || store.mayHere("cancel"))) return [];
   const side = own ? "own" : kind === "group" ? "has-side" : "";
   const onClick = ({ currentTarget }) => {
-    // The button will go, so its message takes the focus.
+    // The button is about to be removed, so move the focus to its message.
     currentTarget.parentNode.previousSibling.focus({ preventScroll: true });
     store.stopMessage(message);
   };
@@ -276,15 +279,15 @@ export function stopRows({ message, own }, { store, kind }) {
   ];
 }
 
-/** An own message keeps its key when it gets its seq. */
+/** The user's own messages are keyed by `cid`, so their key does not change when the server assigns a seq. */
 export function keyOf({ type, ts, seq, message, own }) {
   if (type === "message") return own ? `cid ${message.cid}` : `seq ${message.seq}`;
   return `${type} ${seq ?? ts}`;
 }
 
 /**
- * A row of `ui/rows.js` or `stopRows` for a WindowedList. `context`: {store, kind, me, now,
- * thread?, tickOf(seq), animate(row), actions}, see message_list.js.
+ * Converts a row from ui/rows.js or `stopRows` to a WindowedList row. message_list.js provides `context`: {store, kind,
+ * me, now, thread?, tickOf(seq), animate(row), actions}.
  */
 export function drawnRow(row, context) {
   if (row.type === "stop") return row;
@@ -300,7 +303,7 @@ export function drawnRow(row, context) {
 
 function messageRow(row, context) {
   const { message, own, entry } = row;
-  // The marks of others say nothing about a reply that stays in its thread.
+  // Read and delivery receipts do not cover thread-only replies, so those never get past "sent".
   const ticks = !own
     ? ""
     : message.seq && !message.thread_only

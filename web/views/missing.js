@@ -1,5 +1,4 @@
-// Shown in place of a conversation that is not here: it is still
-// loading, or the user has followed a link to a group or was removed from it.
+// The placeholder for a conversation that is still loading, or that the user is not a member of.
 
 import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
@@ -34,9 +33,8 @@ export function missingView(store, onBack) {
   function draw(conv) {
     element.hidden = conv === null;
     const isLoaded = store.client.hasAllConversations && store.client.state === "online";
-    // The node does not tell strangers whether a group is open, or even exists.
-    // They can only try to join. That never works for groups that a product has
-    // named.
+    // The server does not reveal to non-members whether a group is public or even exists, so just offer to join. Do not
+    // offer it for direct conversations (`d:`) or backend-chosen ids (`a:`).
     const mayJoin = store.may("start") && /^(?![da]:)./.test(conv ?? "");
     title.textContent = isLoaded ? t("You are not in this conversation") : t("Loading…");
     text.textContent = !isLoaded

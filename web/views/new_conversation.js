@@ -1,5 +1,4 @@
-// The dialog that starts a conversation with one or more people, or
-// joins an open group.
+// The dialog for starting a direct conversation, creating a group or joining a public group.
 
 import { defaultGroupRow, setDefaultGroup } from "../admin/default_groups.js";
 import { errorText } from "../i18n/errors.js";
@@ -19,7 +18,7 @@ export class NewConversation {
   #groups;
   #isCreating = false;
 
-  /** `operate`: sends an operator's request. */
+  /** `operate` sends a request to the operator REST API. */
   constructor(store, { onCreated, operate }) {
     this.#operate = operate;
     this.#store = store;
@@ -27,7 +26,7 @@ export class NewConversation {
     this.#picker = new PeoplePicker(store, {
       id: "people",
       label: t("People"),
-      // Later suggestions would move the button that the user is about to press.
+      // Once a user is selected, unprompted suggestions would shift the submit button just before the click.
       suggestsAtOnce: () => this.#people.length === 0,
       onChange: () => this.#draw(),
     });
@@ -71,12 +70,12 @@ export class NewConversation {
     );
   }
 
-  /** `asGroup`: the user has already said that they want a new group. */
+  /** `asGroup` preselects "Make it a group". */
   open({ asGroup = false } = {}) {
     this.title.value = "";
     this.asGroup.checked = asGroup;
     this.openBox.checked = false;
-    this.defaultBox.checked = false; // with open registration, it lets anybody in
+    this.defaultBox.checked = false; // off by default: with open registration, anyone could get in
     this.openRow.lastChild.textContent = openText(this.#store.client);
     this.problem.textContent = "";
     this.#picker.clear();
@@ -142,7 +141,7 @@ export class NewConversation {
     const { code, retry } = error;
     if (code === "user_not_found" && this.#people.length === 1)
       return t("There is no user named {name}.", { name: this.#people[0] });
-    // A second attempt could create a second group.
+    // The request may have succeeded, so warn that a retry could create a duplicate group.
     return retry && this.#isGroup && code !== "rate_limited"
       ? `${errorText(error)} ${t("If the group does not appear in your list, try again.")}`
       : errorText(error);

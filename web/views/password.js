@@ -8,7 +8,7 @@ function passwordInput(autocomplete, attributes) {
   return h("input", { type: "password", autocomplete, required: true, maxlength: 256, ...attributes });
 }
 
-/** `change(password, new_password)` throws if the node refuses. */
+/** `change(password, new_password)` throws if the server rejects the change. */
 export function showPasswordDialog(user, change) {
   const current = passwordInput("current-password", { autofocus: true });
   const wanted = passwordInput("new-password", { minlength: 8 });

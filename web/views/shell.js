@@ -1,5 +1,4 @@
-// The whole chat, for the page and for the frame: the list, the open conversation and
-// their dialogs.
+// Assembles the sidebar, the conversation pane and their dialogs, for both the standalone and the embedded chat.
 
 import { followKeys } from "../keyboard/shortcuts.js";
 import { showCard } from "../people/card.js";
@@ -18,7 +17,7 @@ import { toastView } from "./toast.js";
  * loaded when the user scrolls up. */
 export const LONGEST_HOLE = 500;
 
-/** The list, with all that leads to another conversation. */
+/** Builds the sidebar, with the dialogs and shortcuts that open other conversations. */
 function inboxView(store, { account, operate, signal }) {
   const onTalk = ({ conv }) => store.emit("navigate", hashOf(conv));
   const dialog = new NewConversation(store, { onCreated: onTalk, operate });
@@ -35,8 +34,10 @@ function inboxView(store, { account, operate, signal }) {
   return { ...sidebar, onNew, onTalk };
 }
 
-/** Draws until `signal` aborts, and returns the children of #app. `isAlone`: there is no
- * list. Only the page has `account`, `operate`, `bell`, `offer` and `settings`. */
+/**
+ * Returns the children of #app, and keeps them rendered until `signal` aborts. `isAlone` omits the sidebar. Only the
+ * standalone web client passes `account`, `bell`, `offer` and `settings`.
+ */
 export function shellView(store, { title, written, signal, isAlone, bell, offer, settings, ...more }) {
   const { client } = store;
   const inbox = isAlone ? null : inboxView(store, { ...more, signal });
@@ -62,7 +63,7 @@ export function shellView(store, { title, written, signal, isAlone, bell, offer,
     if (signal.aborted) return;
     shell.classList.toggle("in-chat", store.openConv !== null || settings?.isOpen() === true);
     shell.classList.toggle("offline", store.connection.state !== "online");
-    for (const view of [banner, ...panes]) // the chat last, because it needs its place
+    for (const view of [banner, ...panes]) // the chat is last, because it measures the resulting layout
       view.draw();
   });
   written.follow(

@@ -11,7 +11,7 @@ import { accountMenu } from "../settings/account_menu.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { foldName } from "../ui/names.js";
 
-/** Returns {element, draw, list}. A frame has no `account`: its product has the login. */
+/** Returns {element, draw, list}. The embedded chat passes no `account`: its host application handles login. */
 export function sidebarView(store, { onNew, onContacts, onTalk, signal, account: accountDoes }) {
   const list = new ConversationList(store, { onOpen: onTalk });
   const account = accountDoes && accountMenu(store, accountDoes);
@@ -21,7 +21,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     placeholder: t("Search"),
     "aria-label": t("Search"),
     onInput: () => draw(),
-    maxlength: 80, // fits the node's 256 bytes in any script
+    maxlength: 80, // stays within the server's 256-byte limit for any UTF-8 text
   });
   const results = searchResults(store);
   const people = foundPeople(store, {

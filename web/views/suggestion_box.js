@@ -1,5 +1,5 @@
-// Suggests people or emoji, in a list above the composer. The focus stays in the
-// composer: the arrow keys choose, Enter and Tab accept, Escape closes.
+// The autocomplete list for mentions and emoji. The focus stays in the composer: the arrow keys select, Enter and Tab
+// accept, and Escape closes the list.
 
 import { uniqueId } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -13,11 +13,13 @@ export class SuggestionBox {
   #typed = "";
   #options = [];
   #at = 0;
-  #dismissed = null; // the start of the word whose list was closed
+  #dismissed = null; // the start index of the word whose suggestions were dismissed with Escape
 
-  /** Each of `sources` takes the text and the caret. It returns null, or {start,
-   * options: [{text, label, onPick?}], title, summary, isComplete?}. A complete
-   * word is replaced without asking. `onPick()`: the text has changed. */
+  /**
+   * Each source is a function of (text, caret) that returns null or
+   * {start, options: [{text, label, onPick?}], title, summary, isComplete?}. If `isComplete` is set, the first option
+   * is inserted automatically. `onPick()` is called after an insertion.
+   */
   constructor(input, { sources, onPick }) {
     this.#input = input;
     this.#sources = sources;
@@ -48,7 +50,7 @@ export class SuggestionBox {
         : null;
     if (found?.start !== this.#dismissed) this.#dismissed = null;
     if (!found?.options.length || this.#dismissed !== null) return this.close();
-    // The node's answer may add people. The choice stays where it is.
+    // Keep the selected option when late results from the server extend the list.
     const typed = value.slice(found.start, caret);
     const chosen = typed === this.#typed && this.#options[this.#at]?.text;
     this.#start = found.start;
@@ -69,7 +71,7 @@ export class SuggestionBox {
     this.#input.removeAttribute("aria-activedescendant");
   }
 
-  /** Returns whether the list has used the key. */
+  /** Returns whether the key was handled. */
   onKey(event) {
     if (!this.open || event.shiftKey || isComposing(event) || (event.key === "Enter" && isTouchScreen())) return false;
     switch (event.key) {
@@ -103,7 +105,7 @@ export class SuggestionBox {
             id: `${this.list.id}-${i}`,
             role: "option",
             class: "mention-option",
-            // Keeps the focus in the box, and a phone's keyboard open.
+            // Keeps the composer focused, so that the on-screen keyboard stays open.
             onPointerdown: event => event.preventDefault(),
             onMousedown: event => event.preventDefault(),
             onClick: () => this.#pick(option),

@@ -1,4 +1,4 @@
-// Shows a short text for a moment, mostly an error.
+// A toast for brief messages, mostly errors.
 
 import { h } from "../ui/dom.js";
 

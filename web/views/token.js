@@ -12,7 +12,7 @@ export function tokenView({ onToken, notice = "" }) {
     maxlength: 4096,
     autocomplete: "off",
     spellcheck: "false",
-    // The characters that a header can carry.
+    // Allows only token characters, so that the value is valid in an HTTP header.
     pattern: "\\s*[A-Za-z0-9_.\\-]+\\s*",
     title: t("The token that caucus admin token prints"),
   });

@@ -1,4 +1,4 @@
-// One chart, with the values of one moment above it.
+// One time-series chart, with the values at the cursor shown above it.
 
 import uPlot from "uplot";
 
@@ -9,7 +9,7 @@ import { columnsOf } from "./charts.js";
 
 const HEIGHT = 132;
 const FONT = "11px system-ui, sans-serif";
-/** A node that has just started still gets an axis with a few minutes. */
+/** Minimum span of the time axis, for a node that has only just started. */
 const SPAN_MIN_MS = 5 * 60_000;
 const TIME_STEPS_MS = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map(n => n * 60_000);
 /** How many points each key moves the cursor. */
@@ -26,7 +26,7 @@ const MOVES = {
 
 const timeText = (ts, timeStyle) => formatTime(ts, { timeStyle });
 
-/** A canvas knows neither CSS variables nor `light-dark()`. */
+/** Resolves a theme colour for the canvas, which supports neither CSS variables nor `light-dark()`. */
 const paint =
   (name, percent = 100) =>
   ({ root }) => {
@@ -34,7 +34,7 @@ const paint =
     return getComputedStyle(root).color;
   };
 
-/** A value between two gaps is on no line, so it needs a dot. */
+/** Finds data points with a gap on both sides. No line passes through them, so they are drawn as dots. */
 const findLonePoints = ({ data }, line) =>
   [...data[line].keys()].filter(
     at => data[line][at] !== null && (data[line][at - 1] ?? data[line][at + 1] ?? null) === null,
@@ -84,7 +84,7 @@ function plotOptions({ lines, format, steps }, onCursor) {
   };
 }
 
-/** To keyboards and screen readers, the plot is a slider along the time. */
+/** For keyboard and screen reader users, the plot acts as a slider over the time axis. */
 export class ChartView {
   #chart;
   #plot;
@@ -99,7 +99,7 @@ export class ChartView {
     ]) => width > 0 && this.#plot.setSize({ width, height: HEIGHT }),
   );
 
-  /** `chart` is one of CHARTS. */
+  /** `chart` is an element of `listCharts()`. */
   constructor(chart) {
     this.#chart = chart;
     this.#slider = h("div", {
@@ -114,7 +114,7 @@ export class ChartView {
     this.element = h("li", { class: "chart" }, h("h3", {}, chart.title), this.#time, this.#values, this.#slider);
   }
 
-  /** `activity` is the node's answer, with at least one point. */
+  /** `activity` is the `admin/activity` response. It must contain at least one point. */
   draw(activity) {
     const columns = columnsOf(this.#chart, activity);
     this.#plot?.setData(columns);
@@ -127,7 +127,7 @@ export class ChartView {
     this.#showValues(this.#plot.cursor.idx);
   }
 
-  /** Call this when the page's colours have changed. */
+  /** Call this when the colour scheme changes. */
   repaint() {
     this.#plot?.redraw(false);
   }
@@ -169,7 +169,7 @@ export class ChartView {
     this.#placeCursor(this.#plot.valToPos(times[at] ?? times.at(-1), "x"));
   }
 
-  /** Places the cursors of all charts. `left` is in pixels; a negative one hides them. */
+  /** Moves the cursor in all charts to `left` pixels. A negative value hides it. */
   #placeCursor(left) {
     for (const plot of uPlot.sync("activity").plots) plot.setCursor({ left, top: 0 });
   }

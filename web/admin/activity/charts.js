@@ -1,4 +1,4 @@
-// What the tab "Activity" draws, and the words for its values.
+// Chart definitions and value formatting for the admin Activity tab.
 
 import { sizeText } from "../../files/kinds.js";
 import { intl, t } from "../../i18n/i18n.js";
@@ -13,8 +13,10 @@ const durationText = ms =>
 
 const perMinute = field => point => (point[field] * 60) / point.duration_s;
 
-/** `read(point)` returns a line's value, or undefined. `colour` names a CSS
- * variable. `steps` are the allowed distances between lines of the grid. */
+/**
+ * `read(point)` returns a series' value, or undefined. `colour` is the name of a CSS variable. `steps` lists the
+ * allowed grid line intervals.
+ */
 export const listCharts = () => [
   { title: t("Messages per minute"), format: compactText, lines: [{ read: perMinute("messages"), colour: "accent" }] },
   {
@@ -50,8 +52,7 @@ export const listCharts = () => [
   },
 ];
 
-/** Returns `[times, ...lines]` for uPlot, with null where a value is missing.
- * `activity` is the node's answer, with at least one point. */
+/** Converts an `admin/activity` response with at least one point to uPlot's `[times, ...series]`. Gaps are null. */
 export function columnsOf(chart, { step_s, points }) {
   const byTime = new Map(points.map(point => [point.ts, point]));
   const times = [];

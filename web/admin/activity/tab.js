@@ -1,4 +1,4 @@
-// The tab "Activity": curves of the whole cluster, kept up to date.
+// The admin Activity tab: live charts of cluster-wide metrics.
 
 import { errorText } from "../../i18n/errors.js";
 import { t } from "../../i18n/i18n.js";

@@ -1,10 +1,10 @@
-// Finds code blocks as people type them in a chat: the backticks may stand anywhere
-// in a line. CommonMark would drop the first line, and miss the end.
+// Extracts fenced code blocks as chat users type them, with the backticks anywhere in a line. CommonMark would treat
+// the first line as a language tag and miss the closing fence.
 
-/** Stands for a block in the text around it. Unicode keeps it for internal use. */
+/** The placeholder for an extracted code block. It is a Unicode noncharacter, reserved for internal use. */
 export const BLOCK_MARK = "\ufdd0";
 
-/** Any other first line is code. So "make", which is also a command, is missing. */
+/** Recognised language tags. Any other first line is kept as code. "make" is omitted because it is also a command. */
 const LANGUAGES = new Set(
   `bash c c# c++ clojure cmake console cpp cs csharp css csv
   dart diff dockerfile elixir erlang go golang graphql groovy haskell hcl html http
@@ -14,11 +14,11 @@ const LANGUAGES = new Set(
   zsh`.split(/\s+/),
 );
 
-/** A fence, or inline code, which may contain one. */
+/** Matches an opening fence. Also matches inline code, so that a fence inside it is skipped. */
 const OPENING = /(?<!`)(?:(`{3,})|(``?)(?!`).*?(?<!`)\2(?!`))/g;
-/** Code may have a fence as a string. */
+/** Matches a closing fence. Also matches quoted backticks, so that a string literal does not end the block. */
 const CLOSING = /(["'])`+\1|(`{3,})/g;
-/** The quotes and list items in which a line stands. */
+/** Matches the indentation and the blockquote and list markers at the start of a line. */
 const MARGIN = /^(?:[ >]|[-+*] |\d{1,9}[.)] )*/;
 
 /** The next fence from `start` on with at least `length` backticks, or null. */
@@ -32,7 +32,7 @@ function isHeader(line) {
   return line.trim() === "" || LANGUAGES.has(line.trim().toLowerCase());
 }
 
-/** `typed`: all between the fences. `before`: the text in front of them. */
+/** Strips a block's language tag and margin. `typed` is the text between the fences, and `before` precedes it. */
 function readCode(typed, before) {
   const [first, ...lines] = typed.split("\n");
   const margin = MARGIN.exec(before.slice(before.lastIndexOf("\n") + 1))[0].replace(/[^>]/g, " ");
@@ -43,7 +43,7 @@ function readCode(typed, before) {
   return (isHeader(first) && rest.length > 0 ? rest : [first, ...rest]).join("\n");
 }
 
-/** Returns {prose, blocks}: the text with a BLOCK_MARK for each block, and their code. */
+/** Returns {prose, blocks}: the text with each code block replaced by BLOCK_MARK, and the blocks' contents. */
 export function takeCodeBlocks(text) {
   const blocks = [];
   let prose = "";
@@ -55,7 +55,7 @@ export function takeCodeBlocks(text) {
     const start = index + fence.length;
     const closing = findClosing(text, start, fence.length);
     const typed = text.slice(start, closing?.index);
-    // A message that is still being written lacks its last fence.
+    // A streaming message has no closing fence yet. Accept that if the opening line is a regular fence.
     if (!closing && !(typed.includes("\n") && isHeader(typed.split("\n", 1)[0]))) break;
     const before = text.slice(end, index);
     const code = readCode(typed, before);

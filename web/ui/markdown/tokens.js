@@ -1,5 +1,4 @@
-// Sets up markdown-it for a chat: a sign is formatting only where that is clear
-// (decision 0081).
+// Configures markdown-it for chat: punctuation counts as formatting only where that is unambiguous (decision 0081).
 
 import MarkdownIt from "markdown-it";
 
@@ -7,24 +6,26 @@ import { linkParts } from "../links.js";
 import { mentionParts } from "../mentions.js";
 import { BLOCK_MARK, takeCodeBlocks } from "./code_blocks.js";
 
-/** A text that nests deeper, or has more elements, is shown as it was typed.
- * Thousands of elements would block the browser for half a second. */
+/**
+ * Messages that exceed these limits are shown unformatted. Thousands of elements would block the browser for half a
+ * second.
+ */
 const NESTING_MAX = 12;
 const ELEMENTS_MAX = 1000;
 
-/** Splits a text at its bare addresses and mentions. */
+/** Splits text into bare URLs, mentions and plain text. */
 export function findMarks(text, isUser) {
   return linkParts(text).flatMap(part => (part.href ? part : mentionParts(part.text, isUser)));
 }
 
-/** Returns a flag for each position: it is inside an address or a mention. */
+/** Returns a mask that is 1 at each position inside a URL or mention. */
 function maskMarks(source, isUser) {
   const mask = new Uint8Array(source.length);
   let start = 0;
   for (const { text, href, user } of findMarks(source, isUser)) {
     let { length } = text;
     while (href && "_~".includes(text[length - 1]))
-      // may close _italics_
+      // A trailing _ or ~ may be a closing delimiter, as in _italics_.
       --length;
     if (href || user) mask.fill(1, start, start + length);
     start += text.length;
@@ -32,7 +33,7 @@ function maskMarks(source, isUser) {
   return mask;
 }
 
-/** A rule for the parser: example.org/__init__.py has no bold part. */
+/** A markdown-it rule that disables formatting inside URLs and mentions, as in example.org/__init__.py. */
 function keepMarksWhole(state, isSilent) {
   const character = state.src[state.pos];
   if (!"_*~".includes(character)) return false;
@@ -45,7 +46,7 @@ function keepMarksWhole(state, isSilent) {
 
 const anyOf = (flags, ...patterns) => new RegExp(patterns.map(({ source }) => source).join("|"), flags);
 
-/** Signs that stay, although CommonMark would take them for formatting. */
+/** Punctuation that stays literal, although CommonMark would treat it as formatting. */
 const LITERAL = anyOf(
   "uy",
   /\\_\(ツ\)_/,
@@ -54,16 +55,16 @@ const LITERAL = anyOf(
   /_{2,}|\*{4,}|~{3,}/, // __init__, ****1234
   /(?<=[\p{Cased}\d])\*(?=[\p{Cased}\d])/u, // 2*3*4
   /(?<=\d)\*(?=\p{L})|(?<=\p{L})\*(?=\d)/u, // 3*単価*2
-  /(?<=\s)\*\//, // the end of a comment
+  /(?<=\s)\*\//, // the end of a C block comment
   /(?<=[a-zA-Z])`(?=(?:[stmd]|ll|re|ve)\b(?!`))/, // it`s
   /(?<=\d)\*\*(?=\d)/,
 );
-/** People type paths and patterns, so a backslash escapes only in \*such a pair\*. */
+/** Users type Windows paths and regexes, so a backslash is an escape only in \*a matching pair\*. */
 const TYPED_ESCAPE = /(?<!\S)((?:\\[*_~`]){1,2})[\p{L}\d][\p{L}\d ]*\1(?=[.,;:!?]?(?!\S))/uy;
-/** CommonMark's escapes, except \\nas, which net/slack/mrkdwn.cpp never writes. */
+/** Converted text uses CommonMark's escapes, except in paths like \\nas: net/slack/mrkdwn.cpp never emits that. */
 const TRANSLATED_ESCAPE = /\\(?!\\[\p{L}\d])[!-/:-@[-`{-~]/uy;
 
-/** A rule for the parser: takes escapes and literal signs. */
+/** A markdown-it rule that consumes escapes and literal punctuation. */
 function keepLiteral(state, isSilent) {
   const find = pattern => {
     pattern.lastIndex = state.pos;
@@ -78,18 +79,18 @@ function keepLiteral(state, isSilent) {
   return true;
 }
 
-/** Scripts that have no blank before or after a bold word. */
+/** Scripts in which an emphasised word need not be surrounded by spaces. */
 const UNSPACED = /[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{scx=Hang}\p{scx=Thai}]/u;
-/** The characters before and after a sign that opens nothing. */
+/** Matches the characters before and after a delimiter that must not open emphasis. */
 const NO_OPENING = anyOf(
   "u",
   /^[\p{Cased}\d/\\.=^$]/u, // f**k, .*a.*, and paths with wildcards
   /[)\],;]$/, // count(*)
-  /^(["'-])\1$/,
-); // '*', -_-
+  /^(["'-])\1$/, // '*', -_-
+);
 
-// Leaves out what people type by accident, such as indented code, and what would
-// hide their words or load something: HTML, entities, references and images.
+// Enables only a subset of Markdown. It omits syntax that users type by accident, such as indented code, and syntax
+// that hides text or loads resources: HTML, entities, references and images.
 const parser = new MarkdownIt("zero", { maxNesting: NESTING_MAX }).enable([
   "blockquote",
   "list",
@@ -117,13 +118,13 @@ parser.inline.State = class extends parser.inline.State {
 };
 parser.inline.ruler.after("text", "marks", keepMarksWhole);
 parser.inline.ruler.after("marks", "literal", keepLiteral);
-// In CommonMark, an answer in the line below a quote or a list would belong to it.
-// These rules come after "paragraph", so the parser only asks them if a block ends.
+// Disables CommonMark's lazy continuation, so that a reply on the line below a quote or list is not absorbed by it.
+// These rules come after "paragraph", so they run only as block terminators.
 parser.block.ruler.push("quote_end", () => true, { alt: ["blockquote"] });
 parser.block.ruler.push("list_end", (state, line) => state.sCount[line] < state.blkIndent, { alt: ["paragraph"] });
-// Nobody would see the words of [a](http://b "a title").
+// Disables link titles, as in [a](http://b "a title"), because their text would be hidden.
 parser.helpers.parseLinkTitle = () => ({ ok: false });
-// The host has a limit, because Punycode takes quadratic time.
+// The host length is limited, because Punycode conversion takes quadratic time.
 parser.validateLink = url => /^(https?:\/\/[^\s/\\?#]{1,255}([/?#]|$)|mailto:)/i.test(url);
 parser.normalizeLink = url => url.replace(/^www\./i, "https://$&");
 parser.normalizeLinkText = url => url;
@@ -132,17 +133,17 @@ parser.normalizeLinkText = url => url;
 const PLAIN_LINE = anyOf(
   "gmu",
   /^ *>(?:[\d=<>.:$€/&-]|_[<>])/, // >5, >_<, >> log.txt, >/dev/null
-  /^(?<!^ *>.*\n) *>[ \t]*$|^ *>[ \t]*$(?!\n *> *\S)/, // not between two lines of a quote
-  /^ *\* +\*[ /]/, // a line of cron
+  /^(?<!^ *>.*\n) *>[ \t]*$|^ *>[ \t]*$(?!\n *> *\S)/, // a lone ">", unless it is inside a quote
+  /^ *\* +\*[ /]/, // a crontab line
   /^ *#(?: +[\p{Ll}\d]|.* #+ *$|#* *$)/u, // # of users
-  /^ *\d+\. \d+\./,
-); // 3. 10. 2026
-/** Only Slack's quotes need no blank: people type >out.txt. */
+  /^ *\d+\. \d+\./, // 3. 10. 2026
+);
+/** In typed text, a quote needs a space after ">", because of input like >out.txt. Slack's quotes do not. */
 const TYPED_PLAIN_LINE = anyOf("gmu", PLAIN_LINE, /^ *>\S/);
-/** Hides the start of such a line from the parser. */
+/** Prefixed to lines that match PLAIN_LINE, so that the parser does not see their block marker. */
 const LINE_MARK = "\ufdd1";
 
-/** The tokens of a paragraph, with the blanks before it, which pasted code needs. */
+/** Returns a paragraph's tokens with its leading whitespace restored, so that pasted code keeps its indentation. */
 function withIndent({ children, level, map }, lines) {
   const [content] = /^[ \t]*/.exec(lines[map[0]]);
   return level === 1 && content ? [{ type: "text", content }, ...children] : children;
@@ -158,7 +159,7 @@ export function readTokens(text, env) {
   const tokens = parser
     .parse(prose.replace(plainLine, `${LINE_MARK}$&`), env)
     .flatMap(token => (token.children ? withIndent(token, lines) : token));
-  let placedBlocks = 0; // not those in inline code, or in the target of a link
+  let placedBlocks = 0; // excludes placeholders that ended up in inline code or a link target
   for (const token of tokens) {
     token.content = token.content.replaceAll(LINE_MARK, "");
     if (token.type === "text") placedBlocks += token.content.split(BLOCK_MARK).length - 1;
