@@ -1,4 +1,4 @@
-// The types and the documentation of caucus.js.
+// Type declarations and API documentation for caucus.js.
 
 import type {
   Account,
@@ -51,7 +51,7 @@ import type {
 
 export * from "./types.js";
 
-/** A message that the server does not have yet. */
+/** A message that the server has not acknowledged yet. */
 export interface Unsent<B = Body> {
   conv: string;
   cid: string;
@@ -68,13 +68,13 @@ export interface Unsent<B = Body> {
   refusal?: { code: ErrorCode; text: string; retry: boolean };
 }
 
-/** "acked": the message is on disk, but not in the conversation's `log` yet. */
+/** In the state "acked", the server has stored the message, but the conversation's `log` does not contain it yet. */
 export type OutboxEntry<B = Body> = Readonly<
   Omit<Unsent<B>, "refusal" | "user"> &
     ({ state: "queued" | "sending" } | { state: "acked"; outcome: Ack } | { state: "failed"; outcome: CaucusError })
 >;
 
-/** The user's messages that are not in their conversations yet, the oldest first. */
+/** The user's outgoing messages that have not appeared in their conversations yet, oldest first. */
 export interface Outbox<B = Body> {
   /** Returns the messages of all conversations. */
   all(): OutboxEntry<B>[];
@@ -85,56 +85,59 @@ export interface Outbox<B = Body> {
   get(cid: string, conv?: string): OutboxEntry<B> | undefined;
 }
 
-/** Where a client keeps its cache. It may lose all records at any time, but never only some. */
+/** Storage backend for the offline cache. It may lose all records at any time, but never only some of them. */
 export interface ClientStorage {
-  /** Replaces all records with those that `change` returns for them, in one transaction.
-   * Resolves with the new records. Updates run in the order of the calls. */
+  /**
+   * Calls `change` with the stored records and replaces them with its result, in one transaction. Resolves with the new
+   * records. Updates run in call order.
+   */
   update(
     change: (records: ReadonlyMap<string, string>) => ReadonlyMap<string, string>,
   ): Promise<ReadonlyMap<string, string>>;
 }
 
-/** Returns a storage in the browser's database with this name. Tabs may share it. */
+/** Returns a storage backed by the IndexedDB database with this name. Several tabs may share it. */
 export function indexedDbStorage(name: string): ClientStorage;
 
-/** The client's copy in its `storage`. Without that option, the methods do nothing. */
+/** The client's offline cache. Without the `storage` option, these methods do nothing. */
 export interface ClientCache {
-  /** Resolves once the copy is restored, or has turned out to be of no use. */
+  /** Resolves once the cache has been restored, or discarded as unusable. */
   readonly loaded?: Promise<void>;
-  /** Adds JSON of your own to the copy. Call this right after you have made the client. */
+  /** Registers your own JSON state to be saved and restored with the cache. Call it right after creating the client. */
   keep<Saved>(name: string, part: { save(): Saved; restore(saved: Saved): void }): void;
-  /** Call this when a part of your own has changed. */
+  /** Schedules a save. Call it when state that you registered with `keep` has changed. */
   saveSoon(): void;
-  /** Saves waiting changes now, for example when the page is hidden. */
+  /** Saves pending changes immediately, for example when the page is hidden. */
   flush(): Promise<void>;
-  /** Empties the storage, and saves nothing more. Call this at logout, in each tab. */
+  /** Clears the storage and stops saving. Call it in every tab at logout. */
   erase(): Promise<void>;
 }
 
 export interface ClientOptions<B = Body> {
-  /** One address, or several that are tried in turn. */
+  /** The WebSocket URL, or a list of URLs for failover. */
   url: string | string[];
-  /** Without one, the client first calls `renewToken`. */
+  /** The access token. If omitted, the client calls `renewToken` before it connects. */
   token?: string;
-  /** This and `agent` are names that the node gets in `hello`. */
+  /** `device` and `agent` identify this client to the server in `hello`. */
   device?: string;
   agent?: string;
-  /** The class to use, where the platform has none: Node before version 22. */
+  /** The WebSocket implementation, for platforms that have none, such as Node.js before version 22. */
   WebSocket?: new (
     url: string,
     protocol: string,
   ) => unknown;
-  /** Keeps unsent messages over a restart. */
+  /** Persists unsent messages across restarts. */
   outboxStore?: { load(): Unsent<B>[]; save(messages: Unsent<B>[]): void };
-  /** Keeps the newest conversations and messages, for a start without a network. */
+  /** Caches the most recent conversations and messages, so that the client can start offline. */
   storage?: ClientStorage;
-  /** If more entries are missing, the conversation starts again behind them. */
+  /** The largest gap, in entries, that the client backfills. It skips a larger gap and emits `restarted`. */
   longestHole?: number;
-  /** False stays with `url`, whatever address a `goaway` names. */
+  /** If false, the client ignores the redirect URL in a `goaway` event and only connects to `url`. */
   roams?: boolean;
-  /** Returns the next token, for users who have no password: your back end or your issuer
-   * makes their tokens. If it throws, the client calls it again, unless the error has
-   * `retry: false`. */
+  /**
+   * Fetches a new token. Use it when your backend or identity provider issues the tokens. If it throws, the client
+   * retries, unless the error has `retry: false`.
+   */
   renewToken?(token: string): Promise<{ token: string }>;
 }
 
@@ -147,13 +150,13 @@ export interface Conversation<B = Body> {
   readonly peer: string | null;
   readonly creator: string | null;
   readonly open: boolean;
-  /** The group's own retention time in seconds. 0: none. */
+  /** The group's retention period in seconds, or 0 if it has none of its own. */
   readonly keepMessagesS: number;
   readonly public: boolean;
   readonly role: MemberRole;
-  /** What the user may do here now. This and the next three need `loadRights`. */
+  /** The user's permissions in this conversation. Call `loadRights` to populate this field and the next three. */
   readonly rights: readonly Right[] | null;
-  /** A time of the node. 0: the user is not muted. */
+  /** When the user's timeout (`conv.mute`) ends, in ms of server time. 0 if the user is not timed out. */
   readonly mutedUntil: number;
   readonly readOnly: ReadOnly;
   readonly history: HistoryMode;
@@ -163,7 +166,7 @@ export interface Conversation<B = Body> {
   readonly read: number;
   readonly delivered: number;
   readonly unread: number;
-  /** In threads in which the user takes part. `unread` does not count them. */
+  /** Unread replies in the threads that the user participates in. `unread` does not count them. */
   readonly unreadReplies: { thread: number; seq: number; from: string; target?: number; mention?: boolean }[];
   readonly unreadFrom: number | null;
   readonly firstUnread: number;
@@ -171,13 +174,13 @@ export interface Conversation<B = Body> {
   readonly notify: Notify | null;
   readonly folder: Folder;
   readonly draft: Draft | null;
-  /** Whether a message, a reply in a thread or a mention is unread, at any level. */
+  /** Whether any message, thread reply or mention is unread, regardless of the notification level. */
   readonly hasUnread: boolean;
-  /** Not 0: a streamed message has ended since it was read, so call `markRead` again. */
+  /** Non-zero if a streamed message finished after the user read it. In that case, call `markRead` again. */
   readonly unreadClose: number;
-  /** Returns which messages notify at a time of the node, such as `client.nodeTime()`. */
+  /** Returns the notification level at the given server time, such as `client.nodeTime()`. */
   levelAt(ms: number): NotifyLevel;
-  /** Why a message is meant for the user, or null. Knows nothing of blocks. */
+  /** Returns why a message should notify the user, or null if it should not. Does not check for blocked users. */
   attentionOf(message: Message<B>, ms: number): "message" | "thread" | "mention" | null;
   readonly last: Message<B> | null;
   /** The streamed messages that are still open, by their seq. */
@@ -200,7 +203,7 @@ export interface ClientEvents<B = Body>
   extends Pick<Events, "mark" | "presence" | "presence.batch" | "typing" | "profile" | "block" | "heads" | "goaway"> {
   state: { state: "connecting" | "online" | "waiting" | "stopped"; retryMs?: number; error?: CaucusError };
   ready: { resumed: boolean };
-  /** The client may have missed marks of members. `members` has them. */
+  /** The client may have missed other members' read or delivery receipts. Call `members` to reload them. */
   "marks.changed": { conv: string };
   conversation: Conversation<B>;
   messages: { conversation: Conversation<B>; messages: Message<B>[] };
@@ -213,7 +216,7 @@ export interface ClientEvents<B = Body>
   stream: { conversation: Conversation<B>; message: Message<B> };
   mentioned: { conversation: Conversation<B>; mention: { seq: number; from: string; target: number } };
   older: Conversation<B>;
-  /** Without `conv`: the user's own. */
+  /** The user's permissions in `conv`, or their server-wide permissions if `conv` is absent. */
   rights: { conv?: string; rights: readonly Right[] };
   restarted: Conversation<B>;
   expired: Conversation<B>;
@@ -224,56 +227,60 @@ export interface ClientEvents<B = Body>
   token: Login;
 }
 
-/** The class declares the omitted methods itself, because they do more there. */
+/** Adds the generated methods, except those that the class overrides with a different signature or behaviour. */
 export interface CaucusClient<B extends object = Body>
   extends Omit<Methods<B>, "send" | "fileLinks" | "markRead" | "typing" | "create" | "join" | "leave" | "setStatus"> {}
 
-/** A user's connection. `send` is retried until the node answers, other changes for 30 s,
- * and reads not at all. A call that fails rejects with a CaucusError. */
+/**
+ * A user's WebSocket client. `send` is retried until the server responds, other writes are retried for 30 s, and reads
+ * are not retried. A failed call rejects with a CaucusError.
+ */
 export class CaucusClient<B extends object = Body> {
-  /** Makes a client that is not connected yet. An unknown option is a TypeError. */
+  /** Creates a client without connecting. Throws a TypeError for an unknown option. */
   constructor(options: ClientOptions<B>);
   readonly state: ClientEvents["state"]["state"];
-  /** The address of the current connection, or of the next attempt. */
+  /** The URL of the current connection, or of the next connection attempt. */
   readonly url: string;
   readonly status: OwnStatus;
   readonly me: string | null;
-  /** The commands that the server knows; undefined: all of them. */
+  /** The commands that the server supports, or undefined if it supports all of them. */
   readonly commands?: string[];
-  /** The node's newest answer to `hello`; {} at first. */
+  /** The server's latest response to `hello`. Initially {}. */
   readonly hello: Partial<Hello>;
-  /** The user's own rights; none before the first `hello`. */
+  /** The user's server-wide permissions. Empty before the first `hello`. */
   readonly rights: readonly Right[];
   readonly outbox: Outbox<B>;
   readonly cache: ClientCache;
-  /** At first the 100 most recently active ones. Another joins them with its next entry. */
+  /** Initially the 100 most recently active conversations. Others are added when they have new activity. */
   readonly conversations: Map<string, Conversation<B>>;
   readonly hasAllConversations: boolean;
 
-  /** Calls the handler for each such event. Returns a function that removes the handler. */
+  /** Registers an event handler. Returns a function that removes it. */
   on<Name extends keyof ClientEvents>(name: Name, handler: (detail: ClientEvents<B>[Name]) => void): () => void;
-  /** Returns the node's time in milliseconds, now or at the moment `localMs` of
-   * this device. Compare a `ts` only with this: a device's clock may be wrong by
-   * days. */
+  /**
+   * Converts the device time `localMs` (default: now) to server time, in milliseconds. Always compare a `ts` with
+   * server time, because a device's clock may be wrong by days.
+   */
   nodeTime(localMs?: number): number;
-  /** Connects, and reconnects until `close()`. The event `ready` follows each time. */
+  /** Connects, and reconnects automatically until `close()`. Emits `ready` after each successful connection. */
   connect(): void;
   /** Closes the connection. It stays closed until `connect()` is called. */
   close(): void;
   /** Call this when the device woke up or the network changed. The client
    * connects at once, or checks whether the connection still works. */
   wake(): void;
-  /** Sets the token for the next `hello`, for example after a login or a new
-   * password. */
+  /** Sets the token for the next connection, for example after a login or a password change. */
   setToken(token: string): void;
-  /** Replaces the option `url`. The next attempt after a failure uses it. */
+  /** Replaces the `url` option. Takes effect at the next failover. */
   setUrl(url: string | string[]): void;
 
-  /** Sends a message. Resolves with {conv, seq, id, ts} once it is on disk,
-   * however often the connection is lost. Rejects if the node refuses the
-   * message or fails at it again and again. The option `reply_to` is the seq of
-   * the message that it answers. `files` has up to 10 results of `upload`, to
-   * which you may add `width`, `height`, `preview` and `thumbnail`. */
+  /**
+   * Sends a message, retrying across reconnects. Resolves with {conv, seq, id, ts} once it is stored durably. Rejects
+   * if the server refuses the message or repeatedly fails to process it.
+   *
+   * `reply_to` is the seq of the message being replied to. `files` takes up to 10 results of `upload`, to which you may
+   * add `width`, `height`, `preview` and `thumbnail`.
+   */
   send(
     conv: string,
     body: B,
@@ -285,124 +292,144 @@ export class CaucusClient<B extends object = Body> {
       thread_only?: boolean;
       mentions_all?: "here" | "everyone";
       files?: FileRef[];
-      /** The answer of `previewLink`, or its `code`. */
+      /** The result of `previewLink`, or just its `code`. */
       link_preview?: string | Answer<"link.preview">;
     },
   ): Promise<Ack>;
-  /** Sends one message that grows with each piece of an async iterable: strings
-   * or UTF-8 bytes. Resolves with {conv, seq, status, length} once it is closed. If a
-   * reader stops it, `status` is "cancelled". If the iterator throws or the node
-   * refuses text, closes it as "failed" and rejects. Options: `cid`, `mentions`,
-   * `reply_to`, and `body` with fields other than `text`. */
+  /**
+   * Streams the chunks of an async iterable (strings or UTF-8 bytes) into one message. Resolves with {conv, seq,
+   * status, length} once the stream is closed. `status` is "cancelled" if a reader stopped it. If the iterator throws
+   * or the server rejects a chunk, the stream is closed as "failed" and the call rejects.
+   *
+   * Options: `cid`, `mentions`, `reply_to`, and `body` for fields other than `text`.
+   */
   stream(conv: string, pieces: TextSource, options?: StreamOptions<B>): Promise<StreamResult>;
-  /** The same, for an answer that an earlier call with this `cid` may have begun.
-   * If that answer is done or stopped, only returns how it has ended. Rejects with
-   * `message_not_found` if somebody has deleted it, and with `conflict` if another
-   * writer has taken it over. */
+  /**
+   * Resumes a streamed message that an earlier call with the same `cid` may have started. If that stream is already
+   * done or cancelled, returns its result without writing. Rejects with `message_not_found` if the message was deleted,
+   * and with `conflict` if another writer has taken it over.
+   */
   stream(conv: string, source: ResumableSource, options: ResumeOptions<B>): Promise<StreamResult>;
-  /** Uploads a Blob or a File for one message, or the picture, of `conv`; with
-   * null, for the user's own picture. Resolves with {id, name, type, size} once
-   * it is durable. Continues after lost connections, and rejects after 10 minutes
-   * without progress. Options: `name`, `onProgress(sent, size)` in bytes,
-   * `onRetry(error)` when it must wait, and `signal`, which cancels it. */
+  /**
+   * Uploads a Blob or File, as an attachment for one message in `conv` or as that group's avatar. Pass null as `conv`
+   * for the user's own avatar. Resolves with {id, name, type, size} once the file is stored durably. Resumes after a
+   * lost connection, and rejects after 10 minutes without progress.
+   *
+   * Options: `name`; `onProgress(sent, size)`, in bytes; `onRetry(error)`, called before waiting to retry; and
+   * `signal`, to abort.
+   */
   upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadResult>;
-  /** Returns {links: [{id, url, path, expires}]} for up to 100 files, without
-   * those that the user may not read. A `url` needs no token. */
+  /**
+   * Returns signed download URLs for up to 100 files, as {links: [{id, url, path, expires}]}. Omits files that the user
+   * may not read. Fetching a `url` requires no token.
+   */
   fileLinks(ids: string[]): Promise<{ links: FileUrl[] }>;
-  /** Sends a message again that was given up. It keeps its cid. */
+  /** Retries a failed message with the same idempotency key (`cid`). */
   retry(cid: string, conv?: string): void;
   /** Drops a message from the outbox. Its `send` rejects with `discarded`. */
   discard(cid: string, conv?: string): void;
-  /** Sends messages that another client of the user has saved and left behind.
-   * They keep their cid: even if both clients send one, it is stored once. */
+  /**
+   * Adopts and sends the unsent messages that another client of this user saved, such as a closed tab. They keep their
+   * `cid`, so a message is stored only once even if both clients send it.
+   */
   takeOver(saved: Unsent<B>[]): void;
-  /** Loads up to `limit` older messages and notices. Returns how many. */
+  /** Loads up to `limit` older messages, including system messages. Returns the number loaded. */
   loadOlder(conv: string, limit?: number): Promise<number>;
   /** Marks everything up to `seq` as read, and undoes `markUnread`. */
   markRead(conv: string, seq: number): void;
-  /** Marks the `unreadReplies` of a thread as read; with null, those of all threads. */
+  /** Marks a thread's `unreadReplies` as read. Pass null as `thread` for all threads. */
   markThreadRead(conv: string, thread: number | null, seq?: number): void;
-  /** Sends gathered marks now. Call this when your page is hidden: it may never run again. */
+  /**
+   * Sends pending read and delivery receipts now. Call it when your page is hidden: the browser may never resume it.
+   */
   flushMarks(): void;
-  /** Tells the other members that the user is typing, or has stopped. Repeat `on` every 3 s.
-   * Does nothing offline. */
+  /** Starts or stops the typing indicator. Repeat the call every 3 s while the user types. Does nothing offline. */
   typing(conv: string, on: boolean): void;
 
   /** Creates a direct conversation or a group, and returns it. */
   create(options: Fields<"conv.create">): Promise<Conversation<B>>;
-  /** Joins an open group, and returns it. */
+  /** Joins a public group and returns it. */
   join(conv: string): Promise<Conversation<B>>;
   /** Leaves a group, and drops it from `conversations`. */
   leave(conv: string): Promise<void>;
-  /** Adds all of the user's conversations to `conversations`. Goes on after errors and lost
-   * connections, and rejects only if the client stops. */
+  /**
+   * Loads all of the user's conversations into `conversations`. Retries after errors and reconnects, and rejects only
+   * if the client stops.
+   */
   loadAllConversations(): Promise<void>;
-  /** From now on, `conversations` also gets the older favourites, and those with a draft or with
-   * unread messages that are meant for the user. */
+  /**
+   * From now on, also loads older conversations that are favourites, have a draft, or have unread messages that notify
+   * the user.
+   */
   loadImportantConversations(): void;
-  /** Marks everything in a conversation as read, also in its threads. */
+  /** Marks everything in a conversation as read, including its threads. */
   markConversationRead(conv: string): void;
-  /** Loads all conversations, and marks each as read. The marks leave afterwards. Rejects
-   * with `disconnected`, and marks nothing, if the connection breaks while it loads. */
+  /**
+   * Loads all conversations and marks them as read. The read receipts are sent in the background. If the connection
+   * drops during loading, rejects with `disconnected` and marks nothing.
+   */
   markAllRead(): Promise<void>;
-  /** Returns the Conversation, and loads its row first if necessary. */
+  /** Returns the Conversation, fetching it from the server first if necessary. */
   known(conv: string): Promise<Conversation<B>>;
-  /** Returns what the user may do in a conversation now. From then on, the client
-   * keeps its `rights`, `mutedUntil`, `readOnly` and `history` up to date, even if
-   * this call fails for lack of a connection. The event `rights` follows each load. */
+  /**
+   * Returns the user's current permissions in a conversation. From then on, the client keeps the conversation's
+   * `rights`, `mutedUntil`, `readOnly` and `history` up to date, even if this call fails because it is offline. Emits
+   * `rights` after each load.
+   */
   loadRights(conv: string): Promise<readonly Right[]>;
-  /** Chooses "online", "away", "busy" or "invisible", for all of the user's
-   * devices. */
+  /** Sets the user's presence status on all devices: "online", "away", "busy" or "invisible". */
   setStatus(status: OwnStatus): void;
-  /** Says whether a person is using this client: then pushes wait. Holds across reconnects. */
+  /** Reports whether the user is actively using this client, which defers push notifications. Survives reconnects. */
   setActive(active: boolean): void;
-  /** Asks for the presence of further users until the connection ends. Returns their
-   * presence now. */
+  /** Subscribes to these users' presence until the connection closes. Returns their current presence. */
   watch(users: string[]): Promise<Required<PresenceList>>;
-  /** Without `users`, stops watching everybody. */
+  /** Unsubscribes from these users' presence, or from all watched users if `users` is omitted. */
   unwatch(users?: string[]): Promise<Empty>;
-  /** Asks for a group's `typing` and `presence.batch` events, while it is open. The watch ends
-   * with the connection or a `resync`, so call it again on `ready` and `heads`. For the
-   * presence now, call `members` afterwards. */
+  /**
+   * Subscribes to a group's `typing` and `presence.batch` events. Use it while the group is on screen. A disconnect or
+   * a `resync` ends the subscription, so call it again on `ready` and `heads`. For the current presence, call `members`
+   * afterwards.
+   */
   watchGroup(conv: string): Promise<Empty>;
-  /** Ends `watchGroup`. */
+  /** Cancels a `watchGroup` subscription. */
   unwatchGroup(conv: string): Promise<Empty>;
 
-  /** Whether the server has this command. */
+  /** Whether the server supports this command. */
   knows(op: string): boolean;
-  /** Sends any command once. */
+  /** Sends any protocol command, without retries. */
   request<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>): Promise<Answer<Name, B>>;
-  /** Sends a command that is safe to repeat, for up to 30 s. */
+  /** Sends an idempotent command, retrying for up to 30 s. */
   persist<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>): Promise<Answer<Name, B>>;
 }
 
-// -- accounts with a password of Caucus; `base` is the server's http address --
+// -- password accounts; `base` is the server's HTTP URL --
 
-/** The address of a node, or those of several nodes of one cluster. */
+/** The URL of one node, or the URLs of several nodes in the same cluster. */
 export type Addresses = string | readonly string[];
 
-/** Returns {registration}: "open" (everyone may register), "invite" (only with
- * an activation code) or "closed". Also `setup` while the setup link works, and
- * `oidc: {label}` with single sign-on. */
+/**
+ * Returns the registration mode as {registration}: "open" (anyone may register), "invite" (requires a code) or
+ * "closed". The result also contains `setup` while the setup link is valid, and `oidc: {label}` if SSO is configured.
+ */
 export function registration(base: Addresses, fetch?: typeof globalThis.fetch): Promise<Registration>;
-/** Creates an account. Returns {user, conv?}. Unless registration is "open",
- * this needs the code of an `invite` link, the code of a new server's `setup`
- * link, or an `activation` for this one user. */
+/**
+ * Creates an account and returns {user, conv?}. Unless registration is "open", pass one of these codes: `invite` from
+ * an invite link, `setup` from a new server's setup link, or an `activation` issued for this username.
+ */
 export function register(
   base: Addresses,
   account: { user: string; password: string; name?: string; activation?: string; invite?: string; setup?: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<Account>;
-/** Says who invites, and where to: {state, creator, creator_name, title?,
- * members?, may_register}. */
+/** Describes an invite link: {state, creator, creator_name, title?, members?, may_register}. */
 export function inviteInfo(
   base: Addresses,
   link: { code: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<InvitePreview>;
-/** Says whose password a reset link sets, and who made it: {user, by?}. */
+/** Returns {user, by?} for a password reset link: the account to reset, and who created the link. */
 export function resetInfo(base: Addresses, link: { code: string }, fetch?: typeof globalThis.fetch): Promise<Account>;
-/** Uses a reset link, and logs in. Returns {user, token, expires_ms}. */
+/** Sets a new password with a reset link, and logs in. Returns {user, token, expires_ms}. */
 export function resetPassword(
   base: Addresses,
   link: { code: string; password: string; otp?: string },
@@ -414,33 +441,38 @@ export interface Credentials {
   password: string;
   otp?: string;
 }
-/** Logs in. Returns {user, token, expires_ms}. After `otp_required`, call it again with `otp`.
- * After `second_factor_required`, log in with `enableSecondFactor`.
- * With `token`, it re-authenticates that token's login instead of starting a new one. */
+/**
+ * Logs in and returns {user, token, expires_ms}. If it rejects with `otp_required`, call it again with `otp`. If it
+ * rejects with `second_factor_required`, enrol in 2FA with `enableSecondFactor`, which also logs in. Pass `token` to
+ * re-authenticate an existing session instead of starting a new one.
+ */
 export function login(
   base: Addresses,
   account: Credentials & { token?: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<Login>;
-/** Ends this token's login; with `everywhere`, all of the user's logins. */
+/** Revokes this token's session, or all of the user's sessions if `everywhere` is set. */
 export function logout(
   base: Addresses,
   session: { token: string; everywhere?: boolean },
   fetch?: typeof globalThis.fetch,
 ): Promise<Account>;
-/** Returns {logins}: the user's own, the last renewed one first. One is `current`. */
+/** Lists the user's sessions as {logins}, most recently renewed first. The caller's session is marked `current`. */
 export function logins(
   base: Addresses,
   session: { token: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<LoginList>;
-/** Ends a login, with its sessions and pushes. The `id` "others" ends all but the current one. */
+/**
+ * Revokes a session, which closes its connections and stops its push notifications. The `id` "others" revokes all
+ * sessions except the current one.
+ */
 export function endLogin(
   base: Addresses,
   login: { token: string; id: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<Account>;
-/** Gets a new token with a valid one. Returns {user, token, expires_ms}. */
+/** Exchanges a valid token for a new one. Returns {user, token, expires_ms}. */
 export function renew(base: Addresses, session: { token: string }, fetch?: typeof globalThis.fetch): Promise<Login>;
 /** Changes the password and revokes all older tokens. Returns {user, token,
  * expires_ms}. */
@@ -449,39 +481,47 @@ export function changePassword(
   change: { token: string; password: string; new_password: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<Login>;
-/** Returns `base` for the node whose WebSocket is at `url`. */
+/** Converts a node's WebSocket URL to its HTTP base URL. */
 export function baseOf(url: string): string;
 
 // -- buttons --
 
-/** A message, or the answer of `send`. */
+/** A message, or the result of `send`. */
 export type SeenMessage = Pick<Message, "conv" | "seq" | "edited"> & { id?: string };
 
-/** Clicks a button of `message`, as you have seen it. Rejects with `conflict` if another click
- * has won, or if the message was edited since. In a poll, "" takes the vote back. */
+/**
+ * Clicks a button on this version of `message`. Rejects with `conflict` if another click has already decided the
+ * approval, or if the message has since been edited. In a poll, the action "" retracts the vote.
+ */
 export function click(
   caucus: Pick<Methods, "act">,
   message: SeenMessage,
   action: string,
   options?: { cid?: string },
 ): Promise<Answer<"msg.act">>;
-/** Calls `handler` for each click in the user's conversations, once and in order, also for those
- * during a lost connection. Returns a function that ends this. */
+/**
+ * Calls `handler` once for each button click in the user's conversations, in order, including clicks made while the
+ * client was disconnected. Returns a function that unsubscribes.
+ */
 export function onClick<B extends object>(
   client: CaucusClient<B>,
   handler: (click: Events["message.acted"]) => void,
 ): () => void;
-/** Resolves with the click that has won on a message with `once`, even if that was long ago.
- * `body` is what was decided on; only an edit before cluster version 4 loses it.
- * Waits through failures of Caucus. Rejects with `message_not_found` if the message is deleted.
- * A CaucusServer asks once a second. */
+/**
+ * Waits for the click that decides an approval (a message sent with `once`), or returns it immediately if it has
+ * already happened. The result's `body` is the message body at the time of the decision. It is absent only if the
+ * message was edited afterwards, at a cluster version below 4.
+ *
+ * Keeps waiting through server outages. Rejects with `message_not_found` if the message is deleted. With a
+ * CaucusServer, it polls once per second.
+ */
 export function waitForDecision(
   caucus: Pick<Methods<object>, "getMessages">,
   message: SeenMessage,
   options?: { signal?: AbortSignal },
 ): Promise<Decision>;
 
-// -- the second factor --
+// -- two-factor authentication (2FA) --
 
 /** Returns {enabled, available, required, recovery_codes_left}. */
 export function secondFactor(
@@ -495,14 +535,16 @@ export function startSecondFactor(
   account: { user: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<TotpSecret>;
-/** `new_otp` is the app's code for `secret`. Revokes all tokens, and returns {user, token,
- * expires_ms, recovery_codes}. With `otp`, it replaces the user's second factor. */
+/**
+ * Enables 2FA. `new_otp` is the authenticator app's current code for `secret`. To replace an existing authenticator,
+ * also pass `otp`. Revokes all tokens, and returns {user, token, expires_ms, recovery_codes}.
+ */
 export function enableSecondFactor(
   base: Addresses,
   change: Credentials & { secret: string; new_otp: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<Enrollment>;
-/** `forbidden`: the server requires a second factor of this user. */
+/** Disables 2FA. Rejects with `forbidden` if the server requires 2FA for this user. */
 export function disableSecondFactor(
   base: Addresses,
   proof: Required<Credentials>,
@@ -522,15 +564,19 @@ export interface SignOnAttempt {
   state: string;
   verifier: string;
 }
-/** Returns {url, attempt}. Keep `attempt` secret, and send the browser to `url`.
- * It comes back to `redirect_uri`. */
+/**
+ * Starts an SSO login and returns {url, attempt}. Keep `attempt` secret, and redirect the browser to `url`. The
+ * identity provider then redirects back to `redirect_uri`.
+ */
 export function startSignOn(
   base: Addresses,
   start: { redirect_uri: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<{ url: string; attempt: SignOnAttempt }>;
-/** `url`: the address that the browser came back to. A new person may need the
- * code of an `invite` link, or an `activation`. Returns {user, token, expires_ms}. */
+/**
+ * Completes an SSO login and returns {user, token, expires_ms}. `url` is the full URL that the identity provider
+ * redirected to. A new user may need an `invite` or `activation` code.
+ */
 export function finishSignOn(
   base: Addresses,
   end: { attempt: SignOnAttempt; url: string; invite?: string; activation?: string },

@@ -1,42 +1,36 @@
-// A client of a Caucus node, for browsers and Node. It reconnects by
-// itself, delivers the entries of each conversation in order, without holes or
-// duplicates, and sends messages again until the node accepts or refuses them.
-// See README.md; caucus.d.ts documents each method.
+// The Caucus WebSocket client for browsers and Node.js. It reconnects automatically, delivers each conversation's
+// entries in order without gaps or duplicates, and retries messages until the server accepts or rejects them. See
+// README.md for a guide, and caucus.d.ts for the API documentation.
 //
 //   const client = new CaucusClient({ url: "ws://127.0.0.1:8080/ws", token });
 //   client.on("messages", ({ conversation, messages }) => ...);
 //   client.connect();
-//   await client.send(conv, { text: "hello" });  // resolves once on disk
+//   await client.send(conv, { text: "hello" });  // resolves once stored durably
 //
 // Events (`on(name, handler)`):
-//   state         {state, retryMs, error?}: connecting, online, waiting or
-//                 stopped. `error` says why, if that is known
-//   ready         {resumed}: the client is connected and up to date. `resumed`:
-//                 it has loaded only what has changed
+//   state         {state, retryMs, error?}: connecting, online, waiting or stopped. `error` is the cause, if known
+//   ready         {resumed}: the client is connected and up to date. `resumed` is true after an incremental sync
 //   conversation  a Conversation is new or has changed
-//   messages      {conversation, messages}: new messages, in rising seq
-//   entries       {conversation, entries, changed}: new entries of all kinds,
-//                 such as messages, edits and new members. Edits, reactions, pins
-//                 and clicks that the client missed do not come one by one: `changed`
-//                 then has the older messages as they are now, and `pageAfter` is the
-//                 seq after which they were missed
-//   older         `loadOlder` has extended the log of a Conversation
+//   messages      {conversation, messages}: new messages, in ascending seq order
+//   entries       {conversation, entries, changed}: new log entries of any kind, such as messages, edits and joins.
+//                 Missed edits, reactions, pins and clicks are not replayed. Instead, `changed` has the current state
+//                 of the affected messages, and `pageAfter` is the seq after which entries were missed
+//   older         `loadOlder` has added history to a Conversation
 //   mentioned     {conversation, mention}: an edit has added a mention of the user
-//   stream        {conversation, message}: an open message has grown or ended
-//   restarted     a Conversation has dropped its entries: load them again
-//   expired       a Conversation has lost the entries before `log.firstSeq`
-//   removed       a Conversation that the user is no longer in
-//   rights        {conv?, rights}: the user's own, or those of `loadRights`
+//   stream        {conversation, message}: a streamed message has received more text or has finished
+//   restarted     a Conversation has discarded its loaded entries, so reload them
+//   expired       the entries before a Conversation's `log.firstSeq` are no longer available
+//   removed       the user is no longer a member of this Conversation
+//   rights        {conv?, rights}: the user's permissions, server-wide or in `conv` (see `loadRights`)
 //   outbox        {conv, cid}: an unsent message was added, removed or changed
-//   mark, presence, presence.batch, profile, block   as the node sent them
-//   typing        likewise; but if the node reports no end, the client does
-//   marks.changed {conv}: marks of members may have been missed; `members` has them
-//   heads         events were left out: names and presence may be out of date
-//   goaway        the node is stopping; the client reconnects by itself
-//   refused       {code}: an error for a command that asked for no reply
-//   unauthorized  the token is not valid, and `renewToken` has no better one;
-//                 the client has stopped
-//   token         {user, token, expires_ms}: replaces a token that expires soon
+//   mark, presence, presence.batch, profile, block   forwarded unchanged from the server
+//   typing        forwarded too. If the server's `on: false` never arrives, the client emits it
+//   marks.changed {conv}: other members' receipts may have been missed. Call `members` to reload them
+//   heads         the server skipped events, so profiles and presence may be stale
+//   goaway        the node is shutting down. The client reconnects automatically
+//   refused       {code}: a fire-and-forget command failed
+//   unauthorized  the token is invalid and could not be renewed. The client has stopped
+//   token         {user, token, expires_ms}: the token was renewed
 
 import { baseOf } from "./client/account.js";
 import { Cache } from "./client/cache.js";
@@ -92,9 +86,9 @@ function given(options = {}) {
 export class CaucusClient extends BatchCommands {
   outbox;
   cache;
-  /** The commands that the server knows; undefined: all of them. */
+  /** The commands that the server supports, or undefined if it supports all of them. */
   commands;
-  /** The node's newest answer to `hello`, with the user's `role`; {} at first. */
+  /** The server's latest response to `hello`, including the user's `role`. Initially {}. */
   hello = {};
   #events = new Emitter();
   #options;
@@ -112,7 +106,7 @@ export class CaucusClient extends BatchCommands {
 
   constructor(options) {
     super();
-    checkedOptions({ ...options, longestHole: 0 }, ...OPTIONS); // it may be Infinity
+    checkedOptions({ ...options, longestHole: 0 }, ...OPTIONS); // `longestHole` may be Infinity, so skip its check
     if (!options.renewToken && (!options.token || typeof options.token !== "string"))
       throw new TypeError("CaucusClient needs a token, as a string");
     this.#options = {
@@ -139,7 +133,7 @@ export class CaucusClient extends BatchCommands {
       renewToken: options.renewToken,
       onToken: answer => this.emit("token", answer),
     });
-    this.on("state", () => this.#keeper.stop()); // until the next `hello`
+    this.on("state", () => this.#keeper.stop()); // pauses token renewal until the next `hello`
     this.#inbox = new Inbox({
       ...shared,
       random: this.#options.random,
@@ -162,8 +156,7 @@ export class CaucusClient extends BatchCommands {
       onChange: (conv, cid) => this.emit("outbox", { conv, cid }),
       onAck: (entry, ack) => this.#inbox.takeAck(entry, ack),
     });
-    // A message may leave the outbox while it waits for its next attempt. The
-    // one behind it must not wait on.
+    // A message can be removed from the outbox while it waits for a retry. Send the next message immediately.
     this.on("outbox", ({ conv }) => this.#sender.pump(conv));
     this.on("state", () => this.#socket.failure && this.#sender.resume());
     this.cache = this.#makeCache();
@@ -213,7 +206,7 @@ export class CaucusClient extends BatchCommands {
     return this.#socket.state;
   }
 
-  /** The address of the current connection, or of the next attempt. */
+  /** The URL of the current connection, or of the next connection attempt. */
   get url() {
     return this.#socket.url;
   }
@@ -227,7 +220,7 @@ export class CaucusClient extends BatchCommands {
     return this.#inbox.me;
   }
 
-  /** The names of the user's own rights; none before the first `hello`. */
+  /** The user's server-wide permissions. Empty before the first `hello`. */
   get rights() {
     return this.#rights.own;
   }
@@ -275,8 +268,7 @@ export class CaucusClient extends BatchCommands {
     this.#socket.wake();
   }
 
-  /** Says hello and catches up. Returns a function for the socket to call once
-   * the state is "online". */
+  /** Authenticates with `hello` and syncs. Returns a callback that the socket runs once its state is "online". */
   async #greet(connection) {
     await this.cache.loaded;
     this.#catchUp.planRollbackCheck();
@@ -304,7 +296,7 @@ export class CaucusClient extends BatchCommands {
     };
   }
 
-  // -- commands; the others are in client/commands.js -------------------------
+  // -- commands (the generated ones are in client/commands.js) ----------------
 
   knows(op) {
     return this.commands?.includes(op) ?? true;
@@ -315,7 +307,7 @@ export class CaucusClient extends BatchCommands {
   }
 
   async persist(op, fields = {}) {
-    toJson(checkedFields(fields)); // throws now, even without a connection
+    toJson(checkedFields(fields)); // throws for invalid fields immediately, even when offline
     const { random } = this.#options;
     const preconditions = this.#preconditions;
     return requestPersistently(
@@ -329,7 +321,7 @@ export class CaucusClient extends BatchCommands {
     return this.request(op, { ...fields, ...given(options) });
   }
 
-  /** If the command adds an entry whose event does not arrive, the client loads it. */
+  /** Sends a write with retries. If it adds a log entry whose event never arrives, the inbox fetches that entry. */
   async _write(op, fields, options) {
     const answer = await this.persist(op, { ...fields, ...given(options) });
     if (answer.changed) this.#inbox.noteSeq(answer);
@@ -365,8 +357,7 @@ export class CaucusClient extends BatchCommands {
     const files = [...(options.files ?? [])];
     checkedFields({ conv });
     const cid = options.cid ?? randomId();
-    // Copies what the node will store, so that later changes to `body` do no
-    // harm.
+    // Deep-copy the message, so that it is unaffected if the caller mutates `body` later.
     const entry = JSON.parse(
       toJson({
         conv,
@@ -455,7 +446,7 @@ export class CaucusClient extends BatchCommands {
   async addMembers(conv, members) {
     const answer = await super.addMembers(conv, members);
     if (answer.changed && !answer.seq)
-      // in a large group, no entry raises `members`
+      // Large groups log no entry for new members, so fetch the new member count.
       this.#inbox.loadRow(conv).catch(() => {});
     return answer;
   }
@@ -475,7 +466,7 @@ export class CaucusClient extends BatchCommands {
     try {
       await this.persist("conv.leave", { conv });
     } catch (error) {
-      // An earlier attempt has worked, but its answer was lost.
+      // These errors are expected if an earlier attempt succeeded but its response was lost.
       if (!["not_member", "conv_not_found"].includes(error.code)) throw error;
     }
     this.#inbox.drop(conv);
@@ -514,7 +505,7 @@ export class CaucusClient extends BatchCommands {
   }
 
   markUnread(conv, seq) {
-    this.#inbox.marks.flush(conv); // a later read mark would undo it
+    this.#inbox.marks.flush(conv); // a read receipt sent afterwards would clear the unread marker
     return super.markUnread(conv, seq);
   }
 
@@ -532,14 +523,14 @@ export class CaucusClient extends BatchCommands {
     });
     await this.loadAllConversations().finally(stop);
     if (wasCutOff)
-      // it would cover all that has come in the meantime
+      // Do not mark messages that arrived during the outage as read.
       throw CaucusError.disconnected();
     for (const conv of this.conversations.keys()) this.markConversationRead(conv);
   }
 
   async setDraft(conv, draft) {
     const answer = await super.setDraft(conv, draft);
-    await this.#inbox.loadRow(conv); // the event comes later, or not at all
+    await this.#inbox.loadRow(conv); // the `conv.preferences` event may be late or lost
     return answer;
   }
 
@@ -610,8 +601,8 @@ export class CaucusClient extends BatchCommands {
       case "error":
         return this.emit("refused", event);
       default:
-        // Entries have a seq in their conversation. Other events, also of
-        // newer nodes, go to whoever listens.
+        // An event with a conversation and a seq is a log entry. Forward all other events to the listeners, including
+        // unknown events from newer servers.
         return event.conv !== undefined && Number.isInteger(event.seq)
           ? this.#inbox.takeEntry(event)
           : this.emit(event.ev, event);
@@ -630,7 +621,7 @@ export class CaucusClient extends BatchCommands {
     this.commands = commands;
     this.outbox.user = user;
     if (this.me !== null && this.me !== user)
-      // the cache was another user's
+      // The cached conversations belong to another user.
       [...this.conversations.keys()].forEach(conv => this.#inbox.forget(conv));
     this.#inbox.me = user;
     this.#status.adopt(status);

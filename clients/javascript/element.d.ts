@@ -1,22 +1,26 @@
-// Types of element.js. In a browser, importing it defines <caucus-chat>.
+// Type declarations for element.js. Importing that module in a browser registers <caucus-chat>.
 
 export interface CaucusChatAttributes {
-  /** The address of Caucus, such as "https://chat.example". */
+  /** The Caucus server's URL, such as "https://chat.example". */
   server: string;
-  /** Who is logged in at your page. Without it, the element logs out. It only tells the
-   * element when to start again: the token decides whose chat it shows. */
+  /**
+   * The user who is logged in to your site. Changing it reloads the chat, and removing it logs out. It is not used for
+   * authentication: the token determines whose chat is shown.
+   */
   user: string | null | undefined;
-  /** The one conversation to show. Without it, the element shows the inbox. */
+  /** Shows only this conversation. If omitted, the element shows the user's inbox. */
   conv?: string;
-  /** By default, that of the nearest element with `lang`. */
+  /** The UI language. Defaults to the `lang` of the nearest ancestor. */
   lang?: string;
-  /** The frame's name for screen readers. By default "Chat". */
+  /** The iframe's accessible name. Defaults to "Chat". */
   label?: string;
 }
 
 export class CaucusChatElement extends HTMLElement {
-  /** Called for the first token, before a token expires, and again after a failure.
-   * A Response must have the token as its text. */
+  /**
+   * Provides the user's token, as a string or as the body of a Response. Called at startup, before a token expires, and
+   * again after a failure.
+   */
   getToken?: (user: string) => string | Response | Promise<string | Response>;
 }
 
@@ -25,7 +29,7 @@ declare global {
     "caucus-chat": CaucusChatElement;
   }
   interface GlobalEventHandlersEventMap {
-    /** The unread messages of a <caucus-chat>: of its conversation, or of its inbox. */
+    /** Fired by <caucus-chat> with the unread count of its conversation, or of the whole inbox. */
     unread: CustomEvent<{ count: number }>;
   }
 }

@@ -1,10 +1,12 @@
-// <caucus-chat> shows the node's embed.html in a frame, and speaks the messages that
-// web/embed.js lists. element.d.ts describes its use, and decision 0120 says why.
+// The <caucus-chat> custom element. It loads the server's embed.html in an iframe, and talks to it with the
+// `postMessage` protocol described in web/embed.js. See element.d.ts for usage, and decision 0120 for the rationale.
 
-/** The frame gets the CSS variable `--caucus-NAME` as its option NAME. */
+/** Each CSS variable `--caucus-NAME` is passed to the iframe as the option NAME. */
 const VARIABLES = ["accent", "background", "panel", "text", "font"];
-/** No event reports a change of a CSS variable or of an ancestor's `lang`. Nor does
- * the page hear that the window loses the focus while one of its frames has it. */
+/**
+ * The element polls because no event fires when a CSS variable or an ancestor's `lang` changes, or when the window
+ * loses focus while an iframe is focused.
+ */
 const POLL_MS = 250;
 const STYLE = `
   :host { display: block; height: 600px; overflow: hidden }
@@ -20,7 +22,7 @@ function themeOf({ colorScheme }) {
   return !colorScheme.includes("dark") ? "light" : colorScheme.includes("light") ? "auto" : "dark";
 }
 
-/** The text of an error page must not pass for another user's token. */
+/** Extracts the token from the result of `getToken`. Checks the status so that an error page is not used as a token. */
 function readToken(answer) {
   if (typeof answer === "string") return answer;
   if (!(answer instanceof Response)) throw new TypeError("getToken must return the token, as a string or a Response");
@@ -31,17 +33,17 @@ function readToken(answer) {
 export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = ["server", "user", "conv", "lang", "label"];
 
-  getToken = this.getToken; // a page may set it before this class is defined
+  getToken = this.getToken; // keeps a value that the host page set before the element was upgraded
   #frame = null;
-  /** What a frame cannot change after its start. */
+  /** The serialised settings that can only be changed by recreating the iframe. */
   #frameKey = null;
-  /** Null until the frame listens. */
+  /** The options last posted to the iframe, as JSON. Null until the iframe is ready. */
   #sentOptions = null;
   #timer = null;
 
   constructor() {
     super();
-    const sheet = new CSSStyleSheet(); // the page's policy may forbid <style>
+    const sheet = new CSSStyleSheet(); // the host page's Content Security Policy may forbid <style>
     sheet.replaceSync(STYLE);
     this.attachShadow({ mode: "open" }).adoptedStyleSheets = [sheet];
   }
@@ -61,11 +63,11 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   attributeChangedCallback(name, before, value) {
     if (name === "user" && value !== before) {
       if (value)
-        this.#removeFrame(); // the old chat must not wait for the new token
+        this.#removeFrame(); // hide the previous user's chat without waiting for the new token
       else this.#post({ caucus: "logout" });
       if (before) this.#reportUnread(0);
     }
-    queueMicrotask(this.#update); // attributes that change together make one frame
+    queueMicrotask(this.#update); // deferred, so that several attribute changes create only one iframe
   }
 
   #removeFrame() {
@@ -92,7 +94,7 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
     const options = this.#readOptions();
     const label = this.getAttribute("label") ?? "Chat";
     const key = JSON.stringify([server, label, options.lang, "conv" in options]);
-    // At a logout, the frame must stay until it has deleted the drafts.
+    // On logout, keep the existing iframe so that it can delete the user's drafts.
     if (key !== this.#frameKey && (!this.#frame || this.getAttribute("user"))) {
       this.#removeFrame();
       this.#frameKey = key;
@@ -107,7 +109,7 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
         }),
       );
     }
-    // A closed pop-up often keeps its place, so the frame cannot see that it is hidden.
+    // Pop-ups are often hidden with `visibility` or `opacity`, which the iframe cannot detect from inside.
     const hasFocus = document.hasFocus() && this.checkVisibility({ visibilityProperty: true, opacityProperty: true });
     const message = { caucus: "options", ...options, hasFocus };
     if (this.#sentOptions !== null && this.#sentOptions !== JSON.stringify(message)) {
@@ -134,7 +136,7 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
     else if (data?.caucus === "unread") this.#reportUnread(data.count);
   };
 
-  /** If this fails, or there is no `getToken` yet, the frame asks again. */
+  /** If this fails, or `getToken` is not set yet, the iframe repeats its token request. */
   async #sendToken() {
     const [frame, user] = [this.#frame, this.getAttribute("user")];
     if (!user) return this.#post({ caucus: "logout" });
@@ -147,6 +149,6 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   }
 }
 
-// A server has no registry, and a page may load this file from two places.
+// `customElements` is undefined during server-side rendering, and a page may load this module twice.
 if (globalThis.customElements && !customElements.get("caucus-chat"))
   customElements.define("caucus-chat", CaucusChatElement);

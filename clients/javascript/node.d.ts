@@ -1,4 +1,4 @@
-// The types and the documentation of node.js.
+// Type declarations and API documentation for node.js.
 
 /** Stores a cursor in a file atomically: after a crash, the file has the old cursor or
  * the new one. It also writes `PATH.tmp`. Give each process its own file. */

@@ -39,7 +39,7 @@ export class CursorFile {
     await sync(`${this.#path}.tmp`, "w", cursor);
     await rename(`${this.#path}.tmp`, this.#path);
     if (process.platform !== "win32")
-      // Windows cannot sync a directory
+      // Windows cannot fsync a directory.
       await sync(dirname(this.#path), "r");
   }
 }

@@ -1,4 +1,4 @@
-// Types of react.js. A hook renders its component again only when its result changes.
+// Type declarations for react.js. Each hook re-renders its component only when its result changes.
 
 import type { HTMLAttributes, ReactElement, ReactNode } from "react";
 import type { Body, CaucusClient, Presence, Profile } from "./caucus.js";
@@ -14,15 +14,15 @@ export type {
 } from "./store.js";
 
 export interface CaucusChatProps extends CaucusChatAttributes, Omit<HTMLAttributes<CaucusChatElement>, "children"> {
-  /** A new function at each render does no harm. */
+  /** Provides the user's token. The function does not need to be memoised. */
   getToken: NonNullable<CaucusChatElement["getToken"]>;
   onUnread?: (count: number) => void;
 }
 
-/** <caucus-chat>: the inbox, or one conversation. It needs no provider. */
+/** Renders <caucus-chat>, which shows the inbox or one conversation. Does not need a CaucusProvider. */
 export function CaucusChat(props: CaucusChatProps): ReactElement;
 
-/** Gives the hooks below it their client. You connect and close the client. */
+/** Provides `client` to the hooks in its subtree. You are responsible for connecting and closing the client. */
 export function CaucusProvider<B extends object = Body>(props: {
   client: CaucusClient<B>;
   children?: ReactNode;
@@ -30,26 +30,32 @@ export function CaucusProvider<B extends object = Body>(props: {
 
 /** The client, for actions such as `send`, `markRead` and `loadOlder`. */
 export function useClient<B extends object = Body>(): CaucusClient<B>;
-/** The connection's state, and the user's id and rights. */
+/** The connection state, and the user's id and permissions. */
 export function useConnection(): ConnectionSnapshot;
 /** The user's conversations, the most recently active first. */
 export function useInbox<B extends object = Body>(): readonly ConversationSummary<B>[];
-/** The unread messages of all conversations. */
+/** The total unread count across all conversations. */
 export function useUnreadTotal(): number;
-/** Loads the newest messages and the rights. Null until the inbox is loaded, and
- * while the user is not a member. It marks nothing as read. */
+/**
+ * Loads a conversation's latest messages and the user's permissions in it. Returns null until the inbox is loaded, or
+ * if the user is not a member. Does not mark anything as read.
+ */
 export function useConversation<B extends object = Body>(
   conv: string | null | undefined,
 ): ConversationSnapshot<B> | null;
-/** Loads a profile. Until then, `name` is the id. */
+/** Loads a user's profile. While it is loading, `name` is the user id. */
 export function useProfile(user: string): Readonly<Profile>;
-/** The same, but null without a user. */
+/** Loads a user's profile, or returns null if `user` is not set. */
 export function useProfile(user: string | null | undefined): Readonly<Profile> | null;
-/** The ids of the others who are typing. Report the user's own typing with `client.typing`. */
+/** The ids of the other users who are typing. Report the current user's typing with `client.typing`. */
 export function useTyping(conv: string | null | undefined): readonly string[];
-/** A user's status and `last_seen`. Null until they are loaded. Without the right `find`, they
- * stay up to date only for partners, and for members of a group that a hook shows. */
+/**
+ * A user's presence status and `last_seen`, or null while loading. Without the `find` permission, live updates arrive
+ * only for direct-message peers and for members of a group that another hook is watching.
+ */
 export function usePresence(user: string | null | undefined): Readonly<Presence> | null;
-/** For ticks at the user's own messages: a member has read one if `read >= seq`. Empty in a
- * group of more than 100 members. */
+/**
+ * The members' read and delivery positions, for showing receipts: a member has read a message if `read >= seq`. Empty
+ * in groups with more than 100 members.
+ */
 export function useReceipts(conv: string | null | undefined): readonly Receipt[];

@@ -1,5 +1,4 @@
-// <caucus-chat> as a component, and hooks over the snapshots of store.js.
-// react.d.ts describes each.
+// React bindings: a component for <caucus-chat>, and hooks backed by store.js. react.d.ts documents them.
 "use client";
 
 import { createContext, createElement, useContext, useEffect, useRef, useSyncExternalStore } from "react";
@@ -8,10 +7,13 @@ import "./element.js";
 import { CaucusStore } from "./store.js";
 
 const ClientContext = createContext(null);
-/** A store listens for as long as its client lives, so each client gets only one. */
+/** One store per client, because a store never removes its event listeners. */
 const stores = new WeakMap();
 
-/** React 18 gives a custom element neither functions nor `className`, and writes `hidden="false"`. */
+/**
+ * Works around React 18, which passes neither functions nor `className` to a custom element, and renders
+ * `hidden={false}` as `hidden="false"`.
+ */
 export function CaucusChat({ getToken, onUnread, className, hidden, ...attributes }) {
   const ref = useRef(null);
   useEffect(() => {
@@ -68,7 +70,7 @@ export function useConversation(conv) {
 
 export function useProfile(user) {
   const store = useStore();
-  // One missing id would make the node refuse the request for all names.
+  // Profiles are fetched in batches, and one empty id would make the server reject the whole batch.
   useEffect(() => (user ? store.watchProfile(user) : undefined), [store, user]);
   return useSnapshot(() => (user ? store.profile(user) : null));
 }

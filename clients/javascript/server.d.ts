@@ -1,4 +1,4 @@
-// The types and the documentation of server.js.
+// Type declarations and API documentation for server.js.
 
 import type {
   Answer,
@@ -27,32 +27,33 @@ export * from "./types.js";
 export { click, waitForDecision } from "./caucus.js";
 
 export interface ServerOptions {
-  /** The server's address, such as "http://127.0.0.1:8080", or those of several
-   * nodes of one cluster. */
+  /** The server's URL, such as "http://127.0.0.1:8080", or the URLs of several nodes in the same cluster. */
   url: string | readonly string[];
-  /** From `caucus admin key add`. It may come straight from `process.env`: without
-   * one, the constructor throws a TypeError. */
+  /**
+   * An API key from `caucus admin key add`. The type allows undefined so that you can pass a `process.env` value, but
+   * the constructor then throws a TypeError.
+   */
   key: string | undefined;
-  /** Acts for this user. */
+  /** Sends all requests on behalf of this user. */
   user?: string;
-  /** How long a request is tried again. */
+  /** How long to retry a failing request, in milliseconds. Defaults to 30 s. */
   patienceMs?: number;
   fetch?: typeof globalThis.fetch;
 }
 
 export type WebhookOptions = Omit<WebhookPutFields, "name">;
 
-/** Lets a receiver read `conv`, `from` and `body` before it has looked at `ev`. */
+/** Allows reading `conv`, `from` and `body` on any event without narrowing by `ev` first. */
 type WithMessageFields<Event> = Event extends unknown
   ? Event & { [Name in Exclude<"conv" | "from" | "body", keyof Event>]?: undefined }
   : never;
 
-/** What a webhook gets. A `truncated` event lacks its objects and lists. */
+/** The request body of an event webhook. A `truncated` event omits its object and array fields. */
 export interface WebhookEvents<B = Body> {
   events: (WithMessageFields<StoredEvent<B>> & { truncated?: true })[];
 }
 
-/** What a check gets. A new message has `cid`, and an edit has `seq`. */
+/** The request body of a moderation webhook. A new message has `cid`, and an edit has `seq`. */
 export interface CheckRequest<B = Body> {
   type: "message.check";
   conv: string;
@@ -67,62 +68,67 @@ export interface CheckRequest<B = Body> {
   reply_to?: number;
   actions?: { id: string; label: string }[];
   link_preview?: { url: string; host: string; title: string; description?: string; picture?: string };
-  /** The name that the post of an incoming hook has chosen. */
+  /** The display name used by a post from an incoming webhook. */
   hook?: string;
 }
 
 export type CheckAnswer<B = Body> =
   { action: "allow" } | { action: "refuse"; reason: string } | { action: "replace"; body: B };
 
-/** The class declares the omitted methods itself, because their results differ. */
+/** Adds the generated methods, except those that the class overrides with a different return type. */
 export interface CaucusServer<B extends object = Body>
   extends Omit<Methods<B>, "fileLinks" | "importMessages" | "leave" | "removeMembers"> {}
 
-/** Caucus for a back end. A call is retried for `patienceMs`, and then rejects with a
- * CaucusError. Never use it in a page: whoever has the key may do everything. */
+/**
+ * The REST API client for backends. A failing call is retried for `patienceMs`, and then rejects with a CaucusError.
+ * Never use it in a browser: the API key grants full access.
+ */
 export class CaucusServer<B extends object = Body> {
-  /** Sends nothing yet. A malformed `url` or `key` is a TypeError. */
+  /** Makes no network request. Throws a TypeError if `url` or `key` is malformed. */
   constructor(options: ServerOptions);
-  /** The same server, but with the name and the rights of this user. */
+  /** Returns a client that acts on behalf of this user, with that user's permissions. */
   asUser(user: string): CaucusServer<B>;
 
-  /** Sends one message that grows, like `CaucusClient.stream`. `from` names another author. */
+  /** Streams a message, like `CaucusClient.stream`. `from` sets the author. */
   stream(conv: string, pieces: TextSource, options?: StreamOptions<B> & { from?: string }): Promise<StreamResult>;
-  /** Continues or replaces an answer after a restart, like `CaucusClient.stream`. */
+  /** Continues or replaces a streamed message after a backend restart, like `CaucusClient.stream`. */
   stream(conv: string, source: ResumableSource, options: ResumeOptions<B> & { from?: string }): Promise<StreamResult>;
   /** Uploads a Blob or a File, like `CaucusClient.upload`. */
   upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadResult>;
-  /** Returns {links: [{id, url, path, expires}]} for up to 100 files. */
+  /** Returns signed download URLs for up to 100 files, as {links: [{id, url, path, expires}]}. */
   fileLinks(ids: string[]): Promise<{ links: FileUrl[] }>;
-  /** Adds messages from another system, oldest first: {from, ts, cid,
-   * body, mentions?, reply_to?, reactions?, pinned?}. Returns how many were new.
-   * Many messages take several requests. If one fails, repeat the whole call. */
+  /**
+   * Imports messages from another system, oldest first: {from, ts, cid, body, mentions?, reply_to?, reactions?,
+   * pinned?}. Returns how many were new. A large import is split into several requests. If one fails, it is safe to
+   * repeat the whole call.
+   */
   importMessages(conv: string, messages: ImportedMessage<B>[]): Promise<number>;
-  /** Leaves a group. The answer is empty if that of an earlier attempt was lost. */
+  /** Leaves a group. The result is empty if an earlier attempt succeeded but its response was lost. */
   leave(conv: string): Promise<Partial<Answer<"conv.leave">>>;
-  /** Removes people from a group. The answer may be empty, as with `leave`. */
+  /** Removes members from a group. The result may be empty, as with `leave`. */
   removeMembers(conv: string, members: string[]): Promise<Partial<Answer<"conv.remove">>>;
 
-  /** Creates or changes a webhook, and returns it. Only a new one has its `secret`,
-   * so the request is sent once: a retry would hide that the secret was lost.
-   * With `check: {timeout_ms?, on_failure?}` it checks messages, and gets no events. */
+  /**
+   * Creates or updates a webhook and returns it. `secret` is returned only on creation, so the request is never
+   * retried: a retry would succeed without returning the secret. Pass `check: {timeout_ms?, on_failure?}` for a
+   * moderation webhook, which reviews messages instead of receiving events.
+   */
   putWebhook(name: string, options: WebhookOptions): Promise<Webhook>;
   /** Returns all webhooks, without their secrets. */
   webhooks(): Promise<Webhooks>;
-  /** Sends all events since `to` again, a time in ms since 1970. */
+  /** Redelivers all events since `to`, a Unix time in milliseconds. */
   rewindWebhook(name: string, to: number): Promise<Webhooks>;
   /** Removes a webhook. */
   deleteWebhook(name: string): Promise<void>;
 
-  /** Sends any command of the protocol, once. Returns its `ok`. */
+  /** Sends any protocol command, without retries. Returns the response's `ok` field. */
   command<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>): Promise<Answer<Name, B>>;
   /**
-   * All events of the cluster, for ever, each with its `cursor`. Waits through
-   * failures of Caucus. Options:
-   * - `after`: the cursor behind which to begin; without it, begins now
-   * - `save(cursor)`: is called when your loop has finished with an event. Keep
-   *   the cursor, and pass it as `after` when your program starts again.
-   * - `types`: the events to get, such as ["message"]
+   * Iterates over the cluster's event feed indefinitely, retrying through outages. Each event has a `cursor`. Options:
+   * - `after`: the cursor to resume from. If omitted, the feed starts now.
+   * - `save(cursor)`: called after your loop has processed an event. Persist the cursor, and pass it as `after` on the
+   *   next start.
+   * - `types`: the event types to receive, such as ["message"].
    */
   events<Name extends EventName = StoredEvent["ev"]>(options?: {
     after?: string;
@@ -131,19 +137,21 @@ export class CaucusServer<B extends object = Body> {
   }): AsyncGenerator<FeedEvent<B, Name>, never>;
 }
 
-/** Returns the header `webhook-signature`. */
+/** Computes the `webhook-signature` header, for testing your webhook receiver. */
 export function signWebhook(
   secret: string,
   message: { id: string; timestamp: number | string },
   body: string | Uint8Array,
 ): Promise<string>;
-/** Returns the content, or throws a CaucusError `bad_signature`. For a check, call
- * `verifyCheck`. A missing secret is a TypeError. */
+/**
+ * Verifies a webhook request and returns its parsed body. Rejects with the CaucusError `bad_signature` if verification
+ * fails, or with a TypeError if the secret is missing. For moderation webhooks, use `verifyCheck`.
+ */
 export function verifyWebhook<Content = WebhookEvents>(
   secret: string | undefined,
   headers: Headers | Record<string, string | string[] | undefined>,
   body: string | Uint8Array,
   nowMs?: number,
 ): Promise<NoInfer<Content>>;
-/** The same for the request of a check. */
+/** Like `verifyWebhook`, for the request of a moderation webhook. */
 export function verifyCheck<B = Body>(...request: Parameters<typeof verifyWebhook>): Promise<CheckRequest<B>>;

@@ -1,18 +1,15 @@
-// What the back end of a product does with Caucus, over HTTP with
-// `fetch`: users, tokens, conversations, messages and the event feed. Never use
-// it in a page, because whoever has the key may do everything.
+// The REST API client for backends: users, tokens, conversations, messages and the event feed. Never use it in a
+// browser, because the API key grants full access.
 //
 //   const caucus = new CaucusServer({ url: "http://127.0.0.1:8080", key });
 //   await caucus.putUser("ann", { name: "Ann" });
-//   const { token } = await caucus.token("ann");      // for Ann's front end
+//   const { token } = await caucus.token("ann");      // for Ann's frontend
 //   await caucus.putConversation("a:order-17", { members: ["ann"] });
-//   await caucus.send("a:order-17", { text: "It has left." });
+//   await caucus.send("a:order-17", { text: "Your order has shipped." });
 //
-// All methods may be repeated without harm, so they are: a request whose answer
-// is lost, or that Caucus cannot serve now, is sent again for `patienceMs`.
-// After that, or if Caucus refuses it, they throw a CaucusError. A malformed
-// id or an unknown option is a TypeError, and nothing is sent.
-// server.d.ts documents each method.
+// Except for `command` and `putWebhook`, methods retry lost responses and temporary errors for `patienceMs`. After
+// that, or on a permanent error, they throw a CaucusError. A malformed id or an unknown option throws a TypeError
+// before anything is sent. server.d.ts documents each method.
 
 import { retryWaitMs } from "./client/backoff.js";
 import { bearer, checkedFields, checkedId, checkedOptions } from "./client/checks.js";
@@ -34,21 +31,21 @@ export { signWebhook, verifyWebhook, verifyWebhook as verifyCheck } from "./webh
 const IMPORT_MESSAGES_MAX = 64;
 const IMPORT_BYTES_MAX = 120 * 1024;
 const PATIENCE_MS = 30_000;
-/** How long a request for events waits for the next one; Caucus allows no more. */
+/** The long-poll duration of the event feed. This is the server's maximum. */
 const WAIT_S = 30;
-/** Longer than Caucus works on a request. */
+/** The request timeout, which exceeds the longest time that the server takes to respond. */
 const ANSWER_MS = (WAIT_S + 15) * 1000;
-/** Fields with ids. A missing one must not mean "all", or the service itself. */
+/** Id fields are validated so that an accidental `undefined` is not interpreted as "all" or as the service itself. */
 const ID_FIELDS = ["conv", "user", "from", "id", "code"];
 const ID_LISTS = ["members", "users", "ids"];
 const REMOVALS = ["conv.delete", "conv.leave", "conv.remove"];
 
-/** An id in a path. */
+/** Validates an id and encodes it as a URL path segment. */
 function part(id) {
   return encodeURIComponent(checkedId(id));
 }
 
-/** Returns the node's address without a slash at its end. */
+/** Validates a base URL and removes trailing slashes. */
 function checkedUrl(url) {
   const { protocol, origin, pathname, href } = new URL(url);
   if (!/^https?:$/.test(protocol) || href !== origin + pathname)
@@ -78,7 +75,7 @@ export class CaucusServer extends BatchCommands {
       random = Math.random,
     } = options;
     checkedOptions(
-      { ...options, patienceMs: 0 }, // which may be Infinity
+      { ...options, patienceMs: 0 }, // `patienceMs` may be Infinity, so skip its check
       "url",
       "key",
       "user",
@@ -90,17 +87,17 @@ export class CaucusServer extends BatchCommands {
     this.#nodes = new NodeList([url].flat().map(checkedUrl), timers);
     this.#options = { key, patienceMs, fetch, timers, random };
     this.#headers = { Authorization: bearer(key, "the key") };
-    // A missing user must never mean the service itself, which may do more.
+    // Throw on `user: undefined` rather than falling back to the API key's broader permissions.
     if ("user" in options) this.#headers["Caucus-User"] = checkedId(options.user, "the acting user");
   }
 
   asUser(user) {
     const server = new CaucusServer({ ...this.#options, url: this.#nodes.current, user });
-    server.#nodes = this.#nodes; // both learn which node is dead
+    server.#nodes = this.#nodes; // shares the failover state
     return server;
   }
 
-  // -- commands; the others are in client/commands.js -------------------------
+  // -- commands (the generated ones are in client/commands.js) ----------------
 
   async send(conv, body, options = {}) {
     return super.send(conv, body, options?.files ? { ...options, files: fileRefsOf(options.files) } : options);
@@ -167,7 +164,7 @@ export class CaucusServer extends BatchCommands {
         `events${query({
           after: cursor,
           types: types?.join(","),
-          // The first answer only says where "now" is. Save that at once.
+          // Without a cursor, do not long-poll: get the current position and save it immediately.
           wait_s: cursor ? WAIT_S : 0,
         })}`,
         undefined,
@@ -222,10 +219,10 @@ export class CaucusServer extends BatchCommands {
     const isRemoval = method === "DELETE" || REMOVALS.includes(fields?.op);
     for (let tries = 1; ; ++tries)
       try {
-        // Only this loop repeats a removal, because it must count the attempts.
+        // Disable NodeList's own retries for deletions, so that `tries` counts every attempt.
         return await this.#try(method, path, fields, !isRemoval);
       } catch (error) {
-        // An earlier attempt has deleted it, but its answer was lost.
+        // Treat this as success: an earlier attempt probably did the deletion, but its response was lost.
         if (isRemoval && tries > 1 && ["conv_not_found", "not_member", "user_not_found"].includes(error.code))
           return {};
         const waitMs = retryWaitMs(error, tries, random);

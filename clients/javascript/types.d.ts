@@ -1,4 +1,4 @@
-// What both parts of the package add to the generated types of the protocol.
+// Hand-written types shared by the WebSocket and REST clients. Also re-exports the generated protocol types.
 
 import type {
   Action,
@@ -15,40 +15,41 @@ import type {
 
 export * from "./protocol.js";
 
-/** What people write: `text`, and your own fields. Give yours to the classes, as in
- * `new CaucusClient<Body<{ price?: number }>>(...)`. Nothing checks it at run time:
- * a sender with the right `custom` may send any JSON object. */
+/**
+ * A message body: `text` plus your custom fields, as in `new CaucusClient<Body<{ price?: number }>>(...)`. The type is
+ * not enforced at run time: a sender with the `custom` permission can send any JSON object.
+ */
 export type Body<Custom extends object = Record<string, unknown>> = { text?: string } & Custom;
 
 export type Op = keyof Commands;
 export type Fields<Name extends Op, B = Body> = Commands<B>[Name][0];
 export type Answer<Name extends Op, B = Body> = Commands<B>[Name][1];
 
-/** The fields as an argument, which is optional if all of them are. */
+/** A command's `fields` parameter, which is optional if the command has no required fields. */
 export type FieldsArgument<Name extends Op, B> =
   {} extends Fields<Name, B>
     ? [fields?: Fields<Name, B> & { as?: string }]
     : [fields: Fields<Name, B> & { as?: string }];
 
 export interface UploadOptions {
-  /** By default that of the File. */
+  /** The file name. Defaults to `File.name`. */
   name?: string;
-  /** Both numbers are bytes. */
+  /** Reports upload progress in bytes. */
   onProgress?(sent: number, size: number): void;
-  /** A request has failed, and the upload waits for its next attempt. */
+  /** Called when a request has failed and the upload is waiting to retry. */
   onRetry?(error: Error): void;
   signal?: AbortSignal;
 }
 
 export type UploadResult = Pick<UploadedFile, "id" | "name" | "type" | "size">;
 
-/** `url` is the node's address with the link's `path`. */
+/** A signed download link. `url` is the node's base URL followed by `path`. */
 export type FileUrl = FileLink & { url: string };
 
-/** Pieces of a text, as strings or as UTF-8. A piece may end within a character. */
+/** Chunks of text, as strings or UTF-8 bytes. A chunk may end in the middle of a character. */
 export type TextSource = AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>;
 
-/** The buttons of a message. Without `once`, they are a poll. */
+/** Buttons on a message. With `once` they form an approval, and otherwise a poll. */
 export interface ButtonOptions {
   actions?: Action[];
   /** Only the first click succeeds. */
@@ -58,7 +59,7 @@ export interface ButtonOptions {
 }
 
 export interface StreamOptions<B = Body> extends ButtonOptions {
-  /** The other fields of the body. */
+  /** Body fields other than `text`. */
   body?: B extends unknown ? Omit<B, "text"> : never;
   mentions?: string[];
   mentions_all?: "here" | "everyone";
@@ -67,14 +68,16 @@ export interface StreamOptions<B = Body> extends ButtonOptions {
   cid?: string;
 }
 
-/** Gets the text that the message has already, and returns the pieces after it. */
+/** Receives the text streamed so far, and returns the remaining chunks. */
 export type ResumableSource = (text: string) => TextSource;
 
 export interface ResumeOptions<B = Body> extends StreamOptions<B> {
-  /** The same after each restart, as the other options must be. */
+  /** The idempotency key. It and the other options must be identical after each restart. */
   cid: string;
-  /** What to do with half an answer: append to it, or delete it and write a new
-   * message. A message that has failed is always replaced. */
+  /**
+   * How to handle a partly streamed message: append to it, or delete it and start a new one. A failed stream is always
+   * replaced.
+   */
   resume: "continue" | "replace";
 }
 
@@ -82,20 +85,20 @@ export interface StreamResult {
   conv: string;
   seq: number;
   status: ClosedStatus;
-  /** Of the text, in UTF-8 bytes. */
+  /** The length of the text in UTF-8 bytes. */
   length: number;
 }
 
-/** Everything that has a `seq` in a conversation and is not a message. */
+/** Any conversation log entry that is not a message. */
 export type Change<B = Body> = Extract<Entry<B>, { ev: string }>;
 
-/** An entry about the group. */
+/** A system message, such as a membership or title change. */
 export type Notice = Extract<Change, { ev: `conv.${string}` }>;
 
-/** What people see in a conversation. A line with a `body` is a message. */
+/** A timeline item: a message or a system message. Only messages have a `body`. */
 export type Line<B = Body> = (Message<B> & { ev?: "message" }) | (Notice & { body?: undefined });
 
-/** The events that a webhook gets. The feed has the others only if `types` names them. */
+/** The events delivered to webhooks. The feed includes the excluded ones only if they are requested in `types`. */
 export type StoredEvent<B = Body> = Exclude<EventOfFeed<B>, { ev: "mark" | "typing" | "presence" }>;
 
 export type EventName = EventOfFeed["ev"];
@@ -107,7 +110,7 @@ export type FeedEvent<B = Body, Name extends EventName = EventName> = Extract<Ev
 
 export type ErrorCode =
   | ProtocolErrorCode
-  // The package's own:
+  // Errors raised by the SDK itself:
   | "disconnected"
   | "cannot_connect"
   | "no_answer"
@@ -120,9 +123,9 @@ export class CaucusError extends Error {
   /** `text` becomes the `message`. */
   constructor(code: ErrorCode, text?: string, options?: { retry?: boolean; retry_after_ms?: number });
   code: ErrorCode;
-  /** With "gap" and "closed": the UTF-8 bytes that the message's text has. */
+  /** For the stream errors "gap" and "closed": the current length of the text in UTF-8 bytes. */
   length?: number;
-  /** Only with "closed". */
+  /** For the error "closed": the stream's final status. */
   status?: ClosedStatus;
   /** Refines `code`, for example "muted" for "forbidden". Use it instead of matching `message`, which may change. */
   reason?: TokenReason;

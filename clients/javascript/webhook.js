@@ -1,18 +1,17 @@
-// Signatures of webhooks, as https://www.standardwebhooks.com says.
+// Signs and verifies webhook requests as specified at https://www.standardwebhooks.com.
 
 import { CaucusError } from "./client/errors.js";
 
-/** Older or newer requests are refused, so that nobody can repeat them. */
+/** Maximum difference between a request's timestamp and the current time. Limits replay attacks. */
 const AGE_S_MAX = 300;
-/** At least 24 bytes, as the standard says. Anybody could sign with an empty
- * secret. */
+/** Requires at least 24 bytes, as the standard does. An empty secret would let anyone forge signatures. */
 const SECRET = /^(?:whsec_)?([A-Za-z0-9+/]{32,}={0,2})$/;
 
 function bytesOf(base64) {
   return Uint8Array.from(atob(base64), letter => letter.charCodeAt(0));
 }
 
-/** The key of a secret such as "whsec_MfKQ9r8G...". */
+/** Imports a secret such as "whsec_MfKQ9r8G..." as an HMAC key. */
 function keyOf(secret) {
   const [, base64] = SECRET.exec(String(secret).trim()) ?? [];
   if (!base64)
@@ -27,17 +26,16 @@ function signedBytes(id, timestamp, body) {
   return new TextEncoder().encode(`${id}.${timestamp}.${text}`);
 }
 
-/** Returns the header `webhook-signature`, for tests of your receiver. */
+/** Computes the `webhook-signature` header, for testing your webhook receiver. */
 export async function signWebhook(secret, { id, timestamp }, body) {
   const signature = await crypto.subtle.sign("HMAC", await keyOf(secret), signedBytes(id, timestamp, body));
   return `v1,${btoa(String.fromCharCode(...new Uint8Array(signature)))}`;
 }
 
 /**
- * Returns the content of a webhook, or throws a CaucusError `bad_signature` if
- * Caucus has not sent it just now. `headers`: a Headers, or an object with names
- * in lower case. `body`: the bytes or the text as they arrived, not parsed.
- * Throws a TypeError if the secret is empty or malformed.
+ * Verifies a webhook's signature and timestamp, and returns its parsed body. `headers` is a Headers object, or a plain
+ * object with lower-case names. `body` is the raw request body, as bytes or a string. Throws the CaucusError
+ * `bad_signature` if verification fails, and a TypeError if the secret is empty or malformed.
  */
 export async function verifyWebhook(secret, headers, body, nowMs = Date.now()) {
   const header = name => (typeof headers.get === "function" ? headers.get(name) : headers[name]) ?? "";
@@ -49,7 +47,7 @@ export async function verifyWebhook(secret, headers, body, nowMs = Date.now()) {
     try {
       return base64 !== undefined && (await crypto.subtle.verify("HMAC", key, bytesOf(base64), signed));
     } catch {
-      return false; // no base64
+      return false; // invalid base64
     }
   };
   const isFresh = /^\d+$/.test(timestamp) && Math.abs(nowMs / 1000 - Number(timestamp)) <= AGE_S_MAX;

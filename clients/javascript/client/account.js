@@ -1,7 +1,5 @@
-// Requests over HTTP about accounts: registering, logging in, tokens
-// and passwords. `base` is the node's address, for example
-// "http://127.0.0.1:8080" or "https://host.example/chat", or a list of such.
-// caucus.d.ts documents each function.
+// REST calls for accounts: registration, login, tokens and passwords. `base` is a node URL, such as
+// "http://127.0.0.1:8080" or "https://host.example/chat", or a list of them. caucus.d.ts documents each function.
 
 import { bearer, checkedOptions, TOKEN_FIELDS } from "./checks.js";
 import { fetchJson, post } from "./http.js";

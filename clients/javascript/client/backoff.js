@@ -1,13 +1,12 @@
-// How long a client waits before it tries again.
+// Retry delays, and the handling of WebSocket close codes.
 
 const FIRST_MS = 400;
 const LONGEST_MS = 15_000;
 const SPREAD_MS = 190;
 
 /**
- * Returns the wait in milliseconds before attempt number `attempt` (from 0).
- * Half of it is jitter, so that clients that lost the same node do not all
- * return at once. `random` returns a number in [0, 1).
+ * Returns the exponential backoff in ms before attempt number `attempt` (from 0). Half of it is jitter, so that the
+ * clients of a failed node do not all reconnect at once. `random` returns a number in [0, 1).
  */
 export function backoffMs(attempt, random) {
   const ceiling = Math.min(LONGEST_MS, FIRST_MS * 2 ** Math.min(attempt, 10));
@@ -15,24 +14,21 @@ export function backoffMs(attempt, random) {
 }
 
 /**
- * Returns the wait in milliseconds before a refused command is sent again, for
- * the `tries`th time (from 1). This is as long as the node says, plus jitter,
- * so that clients that were refused together do not return together.
+ * Returns the delay in ms before retry number `tries` (from 1) of a rejected command. Uses the server's
+ * `retry_after_ms` if present, plus jitter, so that clients that were rejected together do not retry together.
  */
 export function retryWaitMs({ retry_after_ms }, tries, random) {
   return retry_after_ms > 0 ? retry_after_ms + SPREAD_MS * random() : backoffMs(tries, random);
 }
 
-/** Whether the client has sent something that the node can never understand.
- * Sending it again would not help. */
+/** Whether this close code means that the client sent an invalid or oversized frame. Resending would not help. */
 export function isOwnFault(code) {
   return [1003, 1007, 1009].includes(code);
 }
 
 /**
- * What the client does after a close code: "resume", "fresh" (forget everything
- * and start anew), "login" (the token is not valid) or "stay_away". The table
- * is in docs/reference/protocol/errors.md.
+ * Maps a close code to the client's reaction: "resume", "fresh" (reconnect with a full sync), "login" (the token is
+ * invalid) or "stay_away" (do not reconnect). The codes are listed in docs/reference/protocol/errors.md.
  */
 export function verdictOf(code) {
   if (code === 4101) return "login";

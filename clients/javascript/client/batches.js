@@ -2,7 +2,7 @@
 
 import { Commands } from "./commands.js";
 
-/** The most users or seqs in one command. */
+/** Maximum number of users or seqs per command. */
 const IDS_MAX = 100;
 
 const needsBatches = ids => Array.isArray(ids) && ids.length > IDS_MAX;

@@ -1,11 +1,11 @@
-// Clicks, and waits for clicks, on the buttons of messages. These are functions and
-// not methods, so that a bundler can leave them out. caucus.d.ts documents them.
+// Helpers for message buttons: clicking, subscribing to clicks, and waiting for approvals. They are functions rather
+// than methods so that bundlers can tree-shake them. caucus.d.ts documents them.
 
 import { checkedOptions } from "./checks.js";
 import { Emitter } from "./emitter.js";
 import { CaucusError } from "./errors.js";
 
-/** How often `waitForDecision` reads the message. A CaucusClient also gets events. */
+/** Polling intervals of `waitForDecision`. A connected CaucusClient receives events, so it polls less often. */
 const REREAD_MS = 1000;
 const REREAD_WITH_EVENTS_MS = 15_000;
 const PAGE_MAX = 100;
@@ -15,7 +15,7 @@ const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
 
 export async function click(caucus, { conv, seq, id, edited }, action, options = {}) {
   checkedOptions(options, "cid");
-  // Over HTTP, there is no `hello` that says whether the server accepts the id.
+  // Omit `id` over the REST API, where no `hello` response shows whether the server supports that field.
   return caucus.act(conv, seq, action, { ...(edited && { edited }), ...(id && caucus.hello && { id }), ...options });
 }
 
@@ -25,7 +25,7 @@ function nextReady(client) {
   });
 }
 
-/** Repeats a read until the node answers. A closed client may connect again. */
+/** Retries a read until it succeeds or fails permanently. If the client is closed, waits for it to reconnect. */
 async function readPatiently(client, read) {
   for (;;)
     try {
@@ -53,7 +53,7 @@ export function onClick(client, handler) {
   const stopHandler = events.on("click", handler);
   let queue = Promise.resolve(); // keeps the order while missed clicks are loaded
   const stopEntries = client.on("entries", ({ conversation, entries, pageAfter }) => {
-    // A page has only the outcome of clicks, so they must come from the log itself.
+    // A history page contains only vote counts and decisions, so fetch missed clicks from the raw entry log.
     const hasMissed = pageAfter !== undefined && pageAfter + entries.length < conversation.log.seen;
     const clicks = hasMissed
       ? readClicks(client, conversation.conv, pageAfter, conversation.log.seen)
@@ -70,7 +70,7 @@ export function onClick(client, handler) {
   };
 }
 
-/** Calls `wake` when the message may have changed. Returns a function that ends this. */
+/** Calls `wake` whenever the message may have changed. Returns a function that unsubscribes. */
 function watchMessage(caucus, conv, seq, wake) {
   if (!caucus.on) return () => {};
   const stops = [
@@ -96,7 +96,7 @@ export async function waitForDecision(caucus, { conv, seq, id }, options = {}) {
   try {
     for (;;) {
       signal?.throwIfAborted();
-      // Before the read, so that no event falls between the two.
+      // Start listening before the read, so that an event during the read is not missed.
       const changed = new Promise(resolve => {
         wake = resolve;
       });
@@ -112,7 +112,7 @@ export async function waitForDecision(caucus, { conv, seq, id }, options = {}) {
   }
 }
 
-/** Undefined: nobody has decided yet, or Caucus cannot answer just now. */
+/** Returns undefined if there is no decision yet, or if the server is temporarily unavailable. */
 async function readDecision(caucus, conv, seq, id) {
   let message;
   try {
@@ -122,7 +122,7 @@ async function readDecision(caucus, conv, seq, id) {
     throw error;
   }
   if (!message?.body || (id && message.id !== id))
-    // a rollback reuses seqs
+    // After a server rollback, the same seq can belong to a message with a different id.
     throw new CaucusError("message_not_found", "The message does not exist, or was deleted.");
   if (!message.once) throw new TypeError("waitForDecision needs a message that was sent with `once`");
   const { decided, body, edited = 0 } = message;

@@ -1,29 +1,29 @@
-// Copies what the client knows into its storage, and restores it at the next start
-// (decision 0118). Each save replaces the whole copy, so its conversations always
-// fit its cursor. A storage that fails never stops the client.
+// The offline cache: saves the client's state to its storage and restores it at startup (decision 0118). Each save
+// replaces the whole cache, so the saved conversations always match the saved sync cursor. Storage errors never stop
+// the client.
 
 import { claimsOf } from "./claims.js";
 import { Conversation, withoutLinesBefore } from "./conversation.js";
 
-/** A copy in another format is dropped. Raise the number when a `save` changes. */
+/** A cache in any other format is discarded. Increment the number when the output of a `save` method changes. */
 const FORMAT = `2 ${Object.keys(new Conversation())}`;
-/** The keys of all other records are the ids of conversations. */
+/** The key of the metadata record. All other records are keyed by conversation id. */
 const HEAD = "";
-/** Beyond these limits, older conversations are left out, the important ones last. */
+/** Cache size limits. Older conversations are evicted first, but those that pass `mayBeImportant` are preferred. */
 const CONVERSATIONS_MAX = 500;
 const CHARS_MAX = 3_000_000;
-/** Beyond this, further conversations keep only their last message. */
+/** Once the cache reaches this size, the remaining conversations are saved with only their last message. */
 const CHARS_WITH_LINES_MAX = 2_000_000;
 const LINES_MAX = 50;
-/** A save waits for more changes, and longer if the copy is large and nothing was removed. */
+/** Saves are delayed to batch changes. The delay grows with the cache size, except after a deletion. */
 const WAIT_MS = 100;
 const CHARS_PER_WAIT_MS = 500;
-/** Then the client starts without its copy. */
+/** If loading takes longer than this, the client starts with an empty cache. */
 const LOAD_TIMEOUT_MS = 3000;
-/** The events of the client that may change the copy. */
+/** Client events that trigger a save. */
 const CHANGES = ["ready", "rights", "conversation", "entries", "older"];
 const REMOVALS = ["restarted", "expired", "removed"];
-/** Only the node causes these. The state "online" proves nothing: its socket may be dead. */
+/** Events that prove that data arrived from the server. The state "online" does not: the socket may be dead. */
 const NEWS = ["ready", "entries", ...REMOVALS];
 
 function isDeletion({ ev, deleted }) {
@@ -41,13 +41,13 @@ function headOf(records) {
 }
 
 export class Cache {
-  /** Resolves once the copy is restored, or has turned out to be of no use. */
+  /** Resolves once the cache has been restored, or discarded as unusable. */
   loaded;
   #client;
   #options;
   #storage;
   #parts = new Map();
-  /** When this client, or the one whose copy it has loaded, last had news from the node. */
+  /** When data last arrived from the server, at this client or at the client that wrote the restored cache. */
   #heardAt = 0;
   #chars = 0;
   #timer = null;
@@ -97,13 +97,13 @@ export class Cache {
     this.#dueAt = Infinity;
     if (!isDue || !this.#storage) return;
     const [heardAt, isOnline] = [this.#heardAt, this.#client.state === "online"];
-    // A tab that is behind must not bring back what another has seen deleted.
+    // A stale tab must not overwrite a newer cache, because that could bring back deleted messages.
     const mayReplace = head => (head?.format === FORMAT ? head.heardAt <= heardAt : isOnline);
     try {
       const records = this.#makeRecords();
       await this.#storage.update(stored => (this.#storage && mayReplace(headOf(stored)) ? records : stored));
     } catch {
-      await this.#empty(); // the old copy may have deleted messages
+      await this.#empty(); // the old cache may contain messages that have since been deleted
     }
   }
 
@@ -124,7 +124,7 @@ export class Cache {
     const records = this.#saveConversations();
     position.hasAll &&= records.size === inbox.conversations.size;
     if ([...inbox.conversations.values()].some(one => !records.has(one.conv) && mayBeImportant(one)))
-      position.importantAfter = ""; // the next start lists all of these again
+      position.importantAfter = ""; // some were evicted, so reload all important conversations at the next start
     return records.set(
       HEAD,
       JSON.stringify({
@@ -157,7 +157,7 @@ export class Cache {
     return records;
   }
 
-  /** Without a connection, no node says what has expired. */
+  /** Applies the retention period locally, because an offline client receives no expiry events. */
   #withoutExpired(saved, hello = this.#client.hello) {
     const keepS = Math.min(saved.fields.keepMessagesS || Infinity, hello.keep_messages_s || Infinity);
     return withoutLinesBefore(saved, this.#client.nodeTime() - keepS * 1000);
@@ -182,7 +182,7 @@ export class Cache {
   #restore({ heardAt, hello, clockOffsetMs, position, marks, parts }, records) {
     const { inbox, catchUp, keeper, onHello } = this.#options;
     keeper.clockOffsetMs = clockOffsetMs;
-    // First, so that a damaged record leaves the inbox empty.
+    // Parse all records first, so that a corrupt record leaves the inbox empty.
     const conversations = records.map(([, text]) =>
       Conversation.restore(this.#withoutExpired(JSON.parse(text), hello), hello.user),
     );

@@ -1,25 +1,29 @@
-// Brings the inbox up to date. At first it lists the newest conversations, which
-// gives it a cursor. From then on it asks only what has changed since the cursor.
-// One round of requests runs at a time, so an old row never replaces a newer one.
+// Syncs the inbox with the server. The initial sync lists the most recent conversations and obtains a cursor. Later
+// syncs fetch only the changes since that cursor. Only one sync round runs at a time, so a stale response never
+// overwrites a newer one.
 
 import { retryWaitMs } from "./backoff.js";
 import { CaucusError } from "./errors.js";
 import { isRolledBack, newestEntries } from "./rollback.js";
 
 const PAGE = 100;
-/** So many of the longest ids fit into a frame. The node repeats the entries of
- * the others. */
+/**
+ * Maximum number of conversations in the `since` field of `sync`, chosen so that the longest ids fit in one frame. For
+ * the other conversations, the server resends entries that the client already has.
+ */
 const SINCE_MAX = 200;
-/** Only `sync` moves the cursor. If more conversations than this have changed, a
- * checkpoint moves it, so that the next connection need not repeat them. */
+/**
+ * Live events do not advance the sync cursor. Once more conversations than this have changed, the client runs an extra
+ * `sync` (a checkpoint), so that the next reconnect does not fetch those changes again.
+ */
 const TOUCHED_MAX = 4;
-/** A checkpoint waits between this and twice as long. */
+/** Minimum delay before a checkpoint sync. Jitter can double it. */
 const CHECKPOINT_MS = 30_000;
-/** Events that ask for a round come in bursts, and to many clients at once. */
+/** Maximum delay before an event triggers a sync. Such events come in bursts and reach many clients at once. */
 const SOON_MS = 500;
-/** Without a cursor, a new conversation begins with at most so many entries. */
+/** Maximum number of entries to fetch for a newly discovered conversation when the server provides no cursor. */
 const NEW_ENTRIES_MAX = 50;
-/** No seq says whether such an event is older or newer than a row. */
+/** These events have no seq, so they cannot be ordered relative to a concurrent sync response. */
 const UNORDERED = ["conv.added", "conv.removed", "conv.preferences"];
 
 export class CatchUp {
@@ -27,29 +31,30 @@ export class CatchUp {
   hasAll = false;
   #options;
   #inbox;
-  /** Null before the first list, and on a server that has no cursors. */
+  /** The sync cursor. Null before the first `conv.list`, and on servers that do not support cursors. */
   #cursor = null;
-  /** The conversations that have changed here since the cursor. */
+  /** Ids of the conversations that have changed since the cursor was issued. */
   #touched = new Set();
-  /** conv -> the seq of the first entry, if any: unlisted conversations whose
-   * events were left to `sync`. */
+  /**
+   * Conversations that are not loaded, and whose events were ignored because the next `sync` covers them. Maps conv ->
+   * the seq of the first ignored entry, if any.
+   */
   #deferred = new Map();
-  /** conv -> head: what the inbox had before it lost its cursor, until the list
-   * confirms it. */
+  /** conv -> latest seq, for conversations loaded before the cursor was lost that `conv.list` has not returned yet. */
   #unconfirmed = new Map();
-  /** The newest entries from before this connection, until the server has confirmed one. */
+  /** The newest entries received on earlier connections. Cleared once the rollback check finds one on the server. */
   #unverified = [];
   /** Whether the inbox had all conversations before it lost its cursor. */
   #hadAll = false;
-  /** Where the list of all conversations goes on. */
+  /** The pagination cursor for listing all conversations. */
   #after;
-  /** {promise, resolve, reject}, while somebody waits for all conversations. */
+  /** {promise, resolve, reject} while a `loadAll` call is pending. */
   #wantsAll = null;
   #wantsImportant = false;
-  /** The `next` of the newest conversations, until the important ones after it are listed. */
+  /** The pagination cursor at which `#listImportant` starts. Undefined once there is nothing left to list. */
   #importantAfter;
   #isRunning = false;
-  /** Another round is needed, even if one is running. */
+  /** Whether another sync round is needed, even if one is already running. */
   #isBehind = false;
   #owesHeads = false;
   #tries = 0;
@@ -67,25 +72,27 @@ export class CatchUp {
     return this.#unverified.length === 0 && this.#unconfirmed.size === 0;
   }
 
-  /** Call this before `hello`, because entries from the new connection prove nothing. */
+  /** Picks the entries for the rollback check. Call it before `hello`: only older entries can reveal a rollback. */
   planRollbackCheck() {
     if (this.#cursor !== null && this.#unverified.length === 0)
       this.#unverified = newestEntries(this.#inbox.conversations);
   }
 
-  /** Catches up on a new connection. Returns whether the cursor was enough.
-   * Throws if the client has nothing right to show. */
+  /**
+   * Syncs on a new connection. Returns true if the sync was incremental. Throws if the sync fails and the client has no
+   * trustworthy state to fall back on.
+   */
   async begin(connection) {
     const hadCursor = this.#cursor !== null;
     try {
       return await this.#runRound(connection);
     } catch (error) {
       if (this.#cursor === null || this.#unconfirmed.size > 0) throw error;
-      return hadCursor; // another round follows
+      return hadCursor; // a retry is already scheduled
     }
   }
 
-  /** Takes each new state of the socket. */
+  /** Handles a change of the socket's state. */
   takeState(state) {
     if (state === "online") return;
     this.#clearTimer();
@@ -96,7 +103,7 @@ export class CatchUp {
     }
   }
 
-  /** The next round lists the conversations again. */
+  /** Forces a full sync in the next round. */
   dropCursor() {
     this.planRollbackCheck();
     this.#cursor = null;
@@ -122,26 +129,25 @@ export class CatchUp {
     return this.#wantsImportant && !this.hasAll && this.#importantAfter !== undefined;
   }
 
-  /** Runs a round after a random wait. */
+  /** Schedules a sync round after a random delay of up to `limitMs`. */
   runWithin(limitMs = SOON_MS) {
     this.#isBehind = true;
     this.#runIn(this.#options.random() * limitMs);
   }
 
-  /** Takes the event `resync`. */
+  /** Handles the `resync` event. */
   resyncWithin(limitMs) {
     this.#owesHeads = true;
     this.runWithin(limitMs);
   }
 
-  /** Call this when a conversation has changed at the node. */
+  /** Records that a conversation has changed on the server, and schedules a checkpoint sync if many have. */
   touch(conv) {
     if (this.#cursor !== null && this.#touched.size < SINCE_MAX && this.#touched.add(conv).size === TOUCHED_MAX + 1)
       this.#planCheckpoint();
   }
 
-  /** Looks at an event of the node. Returns false if the inbox must not take it,
-   * because `sync` will bring it. */
+  /** Filters server events. Returns false if the inbox must ignore the event because the next `sync` covers it. */
   admits(event) {
     const { ev, conv, seq, user, members } = event;
     const { me, conversations } = this.#inbox;
@@ -151,8 +157,8 @@ export class CatchUp {
     const isListed = conversations.has(conv);
     if (this.#isRunning && (isUnordered || (!isListed && user === me))) this.runWithin();
     if (isListed || this.#cursor === null || ev === "mark" || ev === "conv.removed") return true;
-    // Only the cursor knows which earlier entries the client has missed. Even
-    // `conv.added` may be of an old group, which has grown large.
+    // Accept the event only if the conversation is new to the user. Otherwise `sync` must find out which earlier
+    // entries were missed. `conv.added` is no proof: it is also sent when an existing group becomes a large group.
     const isNew = (this.hasAll && !(seq > 1)) || (ev === "conv.member_added" && members.includes(me));
     if (isNew && !this.#isBehind && !this.#isRunning && !this.#deferred.has(conv)) return true;
     this.#deferred.set(conv, this.#deferred.get(conv) ?? (ev === "msg.appended" ? null : seq));
@@ -160,13 +166,13 @@ export class CatchUp {
     return false;
   }
 
-  // -- rounds -----------------------------------------------------------------
+  // -- sync rounds ------------------------------------------------------------
 
   #planCheckpoint() {
     if (this.#dueAt === Infinity) this.#runIn(CHECKPOINT_MS * (1 + this.#options.random()));
   }
 
-  /** Keeps an earlier timer, and the wait after a failure. */
+  /** Schedules a sync round, unless one is due sooner or the client is backing off after a failure. */
   #runIn(delayMs) {
     const { socket, timers } = this.#options;
     const dueAt = timers.now() + delayMs;
@@ -175,7 +181,7 @@ export class CatchUp {
       socket.state === "stopped" ||
       (this.#timer !== null && (this.#tries > 0 || this.#dueAt <= dueAt))
     )
-      return; // the end of a round plans the next one
+      return; // if a round is running, `#endRound` schedules the next one
     this.#clearTimer();
     this.#dueAt = dueAt;
     this.#timer = timers.set(() => socket.online && this.#runRound(socket).catch(() => {}), delayMs);
@@ -187,7 +193,7 @@ export class CatchUp {
     this.#dueAt = Infinity;
   }
 
-  /** Returns whether the cursor was enough. */
+  /** Runs one sync round. Returns true if it was incremental. */
   async #runRound(connection) {
     const round = { connection, problem: null };
     this.#clearTimer();
@@ -224,9 +230,9 @@ export class CatchUp {
     if (socket.online) this.#inbox.loadMissing();
   }
 
-  // -- with a cursor ----------------------------------------------------------
+  // -- incremental sync -------------------------------------------------------
 
-  /** Returns whether the cursor was enough. Both requests share one round trip. */
+  /** Runs the incremental sync and the rollback check in parallel. Returns false if a full sync is needed. */
   async #resume(round) {
     const unreadable = [];
     const [synced, rolledBack] = await Promise.all([
@@ -237,26 +243,26 @@ export class CatchUp {
     ]);
     if (rolledBack) this.#distrustAll();
     else if (rolledBack === false) this.#unverified = [];
-    // `gone` does not list a conversation whose creation was rolled back.
+    // The `gone` list of `sync` omits conversations whose creation was rolled back, so check these individually.
     unreadable.forEach(conv => this.#inbox.recheck(conv));
     return synced && !rolledBack;
   }
 
-  /** After a restore or a rollback, the same seqs may belong to other entries. */
+  /** Invalidates all loaded conversations: after a restore or rollback, their seqs may refer to different entries. */
   #distrustAll() {
     this.#cursor = null;
     this.#unverified = [];
     for (const conv of this.#inbox.conversations.keys()) this.#unconfirmed.set(conv, Infinity);
   }
 
-  /** Returns false if the node cannot use the cursor. */
+  /** Fetches all changes since the cursor. Returns false if the server rejects the cursor. */
   async #sync(round) {
     const { conversations } = this.#inbox;
     const touched = [...this.#touched];
     let after;
     do {
       const heads = this.#inbox.heads();
-      // The row of a named conversation lacks `last`, which an unknown one needs.
+      // The server omits the last message for conversations in `since`, so exclude those that are not loaded yet.
       const since = touched
         .filter(conv => conversations.get(conv)?.unknown === false)
         .map(conv => [conv, conversations.get(conv).log.seen]);
@@ -277,7 +283,7 @@ export class CatchUp {
     return true;
   }
 
-  /** Gives up the cursor, or throws if the same request may work later. */
+  /** Handles a `sync` error: rethrows it if it is temporary, and otherwise discards the cursor. */
   #takeRefusal(error) {
     if (error.retry && error.code !== "internal") throw error;
     this.#cursor = null;
@@ -285,7 +291,7 @@ export class CatchUp {
   }
 
   #takeChanges({ gone = [], conversations }, heads) {
-    // First, because a new conversation may have the id of a deleted one.
+    // Process removals first, because a new conversation may reuse the id of a deleted one.
     for (const conv of gone) {
       this.#deferred.delete(conv);
       this.#inbox.drop(conv);
@@ -296,22 +302,22 @@ export class CatchUp {
     }
   }
 
-  /** `head`: the inbox's before the request. Only a restore makes a log shorter. */
+  /** `head` is the latest seq known before the request. A lower seq in `row` means that a backup was restored. */
   #takeRow(row, head = 0) {
     const { conv } = row;
     const isRestored = row.head < (this.#unconfirmed.get(conv) ?? head);
-    this.#isBehind ||= isRestored; // it forgets the events that have overtaken the row
+    this.#isBehind ||= isRestored; // the reset also discards events newer than `row`, so sync again
     this.#inbox.takeListedRow(row, isRestored);
     this.#unconfirmed.delete(conv);
     this.#deferred.delete(conv);
   }
 
-  // -- lists ------------------------------------------------------------------
+  // -- full sync --------------------------------------------------------------
 
   async #listNewest(round) {
     this.#unconfirmed = new Map([...this.#inbox.heads(), ...this.#unconfirmed]);
     const page = await round.connection.request("conv.list", { order: "recent", limit: PAGE });
-    this.#inbox.loadOpenTexts(); // unlike `sync`, a list does not have them
+    this.#inbox.loadOpenTexts(); // unlike `sync`, `conv.list` omits the text of open streams
     for (const conv of this.#unconfirmed.keys()) this.#options.emit("marks.changed", { conv });
     this.#hadAll = !page.cursor && (this.#hadAll || this.hasAll);
     this.hasAll = false;
@@ -320,13 +326,16 @@ export class CatchUp {
     this.#touched.clear();
     this.#deferred.clear();
     if (page.partial)
-      // its cursor would bring old messages as new ones
+      // Ignore the cursor of a partial list: syncing from it would report old messages as new.
       round.problem = new CaucusError("unavailable");
     else this.#cursor = page.cursor ?? null;
     this.#takeList(page);
   }
 
-  /** The node looks at all conversations for such a page, so a second one is not worth it. */
+  /**
+   * Lists the important conversations. Each page scans all of the user's conversations on the server, so if one page is
+   * not enough, the client loads all conversations instead.
+   */
   async #listImportant(round) {
     const { conversations, next, partial } = await round.connection.request("conv.list", {
       order: "recent",
@@ -337,11 +346,11 @@ export class CatchUp {
     this.#takeList({ conversations, partial: true });
     if (partial) round.problem = new CaucusError("unavailable");
     else if (next)
-      this.loadAll().catch(() => {}); // only if the client stops
+      this.loadAll().catch(() => {}); // rejects only if the client stops
     else this.#importantAfter = undefined;
   }
 
-  /** Goes by id, because that order does not change between two pages. */
+  /** Paginates in id order, which is stable between requests. */
   async #listNextPage({ connection }) {
     const page = await connection.request("conv.list", { limit: PAGE, after: this.#after });
     this.#after = page.next;
@@ -350,7 +359,7 @@ export class CatchUp {
 
   #takeList({ conversations, next, partial }) {
     for (const row of conversations) {
-      // If the inbox lacks this conversation, so many entries are news.
+      // The number of entries to report as new if this conversation is not loaded yet.
       const news = this.#hadAll
         ? NEW_ENTRIES_MAX
         : Math.max(0, row.head + 1 - (this.#deferred.get(row.conv) ?? Infinity));
@@ -366,7 +375,7 @@ export class CatchUp {
 
   // -- the cache --------------------------------------------------------------
 
-  /** Returns null while no cursor covers the inbox. */
+  /** Returns the sync state to cache, or null if no cursor is valid for all loaded conversations. */
   save() {
     return this.#cursor === null || this.#unconfirmed.size > 0
       ? null

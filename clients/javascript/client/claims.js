@@ -1,6 +1,6 @@
-// Reads what a token says. Only the node checks whether it is true.
+// Decodes a token without verifying it. Only the server checks the signature.
 
-/** Returns the claims of a JWT; {} for anything else, such as a key. */
+/** Returns the claims of a JWT, or {} for anything else, such as an API key. */
 export function claimsOf(token) {
   try {
     const [, claims] = token.split(".");

@@ -1,5 +1,5 @@
-// One WebSocket. Sends commands in batches, matches replies to them by
-// `rid`, and passes events on. ReconnectingSocket replaces it when it ends.
+// One WebSocket connection. Batches commands, matches responses to requests by `rid`, and forwards events.
+// ReconnectingSocket replaces the connection when it closes.
 
 import { isOwnFault } from "./backoff.js";
 import { PAGE_OPS } from "./commands.js";
@@ -11,29 +11,27 @@ export const SUBPROTOCOL = "caucus.v1.json";
 /** Below the node's limits of 64 commands and 64 KiB per frame. */
 const FRAME_COMMANDS_MAX = 60;
 const FRAME_BYTES_MAX = 60 * 1024;
-/** The node refuses more requests for pages at a time; further ones wait
- * here. */
+/** The server's limit on concurrent paginated requests. Further requests are queued in the client. */
 const PAGES_IN_FLIGHT_MAX = 4;
 /** Longer than the node's own limit of 15 s for a command. */
 const REPLY_TIMEOUT_MS = 17_000;
-/** Tests the connection: the node answers at once, and nothing changes. */
+/** A no-op command used as a liveness probe. The server responds to it immediately. */
 const PROBE = ["presence.unwatch", { conv: "g:0" }];
 const PROBE_TIMEOUT_MS = 3_000;
 const NO_ANSWER = { code: "no_answer", text: "The server did not respond.", retry: true };
 const OPEN_TIMEOUT_MS = 10_000;
 
 export class Connection {
-  /** Why the socket has failed, if the platform says so: a CaucusError. */
+  /** A CaucusError that explains why the socket failed, if the platform reports a cause. */
   error = null;
   #socket = null;
   #timers;
   #handlers;
   #nextRid = 1;
   #waiting = new Map();
-  #pages = 0; // requests for pages without a reply
-  #held = []; // commands that may not be sent yet
-  /** Set after the node could not read a frame. Then only one command is under
-   * way at a time, until the bad one is found. */
+  #pages = 0; // paginated requests in flight
+  #held = []; // requests queued until `#mayAsk` allows them
+  /** Set when the server could not parse a frame. Commands are then sent one at a time to isolate the invalid one. */
   #oneByOne = false;
   #outgoing = [];
   #expected = null; // {names, resolve, reject}
@@ -66,12 +64,12 @@ export class Connection {
     });
   }
 
-  /** Sends a command. Returns its `ok`, or throws CaucusError. */
+  /** Sends a command. Resolves with the response's `ok` field, or rejects with a CaucusError. */
   async request(op, fields = {}) {
     if (this.#ended) throw CaucusError.disconnected();
     const rid = this.#nextRid++;
     const text = toJson({ op, rid, ...fields });
-    // The node would close the connection, and again after each retry.
+    // An oversized frame would make the server close the connection on every retry.
     if (bytesOf(text) > FRAME_BYTES_MAX)
       throw new CaucusError("too_large", "The request exceeds the maximum frame size.");
     return new Promise((resolve, reject) => {
@@ -96,15 +94,13 @@ export class Connection {
     while (this.#held.length > 0 && this.#mayAsk(this.#held[0])) this.#ask(this.#held.shift());
   }
 
-  /** A reply is late. Either the connection is dead, or the node answers
-   * everything but this command. */
+  /** Handles a request timeout. The probe distinguishes a dead connection from a single unanswered command. */
   async #miss({ rid }) {
     await this.probe();
     this.#settle({ re: rid, err: NO_ANSWER });
   }
 
-  /** Tests the connection. Resolves when the node has answered, or when the
-   * connection was closed because the node did not answer. */
+  /** Checks that the connection is alive, and closes it if the server does not respond in time. Never rejects. */
   probe(timeoutMs = PROBE_TIMEOUT_MS) {
     const rid = this.#nextRid++;
     const [op, fields] = PROBE;
@@ -113,13 +109,15 @@ export class Connection {
     return new Promise(resolve => this.#waiting.set(rid, { timer, resolve, reject: resolve, isProbe: true }));
   }
 
-  /** Sends a command that asks for no reply. */
+  /** Sends a fire-and-forget command. */
   tell(op, fields = {}) {
     if (!this.#ended) this.#enqueue(toJson({ op, ...fields }));
   }
 
-  /** Resolves with the next event of one of these names; `onEvent` does not
-   * get it. Call this before you send the command that causes the event. */
+  /**
+   * Resolves with the next event that has one of these names, bypassing `onEvent`. Call it before sending the command
+   * that causes the event.
+   */
   expect(...names) {
     return new Promise((resolve, reject) => {
       this.#expected = { names, resolve, reject };
@@ -138,9 +136,8 @@ export class Connection {
     this.#ended = true;
     this.#timers.clear(this.#openTimer);
     const waiting = [...this.#waiting.values(), ...this.#held];
-    // The node closed because of a command, not because of the connection. If
-    // only one was under way, that one is refused. Otherwise nobody knows which
-    // one it was, and all are sent again.
+    // The close code may blame an invalid command. If only one request was pending, fail it permanently. Otherwise the
+    // culprit is unknown, so all requests get a retryable error.
     const hasCulprit = isOwnFault(code) && this.#waiting.size > 0;
     const error =
       hasCulprit && waiting.length === 1
@@ -158,13 +155,13 @@ export class Connection {
     this.#handlers.onEnd(hasCulprit ? 1006 : code);
   }
 
-  /** All commands of one turn of the event loop leave as one array frame. */
+  /** Batches the commands from one event loop tick into a single frame. */
   #enqueue(text) {
     this.#outgoing.push(text);
     if (this.#outgoing.length === 1) queueMicrotask(() => this.flush());
   }
 
-  /** Writes the commands of this turn now. */
+  /** Sends the batched commands immediately. */
   flush() {
     const commands = this.#outgoing;
     this.#outgoing = [];
@@ -172,7 +169,7 @@ export class Connection {
   }
 
   #write(batch) {
-    // A socket is closing (2) some time before `onclose`, which fails these commands.
+    // The socket enters CLOSING (2) some time before `onclose` fires. That handler rejects the dropped commands.
     if (this.#ended || this.#socket.readyState >= 2) return;
     this.#socket.send(batch.length === 1 ? batch[0] : `[${batch.join(",")}]`);
   }
@@ -190,7 +187,7 @@ export class Connection {
       try {
         this.#take(item);
       } catch (error) {
-        // A handler has failed. The other items of the frame must still arrive.
+        // Rethrow a handler's error asynchronously, so that the rest of the frame is still processed.
         queueMicrotask(() => {
           throw error;
         });
@@ -203,13 +200,14 @@ export class Connection {
     else this.#takeEvent(item);
   }
 
-  /** The node could not read a frame, so its error has no `rid`. If only one
-   * command is under way, it must be the bad one. If there are several, they
-   * are sent again one by one until the bad one is found. */
+  /**
+   * Handles a parse error from the server, which carries no `rid`. If only one command is in flight, it is the invalid
+   * one. Otherwise the commands are retried one at a time to find it.
+   */
   #onUnreadableFrame(event) {
     const out = [...this.#waiting];
-    // This error has been handled already: the node answers a probe after the
-    // errors of all earlier frames.
+    // A pending probe means that recovery has already started: the server responds to the probe only after reporting
+    // the errors of all earlier frames.
     if (out.some(([, { isProbe }]) => isProbe)) return;
     this.#oneByOne = out.length > 1;
     if (this.#oneByOne) this.probe();

@@ -1,4 +1,5 @@
-// What the client knows about one conversation.
+// The client-side state of one conversation. A "row" is the conversation summary that `conv.list`, `conv.info` and
+// `sync` return.
 
 import { attentionOf } from "./attention.js";
 import { changed, isMessage, isOpen, textChangeOf } from "./entries.js";
@@ -22,7 +23,7 @@ const ROW_FIELDS = [
 
 const SMALL_GROUP_MAX = 100;
 
-/** In a large group, nobody is shown whether a message was delivered. */
+/** Large groups have no delivery receipts. */
 export function isLargeGroup(conversation) {
   return conversation?.members > SMALL_GROUP_MAX;
 }
@@ -34,61 +35,61 @@ export class Conversation {
   topic = "";
   peer = null;
   creator = null;
-  /** For groups: whether everyone may join, and the user's own role. */
+  /** For groups: whether the group is public, and the user's role in it. */
   open = false;
   role = "member";
-  /** rights.js sets these four, after `loadRights`. */
+  /** rights.js populates these four fields after `loadRights`. */
   rights = null;
   mutedUntil = 0;
   readOnly = "off";
   history = "shared";
-  /** People can join it while it is open, although a product has named it. */
+  /** For a group whose id was chosen by a backend: whether users may join it while `open` is set. */
   public = false;
-  /** The group's own retention time in seconds. 0: none. */
+  /** The group's retention period in seconds, or 0 if it has none of its own. */
   keepMessagesS = 0;
   members = 0;
   created = 0;
-  /** Rises if the conversation is deleted, and a new one takes its id. */
+  /** Increases when the conversation is deleted and recreated with the same id. */
   start = 0;
-  /** The product's own object; null if there is none. */
+  /** Custom application data, or null. */
   data = null;
-  /** The id of the group's picture, or null. */
+  /** The file id of the group's avatar, or null. */
   avatar = null;
-  /** How far the user has read and received. These marks only rise. */
+  /** `read` and `delivered` are the seqs up to which the user has read and received messages. They only increase. */
   read = 0;
-  /** {seq, target}: the newest `message.closed` that came as an event. */
+  /** {seq, target} of the latest live `message.closed` event. */
   lastClose = null;
   delivered = 0;
-  /** A read mark that was given up without an answer. The next row replaces it. */
+  /** The seq of a read receipt that was abandoned unacknowledged. `absorb` then adopts the server's read position. */
   lostRead = null;
-  /** {level, until?, then?}, or null if all messages notify. See `levelAt`. */
+  /** The notification preference {level, until?, then?}, or null to notify on all messages. See `levelAt`. */
   notify = null;
   /** "main", "favourites" or "archive". */
   folder = "main";
-  /** The object of `setDraft`, or null. */
+  /** The draft saved with `setDraft`, or null. */
   draft = null;
   /** The seq from which the user has marked messages as unread, or null. */
   unreadFrom = null;
-  /** threads.js keeps these three. `threadMarks`: thread -> seq, until the node has it. */
+  /** threads.js maintains these three fields. `threadMarks` maps thread -> seq for unacknowledged read receipts. */
   unreadReplies = [];
   repliesAsOf = 0;
   threadMarks = {};
-  /** seq -> message: the known open messages, also those before the run. */
+  /** seq -> message, for messages that are still streaming, including those older than the loaded range. */
   unfinished = new Map();
-  /** Unread mentions according to a row. The run may not have them. */
+  /** Unread mentions as reported by the server. Their messages may not be loaded. */
   #listedMentions = [];
   #user;
-  /** Set until the node has sent the row. Entries may arrive before it. */
+  /** True until the conversation's summary has been fetched. Entries can arrive before that. */
   unknown = true;
-  #early = []; // notices that came while it was unknown
+  #early = []; // system messages received while `unknown` was set
   filling = false;
-  /** The newest message according to a row. The run may not have it. */
+  /** The latest message according to the server's summary. It may not be in `log`. */
   #listed = null;
-  /** Unread messages up to `head`, as the node has counted them. */
+  /** The server's count of unread messages up to seq `head`. */
   #counted = { unread: 0, head: 0 };
-  /** Only a part of `#counted` was read, so the node must count again. */
+  /** Whether `#counted` must be refetched, for example because the user has read only some of those messages. */
   #unsure = false;
-  /** The seq up to which the fields of the row are up to date. */
+  /** The seq as of which the metadata (title, member count and so on) is current. */
   #asOf = 0;
 
   constructor(conv, start, user = null) {
@@ -102,14 +103,13 @@ export class Conversation {
     return this.unreadFrom ?? this.read + 1;
   }
 
-  /** Which messages notify at this time of the node: "all", "mentions" or
-   * "nothing". */
+  /** Returns the notification level at server time `ms`: "all", "mentions" or "nothing". */
   levelAt(ms) {
     const { level = "all", until = Infinity, then } = this.notify ?? {};
     return ms < until ? level : then;
   }
 
-  /** Why a message is meant for the user, or null. Knows nothing of blocks. */
+  /** Returns why a message should notify the user, or null if it should not. Does not check for blocked users. */
   attentionOf(message, ms) {
     return attentionOf(message, this.#user, this.levelAt(ms));
   }
@@ -121,8 +121,10 @@ export class Conversation {
     return this.#counted.unread + this.#messagesAbove(this.#counted.head);
   }
 
-  /** The read mark that covers the end of the streamed messages; 0 if `read` does. Pages of
-   * history leave out the entry that closes one. */
+  /**
+   * The seq to mark as read so that finished streams count as read, or 0 if they already do. History pages omit
+   * `message.closed` entries, so the last loaded seq is used if one may have been missed.
+   */
   get unreadClose() {
     const { last, read } = this;
     const mayHaveMissed = last?.stream && !isOpen(last) && read <= last.seq;
@@ -130,23 +132,22 @@ export class Conversation {
     return seq > read ? seq : 0;
   }
 
-  /** Whether a message, a reply in a thread or a mention is unread, at any level. */
+  /** Whether any message, thread reply or mention is unread, regardless of the notification level. */
   get hasUnread() {
     return this.unread > 0 || this.unreadReplies.length > 0 || this.mentioned.length > 0;
   }
 
-  /** Whether `unread` may be wrong until the node sends a new row. */
+  /** Whether `unread` may be wrong until the conversation's summary is refetched. */
   get wantsRow() {
     return (this.#unsure && !this.#readIsHeld) || this.lostRead !== null;
   }
 
-  /** The known messages after `read` that mention the client's user: [{seq,
-   * from, target?}], the oldest first. */
+  /** The current user's unread mentions as [{seq, from, target?}], oldest first. */
   get mentioned() {
     return this.#mentionsOf(this.#user);
   }
 
-  /** Whether a known message after `read` mentions this user. */
+  /** Whether a known unread message mentions this user. */
   mentions(user) {
     return this.#mentionsOf(user).length > 0;
   }
@@ -178,7 +179,7 @@ export class Conversation {
     return this.last?.ts ?? this.created;
   }
 
-  /** Takes over a row of `conv.list`, `conv.info` or `sync`. */
+  /** Merges a conversation summary from `conv.list`, `conv.info` or `sync`. */
   absorb(row) {
     if (row.head >= this.#asOf || this.unknown) {
       for (const field of ROW_FIELDS) if (row[field] !== undefined) this[field] = row[field];
@@ -193,14 +194,14 @@ export class Conversation {
     if (this.lostRead === this.read) this.read = this.delivered = 0;
     this.lostRead = null;
     this.unknown = false;
-    // Notices may have overtaken the first row.
+    // Replay system messages that arrived before the first summary, because they may be newer than it.
     for (const [notice, me] of this.#early.splice(0)) this.follow(notice, me);
     this.#listedMentions = row.mentioned ?? [];
     this.takePreferences(row);
     this.#raise(row);
   }
 
-  /** Takes a row, or the event `conv.preferences`. */
+  /** Applies the preferences and unread counts from a conversation summary or a `conv.preferences` event. */
   takePreferences(row) {
     this.notify = row.notify ?? null;
     this.folder = row.folder ?? "main";
@@ -210,7 +211,7 @@ export class Conversation {
     takeListedReplies(this, row);
   }
 
-  /** Removes the mark of `unreadFrom`. Returns whether there was one. */
+  /** Undoes "mark as unread". Returns whether the conversation was marked. */
   clearUnreadMark() {
     if (this.unreadFrom === null) return false;
     this.unreadFrom = null;
@@ -218,20 +219,20 @@ export class Conversation {
     return true;
   }
 
-  /** Call this when `firstUnread` has risen. */
+  /** Resets or invalidates the server's unread count after `firstUnread` has advanced. */
   #recount() {
     if (this.firstUnread > this.#counted.head) this.#counted.unread = 0;
     else this.#unsure = true;
   }
 
   #count({ unread, head, read }) {
-    // A node that does not know the newest read mark counts too many.
+    // Ignore a count that is based on an outdated read position: it is too high.
     if (read < this.read) return;
     this.#counted = { unread, head };
     this.#unsure = false;
   }
 
-  /** Updates the fields after an entry has joined the run. */
+  /** Updates the conversation's state for an entry that was just appended to `log`. */
   follow(entry, me) {
     followReplies(this, entry, me);
     if (entry.ev === "message.closed") this.lastClose = { seq: entry.seq, target: entry.target };
@@ -270,29 +271,33 @@ export class Conversation {
     }
   }
 
-  /** A deleted message that is not loaded has probably counted. The next row corrects
-   * that, and is needed at once if the count would end. */
+  /**
+   * Decrements the unread count for a deleted message. If the message is not loaded, assumes that it was counted. The
+   * next summary corrects a wrong guess, and is requested immediately if the count drops to zero.
+   */
   #uncount(message, seq) {
     const isKnown = message?.seq === seq;
     this.#unsure ||= !isKnown && this.#counted.unread === 1;
     if (!isKnown || this.#counts(message)) this.#counted.unread = Math.max(0, this.#counted.unread - 1);
   }
 
-  /** Updates the fields after a page has joined the run. It has the outcome of
-   * edits and deletions, but not these entries themselves. */
+  /**
+   * Updates the conversation's state for a history page that was just appended to `log`. A page contains messages in
+   * their current state, not the individual edit and delete entries.
+   */
   followPage({ messages, changed: older = [], to_seq }) {
     const { head } = this.#counted;
     for (const message of [...older, ...messages]) {
       if (message.seq === this.#listed?.seq) this.#listed = changed(this.#listed, message);
       if (message.deleted !== undefined) this.#forgetMention(message.seq);
       if (message.deleted !== undefined) followReplies(this, message);
-      // Only the node knows whether it counted before or after the deletion.
+      // The server's unread count may or may not reflect this deletion, so refetch it.
       this.#unsure ||=
         message.deleted !== undefined && to_seq > head && message.seq >= this.firstUnread && message.seq <= head;
     }
   }
 
-  /** Takes a streamed message with its newest text. */
+  /** Updates all copies of a streamed message with its latest text. */
   takeText(message) {
     const change = textChangeOf(message);
     if (isOpen(message)) this.unfinished.set(message.seq, message);
@@ -315,14 +320,14 @@ export class Conversation {
     return seq > this.#counted.head;
   }
 
-  /** As on the node, a read mark passes the user's own messages that directly follow it. */
+  /** Advances a read position past the user's own messages that directly follow it, as the server does. */
   passOwnMessages(read) {
     const isOwn = line => line?.from === this.#user && line.body && !line.imported && !line.thread_only;
     while (isOwn(this.log.at(read + 1))) ++read;
     return read;
   }
 
-  /** Raises the user's marks. Returns whether one of them rose. */
+  /** Advances the user's read and delivery positions. Returns whether either changed. */
   raiseMarks(marks) {
     const { read } = this;
     const rose = this.#raise(marks);
@@ -330,13 +335,13 @@ export class Conversation {
     return rose;
   }
 
-  /** Empties the run. The node must then count the unread messages again. */
+  /** Discards the loaded entries and invalidates the unread count. */
   restart(start) {
     this.#unsure = true;
     return this.log.restart(start);
   }
 
-  /** Forgets all messages and marks, and starts again at `start`. */
+  /** Discards all messages and read positions, and restarts the log at seq `start`. */
   forget(start) {
     this.log = new MessageLog(start, this.#user);
     this.unfinished.clear();
@@ -355,7 +360,7 @@ export class Conversation {
     return rose;
   }
 
-  /** The user's own messages count only if they were read, and then marked as unread. */
+  /** Whether a message can count as unread. The user's own messages count only after "mark as unread". */
   #counts(line) {
     return (
       isMessage(line) && !line.imported && !line.thread_only && (line.from !== this.#user || line.seq <= this.read)
@@ -374,8 +379,10 @@ export class Conversation {
     return this.firstUnread > this.log.base || !this.log.hasOlder;
   }
 
-  /** Returns plain JSON for the cache, with at most `lineCount` lines. It has no
-   * rights, because the cursor does not cover them. */
+  /**
+   * Serialises the conversation for the cache, with at most `lineCount` messages. Permissions are omitted, because an
+   * incremental sync would not refresh them.
+   */
   save(lineCount) {
     const { log, unfinished, filling, rights, mutedUntil, ...fields } = this;
     return {
@@ -394,7 +401,7 @@ export class Conversation {
     const restored = Object.assign(new Conversation(fields.conv, 0, user), fields);
     Object.assign(restored.log, log);
     if (last?.seq === log.base)
-      // so even one that was never opened shows something
+      // Seed the log with the last message, so that a conversation that was never opened is not blank offline.
       restored.log.prepend({ messages: [last], from_seq: last.seq, to_seq: last.seq });
     restored.unfinished = new Map(unfinished.map(message => [message.seq, message]));
     restored.#listed = last;
@@ -406,7 +413,7 @@ export class Conversation {
   }
 }
 
-/** Returns a saved conversation without the lines from before this time of the node. */
+/** Returns a cached conversation without the messages older than server time `ms`. */
 export function withoutLinesBefore(saved, ms) {
   const { log, last, unfinished } = saved;
   const base = log.lines.findLast(({ ts }) => ts < ms)?.seq ?? log.base;

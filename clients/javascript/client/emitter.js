@@ -1,4 +1,4 @@
-// Named events with plain callbacks.
+// A minimal event emitter.
 
 export class Emitter {
   #handlers = new Map();
@@ -10,8 +10,7 @@ export class Emitter {
     return () => this.#handlers.get(name).delete(handler);
   }
 
-  /** The error of a handler is reported like any uncaught error. It affects
-   * neither the other handlers nor the caller. */
+  /** An exception in a handler is reported as an uncaught error. It affects neither other handlers nor the caller. */
   emit(name, detail) {
     for (const handler of this.#handlers.get(name) ?? [])
       try {

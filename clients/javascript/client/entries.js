@@ -1,7 +1,5 @@
-// Plain functions for the entries of a conversation's log: messages,
-// changes to a message (edit, deletion, reaction, pin, click), and notices about the
-// group. An entry has the form of docs/reference/protocol/messages.md. It is
-// never modified, only replaced.
+// Pure functions on conversation log entries: messages, changes to a message (edit, deletion, reaction, pin, button
+// click), and system messages. Entries are immutable. docs/reference/protocol/messages.md describes their format.
 
 import { withMentions } from "./mentions.js";
 
@@ -15,7 +13,7 @@ export function isChange(entry) {
   return entry.ev?.startsWith("message.") ?? false;
 }
 
-/** Whether a message is streamed, and more text may come. */
+/** Whether a message is still streaming. */
 export function isOpen(message) {
   return message?.stream === "open" && message.deleted === undefined;
 }
@@ -25,24 +23,24 @@ export function bodyTextOf(message) {
   return typeof message?.body?.text === "string" ? message.body.text : "";
 }
 
-/** Returns a change that gives other copies of a streamed message its text. */
+/** Returns a synthetic change that applies a streamed message's current text to other copies of that message. */
 export function textChangeOf({ seq, body, stream }) {
   return { ev: "text", target: seq, body, stream };
 }
 
 const NOTICES = ["conv.member_added", "conv.member_removed", "conv.member_muted", "conv.updated"];
 
-/** Whether an entry changes the group. Kinds of newer nodes are not known. */
+/** Whether an entry is a system message. Returns false for unknown kinds from newer servers. */
 export function isNotice(entry) {
   return NOTICES.includes(entry.ev);
 }
 
-/** Whether people see the entry as a line of the conversation. */
+/** Whether the entry is displayed in the timeline. */
 export function isLine(entry) {
   return isMessage(entry) || isNotice(entry);
 }
 
-/** Who has put this reaction on a message. It may be named "constructor". */
+/** Returns the users who added this reaction. Checks own properties only: a reaction may be named "constructor". */
 export function usersOf(reactions, reaction) {
   return Object.hasOwn(reactions, reaction) ? reactions[reaction] : [];
 }
@@ -57,10 +55,10 @@ function withReaction({ reactions = {}, ...message }, change) {
   return Object.keys(left).length === 0 ? message : { ...message, reactions: left };
 }
 
-/** A click has all counts, and not their change, so it may be applied twice. */
+/** Applies a button click. This is idempotent, because the event carries total counts rather than a delta. */
 function withClick({ chosen, ...message }, { from, action, ts, once, counts, credential, key, edited }, me) {
   if (once)
-    // a decision from a page wins, because it may have a `body`
+    // An existing `message.decided` from a history page takes precedence, because it may include `body`.
     return {
       decided: {
         by: from,
@@ -76,8 +74,10 @@ function withClick({ chosen, ...message }, { from, action, ts, once, counts, cre
   return { ...message, counts, ...(chosen && { chosen }) };
 }
 
-/** As on the server, the first edit after a decision moves the approved body into it.
- * Servers that record no `credential` do not do that. */
+/**
+ * The first edit after an approval copies the approved body into `decided`, as on the server. Older servers,
+ * recognisable by the missing `credential`, do not do this.
+ */
 function withApprovedBody(message, edit) {
   const { decided, body, edited = 0 } = message;
   return decided?.credential && edited <= decided.ts && decided.ts < edit.ts
@@ -85,12 +85,12 @@ function withApprovedBody(message, edit) {
     : message;
 }
 
-/** The number of replies only rises, so a reply may be counted twice. */
+/** Keeps the higher reply count, so applying the same reply twice is harmless. */
 function withReplies(message, replies) {
   return replies > (message.replies ?? 0) ? { ...message, replies } : message;
 }
 
-/** An open message never shrinks, and a closed one never opens again. */
+/** Ignores stale stream updates: the text never shrinks, and a closed stream never reopens. */
 function withNewerText(message, { body = message.body, stream }) {
   const isNewer =
     isOpen(message) &&
@@ -100,11 +100,9 @@ function withNewerText(message, { body = message.body, stream }) {
 }
 
 /**
- * Returns the message after a change, after a reply in the thread that it
- * starts, or after a page has brought it again.
- * Messages from a page are up to date, so they may include a later change
- * already: an older edit does not undo a newer one, and nothing restores a
- * deleted message. `me` is the reader, whose vote a poll shows.
+ * Returns `message` with `change` applied. `change` is a change entry, a reply in the message's thread, or a refetched
+ * copy of the message. A fetched message may already include later changes, so an older edit never overwrites a newer
+ * one, and a deleted message is never restored. `me` is the current user, whose poll vote is tracked.
  */
 export function changed(message, change, me) {
   if (isMessage(change) && change.thread === message.seq) return withReplies(message, change.reply_number);
@@ -115,7 +113,7 @@ export function changed(message, change, me) {
     case "message.closed":
       return withMentions(withNewerText(message, change), change);
     case "message.edited":
-      // No body: the message was deleted later, and that entry comes too.
+      // An edit has no body if the message was deleted later. The deletion entry follows.
       if (change.body === undefined || change.ts < (message.edited ?? 0)) return message;
       if (change.link_preview_removed) delete (message = { ...message }).link_preview;
       return { ...withMentions(withApprovedBody(message, change), change), body: change.body, edited: change.ts };

@@ -1,8 +1,9 @@
-// The error of a failed request, from the node or the connection.
+// The error type for failed requests, covering both server errors and network errors.
 
-/** Errors of Node that waiting does not help against: a malformed address, TLS
- * to a plain port, a bad certificate, or a server that is not Caucus. Browsers
- * do not tell a page why a connection has failed. */
+/**
+ * Node.js network errors that a retry cannot fix: a malformed URL, TLS to a plaintext port, an invalid certificate, or
+ * a server that is not Caucus. Browsers do not expose the cause of a connection failure.
+ */
 const LASTING_CODE = /^(ERR_(SSL|TLS|INVALID)_|HPE_|EPROTO$|UND_ERR_INVALID_ARG)|CERT|^UNABLE_TO_/;
 const LASTING_TEXT = /^(bad port|unknown scheme|Unexpected server response: (?!408|429)[234])/;
 
@@ -14,7 +15,7 @@ export class CaucusError extends Error {
     this.name = "CaucusError";
     this.code = code;
     if (reason) this.reason = reason;
-    // Of a streamed message, with the codes "gap" and "closed".
+    // The stream errors "gap" and "closed" report the message's current length and status.
     if (length !== undefined) Object.assign(this, { length }, status && { status });
     /** Whether the same request may succeed later. */
     this.retry = retry;
@@ -31,7 +32,7 @@ export class CaucusError extends Error {
     });
   }
 
-  /** Reads the answer to a request over HTTP that has failed. */
+  /** Converts an HTTP error response. */
   static async fromResponse(response) {
     const { status, headers } = response;
     const {
@@ -49,7 +50,7 @@ export class CaucusError extends Error {
     });
   }
 
-  /** Explains an error of `fetch` or of a WebSocket. */
+  /** Converts a `fetch` or WebSocket error. */
   static fromNetwork(error) {
     const cause = error.cause ?? error;
     const text = String(cause.message || cause.code).trim();
@@ -58,7 +59,7 @@ export class CaucusError extends Error {
       : new CaucusError("disconnected", `The connection failed: ${text}`, { retry: true, cause });
   }
 
-  /** Another attempt would fail in the same way. */
+  /** A permanent connection failure, which is not retried. */
   static cannotConnect(cause) {
     const hint = /wrong version number|packet length too long/.test(cause.message)
       ? "This port does not use TLS. "

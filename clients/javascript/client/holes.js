@@ -1,5 +1,4 @@
-// Fills holes in a conversation: entries that exist but did not
-// arrive. Waits a moment for them, then loads them from the history.
+// Fills gaps in a conversation's log. Waits briefly for the missing entries to arrive, then fetches them from history.
 
 const PAGE = 100;
 /** Missing entries often arrive a moment later. */
@@ -12,9 +11,10 @@ export class Holes {
   #longest;
   #handlers;
 
-  /** `deliver(one, page)` takes a page. `restart(one)` is called if more
-   * than `longest` entries are missing, `onRefused(one)` if the node refuses
-   * to send them. */
+  /**
+   * `deliver(conversation, page)` receives each history page. `restart(conversation)` is called if more than `longest`
+   * entries are missing, and `onRefused(conversation)` if the server rejects the history request.
+   */
   constructor({ socket, timers, longest, deliver, restart, onRefused }) {
     this.#socket = socket;
     this.#timers = timers;
@@ -22,7 +22,7 @@ export class Holes {
     this.#handlers = { deliver, restart, onRefused };
   }
 
-  /** Fills the hole of a conversation after a delay, if there is one. */
+  /** Schedules a backfill if the conversation has a gap. */
   lookAt(one, delayMs = GRACE_MS) {
     if (one.filling || one.log.missing === 0) return;
     one.filling = true;
@@ -47,7 +47,7 @@ export class Holes {
     this.#handlers.onRefused(one);
   }
 
-  /** Returns whether the hole is closed. */
+  /** Fetches the missing entries. Returns whether the gap is closed. */
   async #try(one) {
     const { conv, log } = one;
     while (log.missing > 0) {

@@ -1,10 +1,10 @@
-// One request over HTTP.
+// HTTP request helpers.
 
 import { bearer } from "./checks.js";
 import { CaucusError } from "./errors.js";
 import { toJson } from "./json.js";
 
-/** Returns the JSON of a successful answer, or throws a CaucusError. */
+/** Returns the JSON body of a successful response, or throws a CaucusError. */
 export async function fetchJson(fetch, url, options) {
   let response;
   let text;
@@ -30,13 +30,12 @@ export function post(fetch, url, fields, headers) {
   });
 }
 
-/** A request without a body, as the holder of `token`. */
+/** Sends a request without a body, authenticated with `token`. */
 export function askWith(token, fetch, method, url) {
   return fetchJson(fetch, url, { method, headers: { Authorization: bearer(token) } });
 }
 
-/** Returns a `fetch` whose requests also end when `signal` aborts. Only for the
- * signals of single requests, because its listeners stay. */
+/** Wraps `fetch` so that `signal` also aborts its requests. Use only per-request signals: listeners are not removed. */
 export function withSignal(fetch, signal) {
   return (url, options) => {
     const either = new AbortController(); // older browsers lack `AbortSignal.any`

@@ -1,6 +1,5 @@
-// Handles everything that arrives. Adds rows and entries to their
-// conversations, takes the user's own messages out of the outbox, and tells the
-// node what was delivered.
+// Processes incoming data. Applies conversation summaries ("rows") and log entries to the conversations, removes
+// confirmed messages from the outbox, and sends delivery receipts.
 
 import { Conversation, isLargeGroup } from "./conversation.js";
 import { bodyTextOf, isMessage } from "./entries.js";
@@ -13,14 +12,12 @@ import { mayHideClosedReply } from "./threads.js";
 const ROW_RETRY_MS = 1500;
 const HISTORY_PAGE_MAX = 100;
 
-/** The seq after which a conversation begins for a client that has only this
- * row. */
+/** Returns the seq after which the local log starts, for a conversation first seen in the summary `row`. */
 function startOf({ from_seq, head }) {
   return from_seq === undefined ? head : from_seq - 1;
 }
 
-/** The same if the user has joined since the client began: all entries from
- * then on are news. */
+/** Like `startOf`, for a conversation that the user has just joined: every entry since the join counts as new. */
 function startOfJoined(row) {
   return Math.min(startOf(row), Math.max(row.joined_after ?? 0, row.first_seq - 1));
 }
@@ -38,13 +35,15 @@ export class Inbox {
   #hasAll;
   #holes;
   #streams;
-  /** conv -> {promise, isStale, wasAdded}: the requests for rows. */
+  /** In-flight `conv.info` requests: conv -> {promise, isStale, wasAdded}. */
   #asked = new Map();
   #rechecked = new Set();
 
-  /** `emit(name, detail)`: for the events that caucus.js lists.
-   * `onMarked(conv)`: the node may have stored a mark, for which it sends no event.
-   * `hasAll()`: all conversations were listed, so any other is new. */
+  /**
+   * `emit(name, detail)` emits the events listed in caucus.js.
+   * `onMarked(conv)` is called after sending a receipt, because the server does not echo it as an event.
+   * `hasAll()` returns whether all conversations are loaded, in which case any unknown conversation is new.
+   */
   constructor({ socket, outbox, timers, random, emit, onMarked, hasAll, longestHole }) {
     this.#hasAll = hasAll;
     this.#socket = socket;
@@ -71,15 +70,14 @@ export class Inbox {
       longest: longestHole,
       deliver: (one, page) => this.#takePage(one, page),
       restart: one => this.#restart(one, one.log.head),
-      // The user may have left or been removed: the row tells.
+      // The user may have left or been removed. `loadRow` then drops the conversation.
       onRefused: ({ conv }) => this.loadRow(conv).catch(() => {}),
     });
   }
 
-  // -- rows -------------------------------------------------------------------
+  // -- conversation summaries -------------------------------------------------
 
-  /** Returns a conversation. If it is unknown, creates it with a run that
-   * starts at `start`, and asks for its row. */
+  /** Returns a conversation. If it is not loaded, creates it with a log starting at `start` and fetches its summary. */
   ensure(conv, start) {
     let one = this.conversations.get(conv);
     if (!one) {
@@ -95,8 +93,10 @@ export class Inbox {
     return new Map([...this.conversations].map(([conv, { log }]) => [conv, log.head]));
   }
 
-  /** Takes a row of `conv.list` or `sync`. `isRestored`: the operator has restored
-   * an older backup, so everything held of this conversation is wrong. */
+  /**
+   * Applies a conversation summary from `conv.list` or `sync`. `isRestored` means that the server was restored from an
+   * older backup, so the conversation's local state must be discarded.
+   */
   takeListedRow(row, isRestored) {
     const restored = isRestored && this.conversations.get(row.conv);
     if (restored) {
@@ -104,7 +104,7 @@ export class Inbox {
       this.marks.drop(row.conv);
       for (const entry of this.#outbox.pending(row.conv))
         if (entry.state === "acked")
-          // the server may have lost it
+          // The restore may have lost this message, so send it again.
           this.#outbox.setState(entry, "queued");
     }
     this.#doubtRow(row.conv);
@@ -112,23 +112,23 @@ export class Inbox {
     if (restored) this.#emit("restarted", restored);
   }
 
-  /** An answer that is on its way may be older than what has just come. */
+  /** Marks an in-flight `conv.info` request as stale, because its response may predate what was just received. */
   #doubtRow(conv, doubt = { isStale: true }) {
     Object.assign(this.#asked.get(conv) ?? {}, doubt);
   }
 
-  /** Asks for a row that is newer than this moment. */
+  /** Refetches a conversation's summary, discarding the response of any request that is already in flight. */
   #reloadRow(conv) {
     this.#doubtRow(conv);
     this.loadRow(conv).catch(() => {});
   }
 
-  /** The next `loadMissing` asks whether the user is still in this conversation. */
+  /** Makes the next `loadMissing` verify that the user is still a member of this conversation. */
   recheck(conv) {
     if (this.conversations.has(conv)) this.#rechecked.add(conv);
   }
 
-  /** Loads the row of a conversation. Returns the Conversation. */
+  /** Fetches a conversation's summary with `conv.info`. Resolves with the Conversation. */
   loadRow(conv) {
     const asked = this.#asked.get(conv) ?? {};
     this.#asked.set(conv, asked);
@@ -155,8 +155,7 @@ export class Inbox {
     throw error;
   }
 
-  /** Takes a row of `conv.list`, `conv.info` or `sync`. `isFirst`: the client
-   * has nothing of this conversation. */
+  /** Applies a summary from `conv.list`, `conv.info` or `sync`. `isFirst`: the conversation has no local state. */
   takeRow(row, isFirst = false) {
     const { conv, head } = row;
     const before = this.conversations.get(conv);
@@ -172,8 +171,8 @@ export class Inbox {
     const known = unreadMentions(one).map(({ seq }) => seq);
     one.absorb(row);
     one.log.noteHead(head);
-    // The newest page does not say what happened to older messages, so it cannot
-    // continue a run. Holes asks for a page that does.
+    // A page without `changed` omits edits to older messages, so it cannot extend an existing log. In that case `Holes`
+    // fetches the entries instead.
     if (row.messages && (isFirst || row.changed)) this.#takePage(one, row);
     else this.#announce(one, []);
     this.#streams.takeRow(one, row);
@@ -183,13 +182,13 @@ export class Inbox {
     this.#emit("conversation", one);
   }
 
-  /** This event usually comes twice and may be out of date: ask for the row. */
+  /** Handles `conv.added`. The event usually arrives twice and may be stale, so the current summary is fetched. */
   takeAdded({ conv }) {
     this.#doubtRow(conv, { wasAdded: true });
     if (this.conversations.get(conv)?.unknown ?? true) this.loadRow(conv).catch(() => {});
   }
 
-  /** Takes the event `conv.expired`. */
+  /** Handles the `conv.expired` event. */
   takeExpired(event) {
     const one = this.conversations.get(event.conv);
     if (!one) return;
@@ -215,24 +214,23 @@ export class Inbox {
 
   // -- entries ----------------------------------------------------------------
 
-  /** Takes an event that is an entry of a conversation's log. */
+  /** Handles an event that is a conversation log entry. */
   takeEntry(event) {
     const { conv, seq } = event;
     const putOut = event.ev === "conv.member_removed" && event.members.includes(this.me);
     if (!putOut) this.deliver(this.ensure(conv, seq - 1), [event]);
     else if (seq > (this.conversations.get(conv)?.log.seen ?? 0))
-      // or the user is back
+      // The seq check ignores an old removal that arrives after the user has rejoined.
       this.drop(conv);
   }
 
-  /** Takes the event `msg.appended`. */
+  /** Handles the `msg.appended` event. */
   takeAppend(event) {
     const one = this.conversations.get(event.conv);
     if (one) this.#streams.takeAppend(one, event);
   }
 
-  /** An answer has named this entry. Its event may never come; then the entry
-   * is loaded as a missing one. */
+  /** Records a seq from a command's response, so that the entry is fetched if its event never arrives. */
   noteSeq({ conv, seq }) {
     const one = this.conversations.get(conv);
     one?.log.noteHead(seq);
@@ -242,21 +240,21 @@ export class Inbox {
   takeHeads(heads) {
     for (const [conv, head] of Object.entries(heads ?? {})) {
       const one = this.conversations.get(conv);
-      if (!one) continue; // `sync` brings it
+      if (!one) continue; // the next `sync` loads this conversation
       one.log.noteHead(head);
       this.#holes.lookAt(one, 0);
       this.#streams.load(one);
     }
   }
 
-  /** Takes a mark that another device of the user has set. */
+  /** Handles a read or delivery receipt from another of the user's devices. */
   takeOwnMark(event) {
     const one = this.conversations.get(event.conv);
     if (one) this.raiseMarks(one, event);
     else this.#doubtRow(event.conv);
   }
 
-  /** Takes the event `conv.preferences`. */
+  /** Handles the `conv.preferences` event. */
   takePreferences(event) {
     const { conv } = event;
     this.#doubtRow(conv);
@@ -265,21 +263,21 @@ export class Inbox {
     this.#emit("conversation", one);
   }
 
-  /** Takes marks of the user that the node has stored. */
+  /** Applies the user's read and delivery positions as stored on the server. */
   raiseMarks(one, marks) {
     if (!one.raiseMarks(marks)) return;
     if (one.wantsRow) this.#reloadRow(one.conv);
     this.#emit("conversation", one);
   }
 
-  /** Adds a sent message at the seq of its ack. Its event may never come. */
+  /** Adds an acknowledged message to the log without waiting for its event, which may be lost. */
   takeAck({ conv, cid, body, buttons, mentions, mentions_all, reply_to, files, link_preview }, ack) {
     const one = this.ensure(conv, ack.seq - 1);
     const message = { ...ack, conv, from: this.me, cid, body };
     const mayMention = mentions?.length || mentions_all || bodyTextOf(message).includes("@");
     if (reply_to === undefined && !files && !buttons && !link_preview && !mayMention && !ack.checked)
       this.deliver(one, [message]);
-    // only the node knows its thread, whom it mentions, the files' hashes, or its body
+    // The server may have added thread data, mentions or file hashes, or replaced the body, so use its version.
     else this.noteSeq(message);
     if (ack.seq <= one.log.seen) this.#settle([message]);
   }
@@ -291,7 +289,7 @@ export class Inbox {
     );
   }
 
-  /** Takes a page that continues the run. */
+  /** Appends a history page to the conversation's log. */
   #takePage(one, page) {
     this.#takeFirstSeq(one, page);
     const { seen } = one.log;
@@ -301,8 +299,7 @@ export class Inbox {
     if (one.wantsRow && one.log.seen > seen) this.#reloadRow(one.conv);
   }
 
-  /** Takes the `first_seq` of a row or a page. Older entries will never come,
-   * so they are no hole. */
+  /** Applies `first_seq`, the oldest readable seq. Older entries are dropped and do not count as a gap. */
   #takeFirstSeq(one, { first_seq }) {
     if (!(first_seq > one.log.firstSeq)) return;
     one.dropBefore(first_seq);
@@ -311,10 +308,10 @@ export class Inbox {
     else if (!one.unknown) this.#emit("conversation", one);
   }
 
-  /** Acts on entries that have joined the run, and tells the listeners. */
+  /** Processes the entries that were just appended to the log, and emits the resulting events. */
   #announce(one, joined, changed = [], pageAfter) {
     this.#streams.follow(one, [...changed, ...joined]);
-    // Reads them again: a change may have arrived together with the message.
+    // Look the messages up in the log, because the same batch may already have edited or deleted them.
     const messages = joined
       .filter(isMessage)
       .map(({ seq }) => one.log.at(seq))
@@ -326,7 +323,8 @@ export class Inbox {
     )
       this.#reloadRow(one.conv);
     for (const entry of joined) one.follow(entry, this.me);
-    // The node sends no mark for this. A row has it already.
+    // The server advances the read position past the user's own messages without sending an event. Do the same here,
+    // unless the last summary already included these messages.
     if (messages.some(({ seq }) => seq === one.read + 1 && one.isNewerThanRow(seq)))
       this.raiseMarks(one, { read: one.passOwnMessages(one.read) });
     if (one.wantsRow && joined.some(({ ev }) => ev === "message.deleted")) this.#reloadRow(one.conv);
@@ -339,14 +337,14 @@ export class Inbox {
 
   #tellDelivered(one) {
     if (one.unknown || isLargeGroup(one)) return;
-    // The user's own message does not confirm those before it.
+    // Sending a message is not a delivery receipt, so acknowledge the latest message from another user.
     const last =
       one.last?.from !== this.me ? one.last : one.log.lines.findLast(line => isMessage(line) && line.from !== this.me);
     const seq = last?.seq ?? 0;
     if (seq > 0 && one.raiseMarks({ delivered: seq })) this.marks.owe(one, "delivered");
   }
 
-  /** Loads older entries. Returns the lines that they add. */
+  /** Loads one page of older history. Returns the added messages, including system messages. */
   async loadOlder(one, limit) {
     const { log } = one;
     if (!log.hasOlder) return [];
@@ -354,9 +352,9 @@ export class Inbox {
       conv: one.conv,
       before: log.base + 1,
       limit: Math.min(limit, HISTORY_PAGE_MAX),
-      seen: log.head, // another node may have told us more
+      seen: log.head, // this node may lag behind a node that the client used earlier
     });
-    if (log !== one.log) return []; // the operator has restored an older backup
+    if (log !== one.log) return []; // the log was reset after a server restore
     this.#takeFirstSeq(one, page);
     const lines = log.prepend(page);
     this.#streams.follow(one, lines);
@@ -365,8 +363,7 @@ export class Inbox {
     return lines;
   }
 
-  /** Call this after a new connection, for holes and rows that could not be
-   * loaded before. */
+  /** Retries the gaps and summaries that could not be fetched earlier. Call it after reconnecting. */
   loadMissing() {
     for (const one of this.conversations.values()) {
       this.#holes.lookAt(one);
@@ -378,7 +375,7 @@ export class Inbox {
     for (const one of this.conversations.values()) this.#streams.load(one);
   }
 
-  /** Takes messages out of the outbox that are now in the conversation. */
+  /** Removes messages from the outbox once they appear in the conversation. */
   #settle(messages) {
     for (const { conv, seq, id, ts, from, cid } of messages) {
       const entry = from === this.me && this.#outbox.get(cid, conv);

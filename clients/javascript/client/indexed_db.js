@@ -1,4 +1,4 @@
-// The browser's storage for a client: see `ClientStorage` in caucus.d.ts.
+// Implements `ClientStorage` (see caucus.d.ts) with IndexedDB.
 
 const STORE = "records";
 
@@ -31,8 +31,7 @@ function runTransaction(database, change) {
   });
 }
 
-/** Each update has its own connection: Safari cuts idle ones, and the browser may
- * delete the database at any time. */
+/** Opens a connection per update: Safari closes idle ones, and a browser may delete the database at any time. */
 export function indexedDbStorage(name) {
   return {
     async update(change) {

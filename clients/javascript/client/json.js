@@ -1,12 +1,12 @@
-// Writes JSON that every node can read.
+// Serialises JSON as valid Unicode, which the server requires, and splits it into size-limited batches.
 
-/** `JSON.stringify` writes half of a surrogate pair as an escape such as
- * \ud83d, and nothing else looks like that. The pattern also matches escaped
- * backslashes, in order to skip them. */
+/**
+ * Captures lone surrogates, which `JSON.stringify` escapes as \ud83d and the like. The pattern also consumes other
+ * escapes, so that an escaped backslash cannot start a match.
+ */
 const ESCAPES = /\\(?:u(d[89a-f][0-9a-f]{2})|.)/g;
 
-/** Like `JSON.stringify`, but replaces half of a surrogate pair with U+FFFD.
- * Such halves are left when `slice` cuts an emoji. */
+/** Like `JSON.stringify`, but replaces lone surrogates with U+FFFD. They occur when `slice` splits an emoji. */
 export function toJson(value) {
   const text = JSON.stringify(value);
   return text.includes("\\ud") ? text.replace(ESCAPES, (all, half) => (half ? "\ufffd" : all)) : text;
@@ -16,8 +16,10 @@ export function bytesOf(text) {
   return new TextEncoder().encode(text).length;
 }
 
-/** Splits items into lists within both limits. `jsonOf(item)` is what will be sent. An
- * item that is too large gets a list of its own. */
+/**
+ * Splits items into batches of at most `countMax` items and `bytesMax` bytes, as serialised by `jsonOf(item)`. An
+ * oversized item gets a batch of its own.
+ */
 export function batchesOf(items, countMax, bytesMax, jsonOf = toJson) {
   const batches = [];
   let bytes = Infinity;

@@ -1,4 +1,4 @@
-// Requests over HTTP about a user's own logins. caucus.d.ts documents each function.
+// REST calls that list and revoke the user's sessions. caucus.d.ts documents each function.
 
 import { checkedId, checkedOptions, TOKEN_FIELDS } from "./checks.js";
 import { askWith } from "./http.js";

@@ -1,13 +1,13 @@
-// Gathers the user's marks, and repeats each until the node has answered it.
+// Coalesces the user's read and delivery receipts (`mark.*`), and retries each until the server acknowledges it.
 
 import { retryWaitMs } from "./backoff.js";
 import { sendThreadMarks } from "./threads.js";
 
-/** A delivered mark waits this long, because a read mark may replace it. */
+/** Delivery receipts are delayed by this long, because a read receipt may make them redundant. */
 const DELIVERED_WAIT_MS = 250;
-/** The least time between two marks of one kind in one conversation. */
+/** Minimum interval between two receipts of the same kind in one conversation. */
 const PAUSE_MS = 1000;
-/** Marks without an answer. The connection's other room is for sends. */
+/** Maximum number of receipts in flight. Leaves the rest of the connection's request limit for messages. */
 const IN_FLIGHT_MAX = 32;
 
 export class Marks {
@@ -15,13 +15,13 @@ export class Marks {
   #timers;
   #random;
   #onDone;
-  /** key -> {conversation, kind, tries}: the marks that must still be sent. */
+  /** Receipts waiting to be sent: key -> {conversation, kind, tries}. */
   #owed = new Map();
-  /** key -> timer: no such mark leaves before the timer ends. */
+  /** key -> throttle timer. No receipt with that key is sent until the timer fires. */
   #pauses = new Map();
   #inFlight = new Set();
 
-  /** `onDone(conversation, kind)`: the node has stored a mark, or it was given up. */
+  /** `onDone(conversation, kind)` is called when a receipt has been acknowledged or abandoned. */
   constructor({ socket, timers, random, onDone }) {
     this.#socket = socket;
     this.#timers = timers;
@@ -29,7 +29,7 @@ export class Marks {
     this.#onDone = onDone;
   }
 
-  /** The conversation's mark has risen. `kind`: "read", "thread" or "delivered". */
+  /** Queues a receipt for the conversation's current position. `kind` is "read", "thread" or "delivered". */
   owe(conversation, kind, tries = 1) {
     const key = `${kind} ${conversation.conv}`;
     this.#owed.set(key, { conversation, kind, tries });
@@ -37,7 +37,7 @@ export class Marks {
     else if (!this.#pauses.has(key)) this.#pause(key, DELIVERED_WAIT_MS);
   }
 
-  /** Sends the marks whose pause is over. Call this after a new connection. */
+  /** Sends the queued receipts that are not throttled. Also call it after reconnecting. */
   sendDue() {
     for (const [key, mark] of this.#owed) {
       if (!this.#socket.online || this.#inFlight.size >= IN_FLIGHT_MAX) return;
@@ -45,18 +45,18 @@ export class Marks {
     }
   }
 
-  /** Sends the marks of one conversation, or of all, without a further wait. */
+  /** Sends the queued receipts of one conversation, or of all conversations, ignoring the throttle. */
   flush(conv) {
     for (const [key, mark] of this.#owed)
       if (this.#socket.online && (conv === undefined || conv === mark.conversation.conv)) this.#send(key, mark);
   }
 
-  /** Forgets the marks of a conversation that is gone. */
+  /** Discards a conversation's queued receipts. */
   drop(conv) {
     for (const kind of ["read", "thread", "delivered"]) this.#owed.delete(`${kind} ${conv}`);
   }
 
-  /** Sends what it can, and leaves no timer behind. */
+  /** Sends the queued receipts if online, and cancels all timers. */
   close() {
     this.flush();
     this.#pauses.forEach(timer => this.#timers.clear(timer));
@@ -79,7 +79,7 @@ export class Marks {
     const { conv, [kind]: seq } = conversation;
     this.#owed.delete(key);
     if (kind === "delivered" && seq <= conversation.read) return;
-    // A late read mark would remove an unread mark that was set after it.
+    // Abandon the retry: a late read receipt would undo a more recent "mark as unread".
     if (kind === "read" && tries > 1 && conversation.unreadFrom !== null) {
       conversation.lostRead = seq;
       return this.#onDone(conversation, kind);
@@ -104,12 +104,12 @@ export class Marks {
     this.sendDue();
   }
 
-  /** Returns the marks that the node may lack, for the cache. */
+  /** Returns the unacknowledged receipts, for the cache. */
   save() {
     return [...this.#owed.values(), ...this.#inFlight].map(({ conversation, kind }) => [conversation.conv, kind]);
   }
 
-  /** The node may have got these before, so each counts as a second try. */
+  /** Requeues cached receipts. They count as retries, because the server may already have received them. */
   restore(saved, conversations) {
     for (const [conv, kind] of saved) if (conversations.has(conv)) this.owe(conversations.get(conv), kind, 2);
   }

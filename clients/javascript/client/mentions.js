@@ -1,4 +1,4 @@
-// Whom a message mentions. The node has the same rule in model/conversations/mentions.hpp.
+// Determines which users a message mentions. Mirrors the server's rule in model/conversations/mentions.hpp.
 
 /** The seq of the message that an entry, a mention or an unread reply is about. */
 export function messageSeqOf({ seq, target }) {
@@ -26,8 +26,7 @@ export function unreadMentions({ mentioned, unreadReplies = [] }) {
   return [...mentioned, ...unreadReplies.filter(({ mention }) => mention)];
 }
 
-/** Whether an entry, or a message that a page brings again, may change the user's unread
- * mentions. Only the node knows how. */
+/** Whether an entry or a refetched message may change the user's unread mentions, which must then be refetched. */
 export function mayChangeMentions(conversation, entry, user) {
   const isEdit = entry.target ? entry.mentions : (entry.edited ?? entry.stream);
   const isDeletion = entry.ev === "message.deleted" || entry.deleted;

@@ -1,37 +1,35 @@
-// The part of a conversation's log that this client has. The "run" is
-// a range of entries without a hole, even if they arrive twice or out of order.
-// Its "lines" are what people see: messages as they are now, and notices about
-// the group.
+// The loaded part of a conversation's log. It is always a contiguous range of seqs, even if entries arrive twice or out
+// of order. `lines` holds what is displayed: messages with all changes applied, and system messages.
 
 import { changed, isChange, isLine, isMessage } from "./entries.js";
 
-/** Limit for entries that wait behind a hole. Further ones are dropped, and
- * come again when the hole is filled. */
+/** Maximum number of out-of-order entries to buffer. Further entries are dropped, and refetched with the gap. */
 const HELD_MAX = 1000;
-/** Limit for changes to messages older than the run. Beyond it the oldest are
- * dropped: pages that are still to come already include them. */
+/**
+ * Maximum number of buffered changes to messages older than the loaded range. The oldest changes are dropped first,
+ * because history pages fetched later already include them.
+ */
 const EARLY_MAX = 1000;
-/** Limit for lines. Beyond it the oldest are dropped, and loaded again when the
- * user scrolls up. */
+/** Maximum number of messages in memory. The oldest are evicted, and reloaded when the user scrolls up. */
 const LINES_MAX = 10_000;
 
 export class MessageLog {
-  /** The run is (base, seen]. Entries up to `base` are not loaded. */
+  /** The loaded range of seqs is (base, seen]. */
   base;
   seen;
   /** The newest seq that is known to exist. */
   head;
   /** The node has no entry before this seq. */
   firstSeq = 1;
-  /** Messages and notices of the run, in rising seq. */
+  /** The loaded messages and system messages, in ascending seq order. */
   lines = [];
-  /** {seq, id} of the newest entry of any kind that has joined the run, or null. */
+  /** {seq, id} of the most recently appended entry of any kind, or null. */
   newest = null;
   #held = new Map();
   #early = [];
   #user;
 
-  /** Polls show the vote of `user`. */
+  /** `user` is the current user, whose poll votes are tracked. */
   constructor(start = 0, user) {
     this.#user = user;
     this.base = start;
@@ -39,22 +37,22 @@ export class MessageLog {
     this.head = start;
   }
 
-  /** How many entries are known to exist after the run. */
+  /** The number of entries known to exist after the loaded range. */
   get missing() {
     return this.head - this.seen;
   }
 
-  /** Whether the node has entries before the run. */
+  /** Whether the server has entries older than the loaded range. */
   get hasOlder() {
     return this.base >= this.firstSeq;
   }
 
-  /** The newest message of the run, or null. */
+  /** The newest loaded message, or null. */
   get last() {
     return this.lines.findLast(isMessage) ?? null;
   }
 
-  /** The line with this seq, or undefined. */
+  /** Returns the message or system message with this seq, or undefined. */
   at(seq) {
     return this.lines[this.#indexOf(seq)];
   }
@@ -63,7 +61,7 @@ export class MessageLog {
     if (Number.isInteger(head) && head > this.head) this.head = head;
   }
 
-  /** Takes one entry. Returns all entries that now join the run, in order. */
+  /** Appends an entry, or buffers it if it is out of order. Returns all entries appended as a result, in order. */
   offer(entry) {
     const { seq } = entry;
     if (!Number.isInteger(seq) || seq <= this.seen) return [];
@@ -75,13 +73,10 @@ export class MessageLog {
     return this.#join([entry], seq);
   }
 
-  /**
-   * Takes a page that continues the run. Returns `joined`, the entries that now
-   * join the run, and `older`, messages from before that may have changed.
-   */
+  /** Appends a history page. Returns `joined`, the new entries, and `older`, earlier messages that may have changed. */
   append(page) {
     if (page.from_seq > this.seen + 1 || page.to_seq <= this.seen) return { joined: [], older: [] };
-    // Events may have extended the run while the page was under way.
+    // Live events may have extended the log while the page request was in flight.
     const older = [...(page.changed ?? []), ...page.messages].filter(
       entry => entry.seq <= this.seen && isMessage(entry),
     );
@@ -92,8 +87,7 @@ export class MessageLog {
     return { joined: this.#join(fresh, page.to_seq), older };
   }
 
-  /** Extends the run to `last` with these entries, and then with those that
-   * were waiting for them. Returns both. */
+  /** Appends `joined`, which covers seqs up to `last`, then the buffered entries that follow. Returns all of them. */
   #join(joined, last) {
     this.seen = last;
     for (let next; (next = this.#held.get(this.seen + 1)); ) {
@@ -112,14 +106,15 @@ export class MessageLog {
     if (entry.thread !== undefined) this.#change(entry, entry.thread);
   }
 
-  /** Applies a change that has no seq, if the run has its message. */
+  /** Applies a change that has no seq, such as streamed text, if its message is loaded. */
   update(change) {
     if (change.target > this.base) this.#change(change);
   }
 
-  /** Applies a change to its message, or replaces a message. If the message is
-   * older than the run, keeps the change: a page that was requested before it
-   * may lack it. */
+  /**
+   * Applies a change to its message, or replaces a message. A change to a message older than the loaded range is
+   * buffered, because a history page that is already in flight may not include it.
+   */
   #change(entry, target = entry.target ?? entry.seq) {
     const index = this.#indexOf(target);
     if (index >= 0) this.lines[index] = changed(this.lines[index], entry, this.#user);
@@ -143,7 +138,7 @@ export class MessageLog {
     this.base = this.lines[0].seq - 1;
   }
 
-  /** Adds an older page before the run. Returns the lines that it adds. */
+  /** Prepends a page of older history. Returns the added lines. */
   prepend(page) {
     if (page.to_seq < this.base || page.from_seq > this.base) return [];
     const older = page.messages.filter(entry => isLine(entry) && entry.seq <= this.base && entry.seq >= this.firstSeq);
@@ -155,16 +150,17 @@ export class MessageLog {
     return this.lines.slice(0, older.length);
   }
 
-  /** Drops the lines that the node no longer has. If that includes entries
-   * after the run, call `restart` next. */
+  /** Drops the messages before `firstSeq`. If `firstSeq` is beyond the loaded range, call `restart` afterwards. */
   dropBefore(firstSeq) {
     this.firstSeq = firstSeq;
     this.lines = this.lines.filter(({ seq }) => seq >= firstSeq);
     this.base = Math.max(this.base, Math.min(firstSeq - 1, this.seen));
   }
 
-  /** Starts a new run at `start`, because the hole is too long or its entries
-   * are gone. Returns the entries that were waiting and now join the run. */
+  /**
+   * Discards the loaded range and restarts at seq `start`, because a gap is too large or its entries have expired.
+   * Returns the buffered entries that could now be appended.
+   */
   restart(start) {
     this.lines = [];
     this.#early = [];

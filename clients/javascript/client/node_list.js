@@ -1,24 +1,23 @@
-// Chooses the node for each request over HTTP, and moves on when that node is
-// dead or hangs (decision 0110).
+// Chooses the node for each HTTP request, and fails over when that node is down or hangs (decision 0110).
 
 import { CaucusError } from "./errors.js";
 import { withSignal } from "./http.js";
 import { realTimers } from "./timers.js";
 
-/** A node that has not answered /readyz by then counts as dead. */
+/** A node that does not respond to /readyz within this time is considered down. */
 const PROBE_TIMEOUT_MS = 2_000;
-/** How often a request that has no answer yet probes its node. */
+/** Interval between health probes of a node while a request to it is pending. */
 const PROBE_INTERVAL_MS = 3_000;
 /** The node cannot serve the request, or its proxy cannot reach it. */
 const NODE_FAILURES = [502, 503, 504];
 
 export class NodeList {
-  /** The address that requests go to first. */
+  /** The base URL that requests try first. */
   current;
   #bases;
   #timers;
 
-  /** Throws a TypeError if there is no address. */
+  /** Throws a TypeError if `bases` is empty. */
   constructor(bases, timers = realTimers) {
     this.#bases = [...new Set([bases].flat())];
     if (this.#bases.length === 0) throw new TypeError("the list of URLs is empty");
@@ -26,15 +25,16 @@ export class NodeList {
     this.#timers = timers;
   }
 
-  /** All addresses, beginning with the current one. */
+  /** Returns all base URLs in failover order, starting with the current one. */
   inTurn() {
     const index = this.#bases.indexOf(this.current);
     return [...new Set([this.current, ...this.#bases.slice(index + 1), ...this.#bases])];
   }
 
-  /** Returns a `fetch` for paths that sends each request only once. A failure
-   * does not tell whether the request has arrived, so it looks for a ready node
-   * first. */
+  /**
+   * Returns a `fetch(path, options)` for non-idempotent requests. A failed request may still have been executed, so it
+   * is never retried. Instead, a ready node is selected before sending.
+   */
   once(fetch) {
     return async (path, options) => {
       if (this.#bases.length > 1) this.current = (await this.#findReady(fetch, this.inTurn())) ?? this.current;
@@ -42,9 +42,10 @@ export class NodeList {
     };
   }
 
-  /** Returns a `fetch` for paths, for requests that are safe to repeat. It tries
-   * each node at most once. If all fail, the outcome is one that allows a
-   * retry, if there is any. */
+  /**
+   * Returns a `fetch(path, options)` for idempotent requests, which tries each node at most once. If all nodes fail, a
+   * retryable failure is reported in preference to a permanent one.
+   */
   repeating(fetch) {
     return this.#bases.length === 1 ? this.once(fetch) : (path, options) => this.#tryEach(fetch, path, options);
   }
@@ -59,7 +60,7 @@ export class NodeList {
       const stopWatching = this.#watch(fetch, base, attempt);
       try {
         const answer = await withSignal(fetch, attempt.signal)(base + path, options);
-        response?.body?.cancel().catch(() => {}); // frees its connection
+        response?.body?.cancel().catch(() => {}); // releases the previous response's connection
         response = answer;
         if (!NODE_FAILURES.includes(response.status)) return response;
       } catch (error) {
@@ -68,15 +69,16 @@ export class NodeList {
         stopWatching();
       }
       if (this.current === base)
-        // or another request has moved on already
+        // Fail over, unless a concurrent request has already done so.
         this.current = this.inTurn()[1];
     } while (untried.length > 0 && !options?.signal?.aborted);
     return response ?? Promise.reject(failure);
   }
 
-  /** Aborts `attempt` when another node is ready and `base` is not. A timeout
-   * could not tell a node that hangs from a long poll or a slow network. Returns
-   * a function that ends the watch. */
+  /**
+   * Aborts `attempt` when `base` fails its health probe while another node is ready. A plain timeout could not
+   * distinguish a hung node from a long poll or a slow network. Returns a function that stops the probing.
+   */
   #watch(fetch, base, attempt) {
     const look = async () => {
       const ready = (await this.#findReady(fetch, new Set([base, ...this.inTurn()]))) ?? base;
@@ -100,7 +102,7 @@ export class NodeList {
         await response.text(); // frees the connection
         if (response.ok) return base;
       } catch {
-        // It is dead, so ask the next one.
+        // This node is down, so try the next one.
       } finally {
         this.#timers.clear(timer);
       }
@@ -109,7 +111,7 @@ export class NodeList {
   }
 }
 
-/** `base`: an address, a list of them, or a NodeList. */
+/** `base` is a URL, a list of URLs, or a NodeList. */
 export function nodesOf(base) {
   return base instanceof NodeList ? base : new NodeList(base);
 }

@@ -1,6 +1,5 @@
-// Messages that were sent and are not in the conversation yet. They
-// keep their `cid`, so it is safe to send them again after any failure. As on the
-// server, the scope of a `cid` is one user in one conversation.
+// Outgoing messages that have not appeared in their conversation yet. Each keeps its idempotency key (`cid`), so it is
+// safe to resend after any failure. As on the server, a `cid` is scoped to one user in one conversation.
 
 import { CaucusError } from "./errors.js";
 
@@ -24,28 +23,25 @@ function contentOf({ conv, cid, body, mentions, mentions_all, reply_to, thread_o
 const isSameUser = (a, b) => !a || !b || a === b;
 
 /**
- * The states of an entry:
- *   queued   waits for a connection or for its turn
- *   sending  the node may have it
- *   acked    the node has it on disk; it is not in the run yet
- *   failed   it was given up; the user has to decide
+ * An outbox entry is in one of these states:
+ *   queued   waiting for a connection or for earlier messages
+ *   sending  in flight; the server may have received it
+ *   acked    stored by the server, but not in the local conversation log yet
+ *   failed   abandoned; the user can retry or discard it
  */
 export class Outbox {
-  /** The user whose messages are shown and sent. Messages of other users wait
-   * until these log in again, and are never sent in another name. */
+  /** The current user. Other users' messages are neither shown nor sent until their author logs in again. */
   user = null;
   #entries = new Set();
   #store;
 
-  /** `store`: {load() -> entries, save(entries)}, keeps entries over
-   * reloads. */
+  /** `store` is {load() -> entries, save(entries)}. It persists the entries across page reloads. */
   constructor(store = null) {
     this.#store = store;
     this.adopt(store?.load() ?? []);
   }
 
-  /** Adds saved entries, for example of a page that was closed. Returns the
-   * conversations of those that are new here. */
+  /** Adds saved entries, for example from a closed tab, skipping duplicates. Returns the affected conversation ids. */
   adopt(saved) {
     const held = [...this.#entries];
     const fresh = saved.filter(
@@ -59,8 +55,10 @@ export class Outbox {
     return new Set(fresh.map(({ conv }) => conv));
   }
 
-  /** Adds a message, and returns a promise of its ack. As on the server, a retry gets the
-   * same ack, other content is a `conflict`, and a failed message leaves its `cid` free. */
+  /**
+   * Queues a message and returns a promise of its ack. As on the server, a duplicate gets the same ack, the same `cid`
+   * with different content is a `conflict`, and the `cid` of a failed message can be reused.
+   */
   add(message) {
     let entry = this.get(message.cid, message.conv);
     if (!entry || entry.state === "failed") {
@@ -80,7 +78,7 @@ export class Outbox {
     return found[0];
   }
 
-  /** The user's entries in one or all conversations, in the order of writing. */
+  /** Returns the user's entries in one conversation, or in all conversations, oldest first. */
   pending(conv) {
     return [...this.#entries].filter(entry => entry.conv === (conv ?? entry.conv) && isSameUser(entry.user, this.user));
   }
@@ -89,7 +87,7 @@ export class Outbox {
     return this.of();
   }
 
-  /** The entries to show: not those that the conversation shows already. */
+  /** Returns the entries to display, excluding those that are already in the conversation's log. */
   of(conv) {
     return this.pending(conv).filter(({ isInLog, state }) => !isInLog || state === "failed");
   }
@@ -119,9 +117,10 @@ export class Outbox {
     if (wasFailed || state === "failed") this.#save();
   }
 
-  /** The conversation has a message with this entry's `cid`. `ack`: {conv, seq, id, ts}.
-   * A `cid` that the caller chose may have been used for other content, so only the
-   * server's response completes such an entry. */
+  /**
+   * Completes an entry when a message with its `cid` appears in the conversation. `ack` is {conv, seq, id, ts}. A
+   * caller-supplied `cid` may have been used for different content, so such an entry also needs the server's response.
+   */
   settle(entry, ack) {
     entry.isInLog = true;
     if (entry.hasChosenCid && entry.state !== "acked") return;

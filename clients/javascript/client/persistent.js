@@ -1,12 +1,11 @@
-// Sends commands that are safe to repeat until they have an outcome,
-// even if the connection is lost.
+// Retries idempotent commands after temporary errors and across reconnects.
 
 import { retryWaitMs } from "./backoff.js";
 
-/** Nobody waits longer, and later the command may no longer be wanted. */
+/** The retry deadline. After this long, the user may no longer want the command to run. */
 const WITHIN_MS = 30_000;
 
-/** Returns the `ok` of a command, or throws CaucusError. */
+/** Resolves with the response's `ok` field, or rejects with a CaucusError. */
 export async function requestPersistently({ socket, preconditions, timers, random }, op, fields) {
   const until = timers.now() + WITHIN_MS;
   for (let tries = 1; ; ++tries) {

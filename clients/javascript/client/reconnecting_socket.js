@@ -1,22 +1,19 @@
-// Keeps a client connected: opens a connection, says hello, notices
-// when it is dead, and opens a new one after a wait with jitter.
+// Keeps the client connected: opens and authenticates a connection, detects when it is dead, and reconnects with
+// jittered backoff.
 
 import { backoffMs, verdictOf } from "./backoff.js";
 import { Connection } from "./connection.js";
 import { CaucusError, needsLogin } from "./errors.js";
 
-/** After this silence the client tests the connection. It cannot wait for the
- * node's pings, because browsers hide them from pages. */
+/** Idle time after which the client probes the connection. Browsers do not expose the server's WebSocket pings. */
 const SILENCE_MS = 45_000;
 const PROBE_TIMEOUT_MS = 5_000;
-/** Only a connection that lasted so long resets the backoff. Whatever ended a
- * shorter one may happen again. */
+/** The backoff resets only after a connection has lasted this long, to avoid a tight reconnect loop. */
 const STEADY_MS = 15_000;
 /** No close frame came (RFC 6455, 7.4.1), so the node may be dead. */
 const ABNORMAL_CLOSURE = 1006;
 
-/** Returns the WebSocket's address. `url`: the address of a node's pages, which
- * may have a path. */
+/** Converts a node's HTTP base URL, which may include a path, to its WebSocket URL. */
 function socketUrl(url) {
   const result = new URL("ws", url.endsWith("/") ? url : `${url}/`);
   result.protocol = result.protocol === "https:" ? "wss:" : "ws:";
@@ -26,7 +23,7 @@ function socketUrl(url) {
 export class ReconnectingSocket {
   /** "connecting", "online", "waiting" (for the next attempt) or "stopped". */
   state = "stopped";
-  /** Why the socket has stopped by itself, if it never worked: a CaucusError. */
+  /** The CaucusError that made the socket give up without ever having connected, or null. */
   failure = null;
   #options;
   #timers;
@@ -38,19 +35,23 @@ export class ReconnectingSocket {
   #onlineAt = 0;
   #goaway = null;
   #hasWorked = false;
-  /** Addresses at which another attempt would fail in the same way. */
+  /** URLs that failed with a permanent error. */
   #useless = new Set();
   /** Changes when an attempt begins or is cancelled. */
   #generation = 0;
-  /** The address of the current connection or the next attempt. */
+  /** The URL of the current connection, or of the next connection attempt. */
   #url;
   #urls;
 
-  /** `greet(connection)` says hello and catches up. `onFresh()` is called when
-   * the client can no longer resume. `url`: addresses to try in turn. `roams`:
-   * whether to go to the address in a `goaway`. `prepare()` returns a promise
-   * if an attempt has to wait for a token. `canRenew(error)`: whether there
-   * will be another token, after the node has refused one. */
+  /**
+   * Options:
+   * - `url`: one URL, or a list for failover.
+   * - `roams`: whether to follow the redirect URL in a `goaway` event.
+   * - `greet(connection)`: authenticates and syncs.
+   * - `onFresh()`: called when the client cannot resume and needs a full sync.
+   * - `prepare()`: returns a promise if the connection attempt must wait for a token.
+   * - `canRenew(error)`: whether a new token can be obtained after the server rejected the current one.
+   */
   constructor(options) {
     this.#options = options;
     this.#timers = options.timers;
@@ -58,12 +59,11 @@ export class ReconnectingSocket {
     [this.#url] = this.#urls;
   }
 
-  /** Takes one address, or a list. */
+  /** Accepts one URL or a list. */
   set urls(url) {
     this.#urls = [...new Set([url].flat())];
   }
 
-  /** The address of the newest connection. */
   get url() {
     return this.#url;
   }
@@ -86,20 +86,18 @@ export class ReconnectingSocket {
     ++this.#generation;
     this.#useless.clear();
     this.#setState("stopped", 0, this.failure);
-    this.#connection?.flush(); // the last marks
+    this.#connection?.flush(); // sends the final receipts
     this.#connection?.end(1000);
     this.#connection = null;
   }
 
-  /** Call this when the network or the device is back. Connects without waiting
-   * for the timer, or tests the connection. */
+  /** Call it when the network returns or the device wakes. Reconnects immediately, or probes an open connection. */
   wake() {
     if (this.state === "waiting") this.connect();
     else if (this.online) this.#probe();
   }
 
-  /** Keeps the delay and the address of a `goaway` for the next attempt. The
-   * node closes the connection itself. */
+  /** Saves the delay and URL of a `goaway` event for the next reconnect. The server closes the connection. */
   noteGoaway({ delay_ms: delayMs = 0, url }) {
     this.#goaway = { delayMs, url };
   }
@@ -109,8 +107,7 @@ export class ReconnectingSocket {
     return this.#connection.request(op, fields);
   }
 
-  /** Sends a command that asks for no reply, if there is a connection. Also
-   * works while the client catches up. */
+  /** Sends a fire-and-forget command if there is a connection, even during the initial sync. */
   tell(op, fields) {
     this.#connection?.tell(op, fields);
   }
@@ -147,7 +144,7 @@ export class ReconnectingSocket {
       this.#connection = connection;
       this.#greet(connection);
     } catch (error) {
-      // a malformed address, or no class for WebSockets
+      // The URL is malformed, or there is no WebSocket implementation.
       this.#onLoss(CaucusError.cannotConnect(error));
     }
   }
@@ -156,7 +153,7 @@ export class ReconnectingSocket {
     try {
       await connection.opened();
       const ready = await this.#options.greet(connection);
-      if (this.#connection !== connection) return; // it has ended in the meantime
+      if (this.#connection !== connection) return; // the connection closed in the meantime
       this.#onlineAt = this.#timers.now();
       this.#hasWorked = true;
       this.#setState("online");
@@ -183,8 +180,10 @@ export class ReconnectingSocket {
     this.#onLoss(connection.error, goaway, code);
   }
 
-  /** Chooses the next address. A socket that has worked never gives up: a bad
-   * certificate, for example, may be that of a hotel's login page. */
+  /**
+   * Picks the next URL and schedules a reconnect. After one successful connection, even permanent errors are retried:
+   * an invalid certificate, for example, may come from a captive portal.
+   */
   #onLoss(error, goaway = null, code = null) {
     const { roams } = this.#options;
     const urls = this.#urls;

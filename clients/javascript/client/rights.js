@@ -1,9 +1,9 @@
-// Keeps the user's rights up to date. Only the node works them out, so the client
-// asks again after everything that may have changed them.
+// Keeps the user's permissions up to date. Only the server computes them, so the client refetches them after any event
+// that may have changed them.
 
 import { retryWaitMs } from "./backoff.js";
 
-/** A server that names no rights, such as `caucus-redis`, restricts nothing. */
+/** The default for servers that report no permissions, such as `caucus-redis`: everything is allowed. */
 const ALL = Object.freeze([
   "start",
   "find",
@@ -23,20 +23,22 @@ const ALL = Object.freeze([
   "mention_all",
   "link_preview",
 ]);
-/** Bounds of the wait for the end of a mute. The client's idea of the node's time
- * may be ahead, and `setTimeout` overflows after 24 days. */
+/**
+ * Bounds on the timer for the end of a member's timeout (`conv.mute`). The estimated server time may run ahead, and
+ * `setTimeout` overflows after 24 days.
+ */
 const MUTE_WAIT_MIN_MS = 1000;
 const MUTE_WAIT_MAX_MS = 24 * 3600 * 1000;
-/** `nodeTime` is wrong by less than this. */
+/** Upper bound on the error of `nodeTime`. */
 const CLOCK_ERROR_MS = 5000;
 
-/** In a large group, an entry about other members must not make everybody ask. */
+/** Ignores entries about other members, so that one change does not make a whole large group refetch permissions. */
 function mayChangeRights({ ev, members }, me) {
   return ev?.startsWith("conv.") && (members?.includes(me) ?? true);
 }
 
 export class Rights {
-  /** The user's own rights; none before the first `hello`. */
+  /** The user's server-wide permissions. Empty before the first `hello`. */
   own = [];
   #client;
   #timers;
@@ -62,7 +64,7 @@ export class Rights {
     client.on("state", () => this.#watches.forEach(({ timer }) => timers.clear(timer)));
   }
 
-  /** Takes the answer to `hello`, or the event `rights.changed`. */
+  /** Applies the server-wide permissions from a `hello` response or a `rights.changed` event. */
   takeOwn({ rights = ALL, role = this.#role }) {
     if (String(rights) === String(this.own) && role === this.#role) return;
     this.#watches.forEach(watch => {
@@ -78,7 +80,7 @@ export class Rights {
     const watch = this.#watches.get(conv) ?? { tries: 0 };
     this.#watches.set(conv, watch);
     this.#timers.clear(watch.timer);
-    watch.isStale = true; // an answer that is on its way may be too old
+    watch.isStale = true; // an in-flight response may be outdated
     return (watch.loading ??= this.#ask(conv, watch));
   }
 
@@ -108,25 +110,25 @@ export class Rights {
     const isMuted = !rights.includes("send") && leftMs > -CLOCK_ERROR_MS;
     Object.assign(conversation, { rights, mutedUntil: isMuted ? muted_until : 0, readOnly: read_only, history });
     if (isMuted)
-      // no event says that a mute has run out
+      // The server sends no event when a member's timeout expires.
       this.#refreshIn(conv, Math.min(MUTE_WAIT_MAX_MS, Math.max(MUTE_WAIT_MIN_MS, leftMs)));
     this.#client.emit("rights", { conv, rights });
     return rights;
   }
 
   #refresh(conv) {
-    if (this.#watches.has(conv)) this.load(conv).catch(() => {}); // it tries again, if that may help
+    if (this.#watches.has(conv)) this.load(conv).catch(() => {}); // `#ask` retries temporary errors
   }
 
   #refreshAll() {
     for (const conv of this.#watches.keys()) this.#refresh(conv);
   }
 
-  /** After a new connection. Missed entries have caused their own refresh. */
+  /** Runs after a reconnect. Entries missed while offline have already triggered their own refresh. */
   #refreshStale() {
     for (const [conv, { isStale, loading }] of this.#watches)
       if (loading)
-        // it may have begun offline
+        // The pending load may have started offline, so retry if it fails.
         loading.catch(() => this.#refresh(conv));
       else if (isStale || this.#client.conversations.get(conv)?.mutedUntil) this.#refresh(conv);
   }

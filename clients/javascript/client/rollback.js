@@ -4,7 +4,7 @@
 
 import { CaucusError } from "./errors.js";
 
-/** The check gives up if the user has left this many conversations in the meantime. */
+/** Maximum number of conversations to try. The rollback check gives up if the user has left all of them. */
 const CANDIDATES_MAX = 10;
 /** From this cluster version on, the server compares ids itself. */
 const PRECONDITIONS_VERSION = 4;
@@ -24,9 +24,11 @@ export function newestEntries(conversations) {
     .slice(0, CANDIDATES_MAX);
 }
 
-/** Whether the server has lost the newest of `entries` that the user can still read.
- * A rollback that has lost an older entry has lost that one too. Calls
- * `onUnreadable(conv)` for the others. Throws if the check must be repeated later. */
+/**
+ * Detects a rollback by checking that the server still has the newest readable entry in `entries`. One entry is enough:
+ * a rollback that lost an older entry also lost the newest. Calls `onUnreadable(conv)` for each conversation that the
+ * user can no longer read. Throws on a temporary error.
+ */
 export async function isRolledBack(connection, entries, onUnreadable) {
   for (const { conv, seq, id } of entries) {
     const read = linearizable =>
@@ -34,19 +36,19 @@ export async function isRolledBack(connection, entries, onUnreadable) {
         .request("msg.history", { conv, after: seq - 1, limit: 1, entries: true, linearizable })
         .catch(error => (error.retry ? Promise.reject(error) : null));
     let page = await read();
-    if (page?.first_seq <= seq && page.messages[0]?.id !== id) page = await read(true); // this node may only be behind
+    if (page?.first_seq <= seq && page.messages[0]?.id !== id) page = await read(true); // rules out replica lag
     if (!page) onUnreadable(conv);
     else if (page.first_seq <= seq) return page.messages[0]?.id !== id;
   }
   return false;
 }
 
-/** The names of the fields with the seq and the id of the message that a command refers to. */
+/** Returns the names of the seq and id fields that identify a command's target message. */
 function targetFieldsOf(op) {
   return op === "msg.send" ? ["reply_to", "reply_to_id"] : MESSAGE_OPS.includes(op) ? ["seq", "id"] : [];
 }
 
-/** Ties commands to the message that the caller has seen, however long they are queued. */
+/** Adds the target message's id to commands, so that a queued command cannot hit another message after a rollback. */
 export class Preconditions {
   #client;
   #socket;
@@ -66,7 +68,7 @@ export class Preconditions {
     return id ? { ...fields, [idField]: id } : fields;
   }
 
-  /** Sends a command once. For a server that does not accept the id, the client compares it. */
+  /** Sends a command once. If the server does not support id preconditions, the client checks the id first. */
   request(op, fields) {
     const [seqField, idField] = targetFieldsOf(op);
     if (!idField || !fields[idField] || acceptsIds(this.#client)) return this.#socket.request(op, fields);

@@ -1,4 +1,4 @@
-// Requests over HTTP about a user's second factor. caucus.d.ts documents each function.
+// REST calls for two-factor authentication (2FA). caucus.d.ts documents each function.
 
 import { checkedOptions, TOKEN_FIELDS } from "./checks.js";
 import { askWith, post } from "./http.js";

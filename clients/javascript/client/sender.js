@@ -1,22 +1,19 @@
-// Sends the messages of the outbox: in order, one at a time per
-// conversation, and again after each temporary failure. A message that cannot
-// be sent is given up, so that it does not block the others.
+// Sends the outbox in order, one message at a time per conversation, and retries temporary failures. A message that
+// cannot be sent is marked as failed, so that it does not block later messages.
 
 import { retryWaitMs } from "./backoff.js";
 import { CaucusError, needsLogin } from "./errors.js";
 import { fileRefsOf } from "./upload.js";
 
-/** Errors that this one message may have caused in the node. */
+/** Server errors that the message itself may be triggering. */
 const FAULTS = ["internal", "no_answer"];
-/** A message that only had such errors for this time is given up. */
+/** A message is marked as failed after getting only `FAULTS` errors for this long. */
 const FAULTS_FOR_MS = 30_000;
-/** If the node asks for a longer wait, the user decides what to do. */
+/** If `retry_after_ms` exceeds this, the message is marked as failed and the user decides whether to retry. */
 const WAIT_MAX_MS = 60_000;
-/** The node remembers a `cid` for 7 days. Later it would store the message a
- * second time. */
+/** The server deduplicates by `cid` for 7 days. Retrying an older message could store it twice. */
 const AGE_MAX_MS = 6 * 24 * 3600 * 1000;
-/** A message that was under way when this many connections broke may be the
- * cause. The others are sent first. */
+/** A message that was in flight during this many disconnects may be causing them, so others are sent first. */
 const LOSSES_MAX = 2;
 const APART_MS = 300;
 
@@ -39,7 +36,7 @@ export class Sender {
     this.#handlers = { onChange, onAck };
   }
 
-  /** Call this after a new connection: sends everything that has no ack. */
+  /** Sends all unacknowledged messages. Call it after reconnecting. */
   resume() {
     const lossesOf = conv => this.#outbox.next(conv)?.losses ?? 0;
     const convs = [...this.#outbox.conversations()].sort((a, b) => lossesOf(a) - lossesOf(b));
@@ -56,7 +53,7 @@ export class Sender {
   }
 
   async pump(conv) {
-    // A socket that has failed refuses each message, and says why.
+    // After a permanent connection failure, attempt the send anyway, so that the message fails with that error.
     const { online, failure } = this.#socket;
     const entry = online || failure ? this.#outbox.next(conv) : null;
     if (!entry) return;
@@ -126,7 +123,7 @@ export class Sender {
     const isFault = FAULTS.includes(error.code);
     entry.faultySince = isFault ? (entry.faultySince ?? now) : null;
     if (isFault) return now - entry.faultySince >= FAULTS_FOR_MS;
-    // If the token is not valid, the message is not to blame.
+    // An invalid token does not fail the message, which can still be sent after the next login.
     return error.retry ? error.retry_after_ms > WAIT_MAX_MS : !needsLogin(error);
   }
 }

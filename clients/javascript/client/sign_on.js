@@ -1,6 +1,5 @@
-// Single sign-on. The node talks to the provider; the caller moves the browser,
-// and keeps the attempt in the meantime.
-// caucus.d.ts documents each function.
+// Single sign-on (SSO). The server talks to the identity provider. The caller redirects the browser, and stores
+// `attempt` until the browser returns. caucus.d.ts documents each function.
 
 import { checkedOptions } from "./checks.js";
 import { CaucusError } from "./errors.js";

@@ -1,13 +1,12 @@
-// What a session says about its user: the status, and whether the person is active.
-// A value chosen without a connection goes into the next `hello`, so that nobody
-// sees the old one.
+// Reports the user's presence status and activity to the server. A value set while offline is included in the next
+// `hello`, so that other users never see the old value.
 
 import { retryWaitMs } from "./backoff.js";
 
-/** A value that the command `op` sets with its `field`. */
+/** A value that is synced to the server in the field `field` of the command `op`. */
 export class Choice {
   value;
-  /** The value that was chosen here and that the node does not know yet; or null. */
+  /** The locally set value that the server has not acknowledged yet, or null. */
   unsaid = null;
   #op;
   #field;
@@ -30,8 +29,7 @@ export class Choice {
     this.say();
   }
 
-  /** Tells the node. Each attempt sends the newest choice: an older one must
-   * not undo what a `hello` has said in the meantime. */
+  /** Sends the pending value. Each retry uses the latest value, so it cannot overwrite a newer one sent in `hello`. */
   async say() {
     if (this.#saying) return;
     this.#saying = true;
@@ -52,7 +50,7 @@ export class Choice {
   }
 }
 
-/** The node keeps it for all of the user's devices. */
+/** The presence status, which the server shares between all of the user's devices. */
 export class Status extends Choice {
   value = "online";
 
@@ -60,7 +58,7 @@ export class Status extends Choice {
     super("presence.set", "status", options);
   }
 
-  /** Takes over a status from the node, perhaps chosen on another device. */
+  /** Adopts the status reported by the server, which another device may have set. */
   adopt(status) {
     if (this.unsaid === status) this.unsaid = null;
     if (status && status !== "offline" && this.unsaid === null) this.value = status;

@@ -1,12 +1,14 @@
-// Keeps a conversation's `unreadReplies` up to date: the replies with `thread_only` in
-// threads in which the user takes part. Plain functions.
+// Maintains a conversation's `unreadReplies`: the unread `thread_only` replies in threads that the user participates
+// in.
 
 import { isOpen } from "./entries.js";
 import { mentionsUser, messageSeqOf } from "./mentions.js";
 
-/** The node keeps fewer, so its next row shortens the list. Beyond: the oldest go. */
+/**
+ * Maximum length of `unreadReplies`; the oldest are dropped. The server keeps fewer, so a refetch shortens the list.
+ */
 const REPLIES_MAX = 500;
-/** The key in `threadMarks` of a mark for all threads. */
+/** The `threadMarks` key for a read position that applies to all threads. */
 export const ALL_THREADS = 0;
 
 export function dropReplies(conversation, isDropped) {
@@ -22,7 +24,7 @@ function dropMarkedReplies(conversation) {
   dropReplies(conversation, ({ thread, seq }) => seq <= marks[thread] || seq <= marks[ALL_THREADS]);
 }
 
-/** Takes a row, or the event `conv.preferences`. Entries may have overtaken it. */
+/** Applies the unread replies from a conversation summary or `conv.preferences` event, keeping newer local ones. */
 export function takeListedReplies(conversation, { head, unread_replies: listed = [] }) {
   const asOf = Math.max(head, listed.at(-1)?.seq ?? 0);
   if (asOf < conversation.repliesAsOf) return;
@@ -31,12 +33,12 @@ export function takeListedReplies(conversation, { head, unread_replies: listed =
   dropMarkedReplies(conversation);
 }
 
-/** Takes an entry that has joined the run, or an older message as it is now. */
+/** Updates `unreadReplies` for a newly appended entry or a refetched older message. */
 export function followReplies(conversation, entry, me) {
   const isAbout = reply => messageSeqOf(reply) === messageSeqOf(entry);
   if (entry.ev === "message.deleted" || entry.deleted !== undefined) return dropReplies(conversation, isAbout);
   const { seq, target } = entry;
-  // The end of a streamed reply is news, also for those who have read its beginning.
+  // A streamed reply becomes unread again when it finishes, even if the user has read its beginning.
   const reply = entry.ev === "message.closed" ? conversation.log.at(target) : entry;
   if (!takesPart(reply, me) || seq <= conversation.repliesAsOf) return;
   dropReplies(conversation, isAbout);
@@ -52,15 +54,17 @@ export function followReplies(conversation, entry, me) {
   ].slice(-REPLIES_MAX);
 }
 
-/** Whether the client may have missed the end of a streamed reply that is meant for the
- * user: pages leave out the entry that closes one, and the run may lack the reply. */
+/**
+ * Whether the client may have missed that a streamed reply in one of the user's threads has finished. History pages
+ * omit `message.closed` entries, and the reply itself may not be loaded.
+ */
 export function mayHideClosedReply(conversation, entry, me) {
   return entry.ev === "message.closed"
     ? !conversation.log.at(entry.target)
     : entry.stream !== undefined && !isOpen(entry) && takesPart(entry, me);
 }
 
-/** Returns whether the mark makes any reply read. */
+/** Marks a thread as read up to seq `upTo`. Returns whether that covered any unread reply. */
 export function raiseThreadMark(conversation, thread, upTo) {
   const newest = conversation.unreadReplies.findLast(
     reply => reply.seq <= upTo && (thread === ALL_THREADS || thread === reply.thread),
@@ -71,7 +75,7 @@ export function raiseThreadMark(conversation, thread, upTo) {
   return true;
 }
 
-/** Sends the marks that the node may lack. Throws at the first that fails. */
+/** Sends the unacknowledged thread read receipts. Rejects if any of them fails. */
 export async function sendThreadMarks({ conv, threadMarks }, socket) {
   await Promise.all(
     Object.entries(threadMarks).map(async ([thread, seq]) => {

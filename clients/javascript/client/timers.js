@@ -1,4 +1,4 @@
-// The clock, which tests replace with their own, and random ids.
+// The real clock and timers, which tests replace, and a random id generator.
 
 export const realTimers = {
   now: () => Date.now(),

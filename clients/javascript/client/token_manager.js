@@ -1,24 +1,23 @@
-// Keeps the client's token and gets a new one before it expires, so
-// that a session can last for weeks.
+// Holds the client's token and renews it before it expires, so that a connection can stay open for weeks.
 
 import { baseOf, renew } from "./account.js";
 import { backoffMs } from "./backoff.js";
 import { claimsOf } from "./claims.js";
 import { CaucusError } from "./errors.js";
 
-/** With less time left, the client gets a new token. */
+/** A token is renewed when it has less than this much time left. */
 const RENEW_BELOW_S = 3 * 24 * 3600;
-/** A login is also renewed after this part of its lifetime, so that it ends only without use. */
+/** Session tokens are also renewed after this fraction of their lifetime, so that only idle sessions expire. */
 const LOGIN_RENEWAL_PART = 1 / 30;
-/** Renewals count against the rate limit for logins. */
+/** Minimum renewal interval, because renewals count against the login rate limit. */
 const LOGIN_RENEWAL_MIN_S = 600;
-/** A shorter `session-lifetime` or a new signing key takes effect only with a renewal. */
+/** Maximum renewal interval, because a shorter `session-lifetime` or a new signing key only applies on renewal. */
 const LOGIN_RENEWAL_MAX_S = 24 * 3600;
-/** No browser's timer waits longer than 24 days, so a long wait has parts. */
+/** `setTimeout` overflows after 24 days, so long waits are split into steps of this length. */
 const LONGEST_WAIT_S = 24 * 3600;
 /** After this time, a call of `renewToken` counts as failed. */
 const RENEW_TIMEOUT_MS = 30_000;
-/** If the node refuses so many tokens in a row, the next one will not help. */
+/** The client stops renewing after the server has rejected this many tokens in a row. */
 const REFUSALS_MAX = 3;
 
 export class TokenManager {
@@ -26,17 +25,18 @@ export class TokenManager {
   token;
   /** How far the node's clock is ahead of this device's, to about a second. */
   clockOffsetMs = 0;
-  #said; // the last one that was sent to the node
-  #ended; // the last one that the node has refused or ended
-  #unrenewable; // the last one whose renewal was rejected, as after SSO
+  #said; // the last token sent to the server
+  #ended; // the last token that was rejected, expired or revoked
+  #unrenewable; // the last token whose renewal was rejected, such as an SSO token
   #refusals = 0;
   #failures = 0;
   #options;
   #timer = null;
 
-  /** `socket`, `timers`, `random`. `renewToken(token)`: returns {token}, where
-   * the node does not issue the tokens. `onToken(answer)`: there is a new
-   * token. */
+  /**
+   * `options` is {socket, timers, random, renewToken, onToken}. The optional `renewToken(token)` resolves with {token}
+   * from an external issuer. `onToken(response)` is called for each new token.
+   */
   constructor(token, options) {
     this.token = token;
     this.#options = options;
@@ -53,8 +53,7 @@ export class TokenManager {
     return this.token !== this.#said;
   }
 
-  /** Call this when the node has refused or ended the token that it got last.
-   * Returns whether `prepare` will get another one. */
+  /** Records that the last token sent is no longer valid. Returns whether `prepare` will fetch a new one. */
   canRenew(error) {
     this.#ended = this.#said;
     if (error && error.code !== "token_expired") ++this.#refusals;
@@ -63,15 +62,18 @@ export class TokenManager {
     return false;
   }
 
-  /** Call this before a connection opens. If the token has ended, returns a
-   * promise for the next one, which may reject with a CaucusError. */
+  /**
+   * Call it before connecting. If the token is no longer valid, starts fetching a new one and returns a promise, which
+   * may reject with a CaucusError. Otherwise returns null.
+   */
   prepare() {
     return this.#options.renewToken && this.token === this.#ended ? this.#fetch() : null;
   }
 
-  /** Call this when the node has accepted the token, for `leftS` seconds. Waits
-   * until it is time to renew it. `renewed`: the token is new; if it is
-   * short-lived, wait for half of its time. */
+  /**
+   * Schedules the renewal of a token that the server has accepted for another `leftS` seconds. `renewed` means that the
+   * token was just issued: a short-lived token is then renewed after half its lifetime rather than immediately.
+   */
   watch(leftS, renewed = false) {
     this.#refusals = 0;
     this.#failures = 0;
@@ -87,14 +89,13 @@ export class TokenManager {
     return Math.max(intervalS - (lifetimeS - leftS), 0);
   }
 
-  /** The node counts `leftS` from its own clock to the end of the token, so the
-   * two tell its time. */
+  /** Estimates the server's clock as the token's expiry time minus `leftS`, the remaining time that it reported. */
   setClock(leftS) {
     const nodeMs = (claimsOf(this.#said).exp - leftS) * 1000;
     if (Number.isFinite(nodeMs)) this.clockOffsetMs = nodeMs - this.#options.timers.now();
   }
 
-  /** Call this when the session has ended. */
+  /** Cancels the scheduled renewal. Call it when the connection closes. */
   stop() {
     this.#options.timers.clear(this.#timer);
     this.#timer = null;
@@ -107,7 +108,7 @@ export class TokenManager {
       const leftS = await this.#renew();
       if (mine === this.#timer) this.watch(leftS, true);
     } catch (error) {
-      // After a refusal the session ends with its token.
+      // After a permanent error, stop renewing. The connection lasts until the token expires.
       if (!error.retry) this.#unrenewable = this.token;
       else if (mine === this.#timer) this.#wait(againS);
     }
@@ -136,10 +137,10 @@ export class TokenManager {
     const before = this.token;
     const next = renewToken ? await this.#askCaller(before) : await renew(baseOf(socket.url), { token: before });
     if (this.token !== before)
-      // it was replaced in the meantime
+      // `setToken` replaced the token in the meantime.
       return;
     this.token = next.token;
-    this.#ended = null; // even the same token gets another chance
+    this.#ended = null; // try the returned token even if it is unchanged
     onToken(next);
   }
 

@@ -1,7 +1,7 @@
-// Makes sure that each `typing` with `on` is followed by one without, also if
-// the typist's node dies or the event is lost.
+// Expires typing indicators locally, so that every `on: true` is followed by `on: false`, even if the sender's node
+// crashes or the event is lost.
 
-/** The protocol's lease: an `on` holds for this time. */
+/** How long a typing indicator lasts without a refresh, as defined by the protocol. */
 const LEASE_MS = 7000;
 
 export class Typists {
@@ -10,7 +10,7 @@ export class Typists {
   /** "conv user" -> {event, timer} */
   #leases = new Map();
 
-  /** `emit(event)` gets the node's events, and the ends of leases. */
+  /** `emit(event)` receives the server's `typing` events, and a synthetic `on: false` on expiry. */
   constructor({ timers, emit }) {
     this.#timers = timers;
     this.#emit = emit;

@@ -1,5 +1,4 @@
-// Uploads one file with tus 1.0.0. It goes in pieces, because `fetch` does not
-// report the progress of a request.
+// Resumable file upload with tus 1.0.0. The file is sent in chunks, because `fetch` does not report upload progress.
 
 import { retryWaitMs } from "./backoff.js";
 import { checkedId } from "./checks.js";
@@ -10,11 +9,10 @@ const PROGRESS_STEPS = 20;
 const PIECE_BYTES_MIN = 128 * 1024;
 /** The largest body that nginx accepts by default. */
 const PIECE_BYTES_MAX = 1024 * 1024;
-/** Then the client asks how much has arrived, and continues there. */
+/** After a request times out, the client queries the upload offset and resumes from there. */
 const REQUEST_TIMEOUT_MS = 60_000;
 const PATIENCE_MS = 10 * 60_000;
-/** Another attempt may help: the token has just ended, the upload is gone, the
- * offset is wrong, or the node is busy. */
+/** Retryable HTTP statuses: expired token, upload not found (start again), offset mismatch, and upload locked. */
 const RESUMABLE = [401, 404, 409, 423];
 
 function encodeMetadata(fields) {
@@ -29,15 +27,16 @@ export class Upload {
   #options;
   #cid = randomId();
   #id = null;
-  #offset = null; // null: only the node knows it
+  #offset = null; // null if the offset must be queried from the server
   #furthest = 0;
   #stall = null; // {since, tries}
 
-  /** `conv`: null for the user's own picture. `findTarget()` returns {base,
-   * headers} for the next request: the node and the token may change.
-   * `patienceMs`: an upload that gets no further for this long is given up.
-   * `options` also has `fetch`, `timers` and `random`, and those of
-   * `CaucusClient.upload`. */
+  /**
+   * `conv` is null for the user's own avatar. `options` has the options of `CaucusClient.upload`, plus:
+   * - `findTarget()`: returns {base, headers} for each request, because the node and the token may change.
+   * - `patienceMs`: how long to keep retrying without progress.
+   * - `fetch`, `timers` and `random`.
+   */
   constructor(conv, blob, options) {
     if (typeof blob?.arrayBuffer !== "function" || !Number.isInteger(blob.size))
       throw new TypeError("a file must be a Blob or a File");
@@ -55,7 +54,7 @@ export class Upload {
     try {
       while (this.#offset !== size) await this.#advance().catch(error => this.#waitToRetry(error));
     } catch (error) {
-      // Frees the quota. If this fails, the node does it after a day.
+      // Delete the partial upload to free its quota. If this fails, the server deletes it after a day.
       if (this.#id) this.#request("DELETE", { signal: null }).catch(() => {});
       throw error;
     }
@@ -92,7 +91,7 @@ export class Upload {
 
   async #sendPiece() {
     const length = Math.min(PIECE_BYTES_MAX, Math.max(PIECE_BYTES_MIN, Math.ceil(this.#blob.size / PROGRESS_STEPS)));
-    // Read here, so that a deleted file does not look like a lost connection.
+    // Read the chunk before calling `fetch`, so that a deleted file is not mistaken for a network error.
     const body = await this.#blob.slice(this.#offset, this.#offset + length).arrayBuffer();
     return this.#request("PATCH", {
       body,
@@ -149,8 +148,7 @@ export class Upload {
     stopTimer();
   }
 
-  /** Calls `onEnd` after `delayMs`, or when `signal` aborts. Returns a function
-   * that prevents both. */
+  /** Calls `onEnd` after `delayMs`, or when `signal` aborts. Returns a function that cancels both. */
   #startTimer(delayMs, signal, onEnd) {
     const { timers } = this.#options;
     const timer = timers.set(onEnd, delayMs);
@@ -162,7 +160,7 @@ export class Upload {
   }
 }
 
-/** The `files` of `msg.send`. The node knows their names, types and sizes. */
+/** Builds the `files` field of `msg.send`. Omits names, types and sizes, which the server already has. */
 export function fileRefsOf(files) {
   return files?.map(({ id, width, height, preview, thumbnail }) => ({ id, width, height, preview, thumbnail }));
 }

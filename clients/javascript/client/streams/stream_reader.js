@@ -1,19 +1,18 @@
-// Keeps the text of open messages up to date, in `Conversation.unfinished`.
-// Appends have no seq, so their offsets show what is doubled or missing. Each
-// copy of a text is a beginning of the final one: the longer copy is the newer.
+// Keeps the text of streaming messages in `Conversation.unfinished` up to date. Appends have no seq, so duplicates and
+// gaps are detected by byte offset. Every version of the text is a prefix of the final text, so the longer version is
+// always the newer one.
 
 import { changed, isMessage, isOpen, bodyTextOf } from "../entries.js";
 
 /** The node's limit for `msg.get`. */
 const BATCH_MAX = 100;
-/** Limit for events that wait for a load. Beyond it the oldest are dropped, and
- * the gap causes another load. */
+/** Maximum number of events to buffer during a fetch. The oldest are dropped, and the gap triggers another fetch. */
 const WAITING_MAX = 1000;
 const RETRY_MS = 500;
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
-/** body -> the bytes of its text, so that an append need not count them. */
+/** Caches the UTF-8 length of each body's text, so that an append does not re-encode the whole text. */
 const lengths = new WeakMap();
 
 /** Returns the message after an append, or null if text before it is missing. */
@@ -30,30 +29,29 @@ export class StreamReader {
   #socket;
   #timers;
   #onChange;
-  /** Conversation -> {seqs, waiting, isAsking}: the messages to load, and the
-   * events that the answer may lack. */
+  /** Conversation -> {seqs, waiting, isAsking}: the messages to fetch, and the events to replay after the response. */
   #loads = new WeakMap();
 
-  /** `onChange(conversation, message)`: an open message has grown or ended. */
+  /** `onChange(conversation, message)` is called when a streamed message receives more text or finishes. */
   constructor({ socket, timers, onChange }) {
     this.#socket = socket;
     this.#timers = timers;
     this.#onChange = onChange;
   }
 
-  /** Takes the event `msg.appended`. */
+  /** Handles the `msg.appended` event. */
   takeAppend(conversation, event) {
     const { seq } = event;
     const message = conversation.unfinished.get(seq) ?? conversation.log.at(seq);
     if (message && !isOpen(message)) return;
     const grown = message && withAppend(message, event);
     if (grown) return this.#keep(conversation, grown);
-    // The end of a running load tries the append again.
+    // Earlier text is missing. Fetch the message unless a fetch is in flight, and replay this append afterwards.
     if (!this.#loads.get(conversation)?.isAsking) this.load(conversation, [seq]);
     this.#keepForLoad(conversation, event);
   }
 
-  /** Takes new entries, and messages from a page. */
+  /** Updates the open streams from new log entries or fetched messages. */
   follow(conversation, entries) {
     for (const entry of entries) {
       const seq = entry.target ?? entry.seq;
@@ -64,13 +62,13 @@ export class StreamReader {
     }
   }
 
-  /** Takes a row of `conv.list`, `conv.info` or `sync`. */
+  /** Picks up the open streams in a conversation summary from `conv.list`, `conv.info` or `sync`. */
   takeRow(conversation, row) {
     const { head, last, messages = [], changed: older = [], unfinished = [] } = row;
     if (row.more_unfinished) this.load(conversation);
     const open = [last, ...messages, ...older, ...unfinished].filter(isOpen);
     if (head < conversation.log.seen)
-      // a close may have overtaken the row
+      // The summary is older than the local log, so its streams may have closed since.
       this.load(
         conversation,
         open.map(({ seq }) => seq),
@@ -78,7 +76,7 @@ export class StreamReader {
     else this.follow(conversation, open);
   }
 
-  /** Loads the text so far; by default, of all open messages. */
+  /** Fetches the current text of these messages, or by default of all open streams. */
   load(conversation, seqs = [...conversation.unfinished.keys()]) {
     const running = this.#loads.get(conversation);
     if (running) seqs.forEach(seq => running.seqs.add(seq));
@@ -88,7 +86,7 @@ export class StreamReader {
   #add(conversation, message) {
     if (!isOpen(conversation.log.at(message.seq) ?? message)) return;
     conversation.takeText(message);
-    // The event `messages` tells only of those that join the run.
+    // The `messages` event does not cover messages older than the loaded range, so report them here.
     if (message.seq <= conversation.log.base) this.#onChange(conversation, message);
   }
 
@@ -114,7 +112,7 @@ export class StreamReader {
     }
   }
 
-  /** Returns false if another attempt would not help. */
+  /** Fetches one batch of messages. Returns false if a retry would not help. */
   async #loadPage(conversation, load) {
     const { conv, log } = conversation;
     const seqs = [...load.seqs].slice(0, BATCH_MAX);
@@ -129,7 +127,7 @@ export class StreamReader {
     } finally {
       load.isAsking = false;
     }
-    if (log !== conversation.log) return false; // the operator has restored an older backup
+    if (log !== conversation.log) return false; // the log was reset after a server restore
     this.#takePage(conversation, load, seqs, page);
     return true;
   }

@@ -1,18 +1,21 @@
-// Finds where an earlier call with the same `cid` has left its answer.
+// Finds where to resume a streamed message that an earlier call with the same `cid` started.
 //
-// A closed message cannot grow again, so a failed one is replaced by a new
-// message. Its `cid` comes from the seq of the failed one. So each instance of a
-// back end, in either package, finds the same replacement.
+// A closed stream cannot be reopened, so a failed message is replaced by a new one. The replacement's `cid` is derived
+// from the failed message's seq, so every backend instance finds the same replacement, whether it uses the JavaScript
+// or the Python SDK.
 
 /** No message has this seq. */
 const UNUSED_SEQ = Number.MAX_SAFE_INTEGER;
 
-/** Returns {seq, text} of the open message to write to, or {seq, end} if the
- * answer is done or stopped. `message` has the commands of stream_writer.js. */
+/**
+ * Returns {seq, text} for the open stream to continue, or {seq, end} if the stream is already done or cancelled.
+ * `message` is the result of `commandsFor` in stream_writer.js.
+ */
 export async function resumeMessage(message, cid, resume) {
   for (let failedSeq = null; ; ) {
     const { seq } = await message.send({ cid });
-    // Not before the send: a deleted message without a replacement stays deleted.
+    // Delete the failed message only once its replacement exists. Otherwise a crash here would look like a deliberate
+    // deletion, which is never resumed.
     if (failedSeq) await deleteIfAllowed(message, failedSeq);
     cid = `replaces-${seq}`;
     try {
@@ -28,7 +31,7 @@ export async function resumeMessage(message, cid, resume) {
 
 async function continueOrClose(message, seq, resume) {
   try {
-    // The answer to a repeated send does not say what has happened since.
+    // A duplicate send returns the original ack, so use an empty append to get the current length.
     const { length } = await message.append(seq, { offset: 0, text: "" });
     if (length === 0) return { text: "" };
     if (resume === "continue") return { text: await message.readText(seq) };
@@ -39,7 +42,7 @@ async function continueOrClose(message, seq, resume) {
   return { end: await message.close(seq, "failed") };
 }
 
-/** Without the right `delete`, the reader should still get the new answer. */
+/** Ignores a missing `delete` permission, so that the replacement message is still streamed. */
 async function deleteIfAllowed(message, seq) {
   try {
     await message.delete(seq);
@@ -48,12 +51,14 @@ async function deleteIfAllowed(message, seq) {
   }
 }
 
-/** No command looks up a `cid`. But the node checks it before `reply_to`, so
- * the answer to a send that cannot be stored tells us. */
+/**
+ * Checks whether a `cid` has been used. There is no lookup command, so this sends a message with an invalid `reply_to`.
+ * The server checks the `cid` first, so the error code gives the answer and nothing is stored.
+ */
 async function isCidUsed(message, cid) {
   try {
     await message.send({ cid, reply_to: UNUSED_SEQ });
-    return true; // for a deleted message, any content is a retry
+    return true; // the `cid` of a deleted message is accepted as a duplicate, whatever the content
   } catch (error) {
     if (error.code !== "conflict" && error.code !== "message_not_found") throw error;
     return error.code === "conflict";

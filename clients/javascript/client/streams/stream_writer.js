@@ -1,16 +1,17 @@
-// Writes the pieces of an iterator into one message. One append is under way at
-// a time, and the next one takes all text that has come in the meantime.
+// Streams an iterator's chunks into one message. Only one append is in flight at a time, and the next append carries
+// the text that has accumulated in the meantime.
 
 import { checkedId } from "../checks.js";
 import { CaucusError } from "../errors.js";
 import { randomId } from "../timers.js";
 import { resumeMessage } from "./stream_resume.js";
 
-/** In UTF-16 units. So an append fits the node's 16 KiB, and a frame even if
- * JSON escapes every character. Beyond it, the iterator must wait. */
+/**
+ * Maximum append length in UTF-16 code units. It fits the server's 16 KiB limit, and fits a frame even if JSON escapes
+ * every character. Reading from the iterator pauses while this much text is buffered.
+ */
 const APPEND_LENGTH_MAX = 4096;
-/** While the iterator is silent, an empty append keeps the message open, and
- * tells the writer whether a reader has stopped it. */
+/** Keep-alive interval while the iterator is idle. An empty append keeps the stream open and detects cancellation. */
 const KEEP_ALIVE_MS = 2000;
 const HALF_CHARACTER = /[\ud800-\udbff]$/;
 
@@ -53,7 +54,7 @@ class TextSource {
     this.#wakeWriter();
   }
 
-  /** Returns the next text, "" if none has come for a while, or null at the end. */
+  /** Returns the next chunk of text, "" after `KEEP_ALIVE_MS` without text, or null at the end. */
   async take() {
     let isLate = false;
     const timer = this.#timers.set(() => {
@@ -66,7 +67,7 @@ class TextSource {
       });
     this.#timers.clear(timer);
     if (this.#hasEnded && this.#text === "") return null;
-    // If the other half of a character never comes, `toJson` writes U+FFFD.
+    // If the input ends in a lone surrogate, `toJson` replaces it with U+FFFD.
     const text = this.#wholeCharacters || (this.#hasEnded ? this.#text : "");
     this.#text = this.#text.slice(text.length);
     this.#wakeReader();
@@ -77,15 +78,14 @@ class TextSource {
     return this.#text.slice(0, APPEND_LENGTH_MAX).replace(HALF_CHARACTER, "");
   }
 
-  /** Lets the iterator clean up. A generator does so only after its next piece,
-   * which may never come. */
+  /** Closes the iterator. This may never resolve, because a generator only closes at its next `yield`. */
   async stop() {
     this.#hasEnded = true;
     await this.#iterator.return?.();
   }
 }
 
-/** The commands for the messages of one call. */
+/** Returns the streaming commands, bound to the conversation and options of one `stream` call. */
 function commandsFor(persist, conv, options) {
   const shared = { conv, ...authorOf(options) };
   return {
@@ -110,11 +110,13 @@ function commandsFor(persist, conv, options) {
 const bytesOf = text => new TextEncoder().encode(text).length;
 const otherWriterError = () => new CaucusError("conflict", "Another client is streaming to this message.");
 
-/** Appends the source from `offset` on, and closes the message. `isShared`:
- * another instance of the back end may be writing to it. */
+/**
+ * Appends `source` starting at byte `offset`, then closes the stream. `isShared` means that another backend instance
+ * may be writing to the same message.
+ */
 async function writeAll(message, seq, source, { offset = 0, isShared = false } = {}) {
   let isComplete = false;
-  // `length` spares the answer of a writer that is ahead.
+  // The `length` precondition prevents closing the stream if another writer has appended more text.
   const close = status => message.close(seq, status, isShared && { length: offset });
   source.readAll();
   try {
@@ -127,13 +129,13 @@ async function writeAll(message, seq, source, { offset = 0, isShared = false } =
     isComplete = true;
   } catch (error) {
     const code = error === source.failure?.error ? null : error?.code;
-    if (isShared && code === "conflict") throw error; // a close would end the other writer's answer
+    if (isShared && code === "conflict") throw error; // closing would cut off the other writer
     if (code !== "closed") {
-      await close("failed").catch(() => {}); // or else the node closes it later
+      await close("failed").catch(() => {}); // if this fails too, the server times the stream out
       throw error;
     }
   }
-  // If it is closed already, this only asks how it has ended.
+  // If the stream is already closed, this just returns its final status.
   const { status, length } = await close("done");
   if (isShared && status === "done" && (!isComplete || length !== offset)) throw otherWriterError();
   return { seq, status, length };
@@ -143,13 +145,12 @@ function checkArguments(pieces, { body, cid, resume }) {
   if (body?.text !== undefined) throw new TypeError("body.text must not be set: the text comes from the iterator");
   if (resume === undefined) return;
   if (resume !== "continue" && resume !== "replace") throw new TypeError('resume must be "continue" or "replace"');
-  // An iterator would begin again, and so double the text.
+  // A plain iterator would restart from the beginning and duplicate the text.
   if (!cid || typeof pieces !== "function")
     throw new TypeError("resume needs a cid, and a function that returns the chunks");
 }
 
-/** See `CaucusClient.stream`. `persist(op, fields)` repeats a command until it
- * has an answer. */
+/** See `CaucusClient.stream`. `persist(op, fields)` sends a command with retries. */
 export async function writeStream({ persist, timers }, conv, pieces, options) {
   checkArguments(pieces, options);
   const { resume, cid, ...fields } = options;
@@ -166,11 +167,11 @@ export async function writeStream({ persist, timers }, conv, pieces, options) {
     source = new TextSource(pieces(text), timers);
     return { conv, ...(await writeAll(message, seq, source, { offset: bytesOf(text), isShared: true })) };
   } finally {
-    source?.stop().catch(() => {}); // the outcome of the message matters more
+    source?.stop().catch(() => {}); // a cleanup error must not mask the stream's result
   }
 }
 
-/** Returns {from} or {}. A missing user must not mean the service. */
+/** Returns {from} or {}. Throws on `from: undefined`, which would otherwise post as the service itself. */
 function authorOf(options) {
   return "from" in options ? { from: checkedId(options.from, "from") } : {};
 }
