@@ -1,7 +1,7 @@
-"""Uses the commands with a real server.
+"""Tests the SDK's commands against a real server.
 
-Usage: people.py HTTP_URL WS_URL KEY ANN_TOKEN. The users ann and bob have
-passwords. tests/process/clients/clients_test.mjs starts the server.
+Usage: people.py HTTP_URL WS_URL KEY ANN_TOKEN. The users ann and bob must have passwords.
+tests/process/clients/clients_test.mjs starts the server.
 """
 
 import asyncio
@@ -147,7 +147,7 @@ async def manage_webhooks(shop: CaucusServer) -> None:
 
 
 async def write_much(ann: CaucusClient, shop: CaucusServer) -> None:
-    """Limits count bytes of UTF-8, and an import is split by size and by number."""
+    """Checks that size limits count UTF-8 bytes, and that imports are batched by both size and count."""
     await shop.put_conversation("a:much", members=["ann"])
     for sender in (ann, shop):
         for text in ("я" * 3000, "😀" * 4000, "half \ud83d"):

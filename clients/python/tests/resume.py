@@ -1,7 +1,6 @@
-"""Continues or replaces an answer that an earlier process has begun, with a real server.
+"""Tests resuming and replacing an interrupted streamed message, against a real server.
 
-Usage: resume.py HTTP_URL WS_URL KEY ANN_TOKEN. tests/process/clients/clients_test.mjs
-starts the server.
+Usage: resume.py HTTP_URL WS_URL KEY ANN_TOKEN. tests/process/clients/clients_test.mjs starts the server.
 """
 
 import asyncio
@@ -38,7 +37,7 @@ class Scene:
         self.shop, self.writer, self.author = shop, writer, author
 
     async def begin(self, text: str) -> None:
-        """Leaves an open message in a new conversation, as a killed process does."""
+        """Leaves an unfinished stream in a new conversation, as a killed process would."""
         self.conv = f"a:{uuid.uuid4().hex}"
         await self.shop.put_conversation(self.conv, members=["ann"])
         self.seq = (await self.shop.send(self.conv, {"text": ""}, cid="answer", stream=True, author="ann"))["seq"]

@@ -62,7 +62,7 @@ async def main(url: str, speaker_token: str, listener_token: str, listener: str,
             conv = (await speaker.create(kind="direct", members=[listener]))["conv"]
             speaking = asyncio.create_task(speak(speaker, conv, count))
             await listen(first, 0, half)
-        # As if the program had started again: it continues where it was.
+        # Simulate a restart: a new client resumes from the saved position.
         async with CaucusClient(url, listener_token, since=first.position) as second:
             await listen(second, half, count)
             await speaking

@@ -1,4 +1,4 @@
-"""The client with a server that this test plays."""
+"""Tests CaucusClient against a fake server."""
 
 import asyncio
 import contextlib
@@ -19,7 +19,7 @@ class FakeNode:
     def __init__(self) -> None:
         self.good = {"new"}
         self.heard: list[dict[str, Any]] = []
-        self.silent: set[str] = set()  # commands whose answer is lost
+        self.silent: set[str] = set()  # commands whose response is dropped
         self.socket: ServerConnection | None = None
         self.close_code: int | None = None
 

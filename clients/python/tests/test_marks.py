@@ -1,4 +1,4 @@
-"""The client gathers marks."""
+"""Tests that the client coalesces read receipts."""
 
 import asyncio
 import unittest

@@ -1,4 +1,4 @@
-"""With several addresses, requests over HTTP move on from a node that is dead or hangs."""
+"""Tests that HTTP requests fail over from a node that is down or hangs."""
 
 import asyncio
 import unittest
@@ -11,7 +11,7 @@ from caucus_chat import CaucusError, CaucusServer
 
 class SeveralNodes(unittest.IsolatedAsyncioTestCase):
     def server_at(self, *hosts: str) -> CaucusServer:
-        """Each host behaves as its name says."""
+        """Returns a client for fake nodes, whose host names select their behaviour."""
         self.asked: list[str] = []
         self.probes = asyncio.Semaphore(0)
         self.enterContext(mock.patch("caucus_chat.node_list._PROBE_INTERVAL_S", 0.001))

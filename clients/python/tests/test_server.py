@@ -1,4 +1,4 @@
-"""The back end's part: repeated requests, the event feed, and webhooks."""
+"""Tests CaucusServer: retries, the event feed and webhooks."""
 
 import asyncio
 import inspect
@@ -140,7 +140,7 @@ class Server(unittest.IsolatedAsyncioTestCase):
                 tried += 1
                 for bad in ("", ".", "..", "a/b", "%2e%2e", "a?b", "ann\n", None, 7):
                     if bad is None and method == self.caucus.upload:
-                        continue  # an avatar
+                        continue  # None is valid here and uploads an avatar
                     with self.assertRaises((TypeError, ValueError), msg=method):
                         await call_method(method, **{name: bad})
         self.assertGreaterEqual(tried, 14)

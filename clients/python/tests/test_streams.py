@@ -1,4 +1,4 @@
-"""Writing and reading a streamed message, with a node that this test plays."""
+"""Tests writing and reading streamed messages against a fake server."""
 
 import asyncio
 import json
@@ -39,7 +39,7 @@ class Writing(unittest.IsolatedAsyncioTestCase):
         self.is_source_closed = False
 
     async def source(self, *pieces: Any) -> AsyncIterator[Any]:
-        """Raises a piece that is an exception, and hangs at `...`."""
+        """Yields `pieces`. Raises any that is an exception, and blocks forever at `...`."""
         try:
             for piece in pieces:
                 if isinstance(piece, Exception):
@@ -83,7 +83,7 @@ class Writing(unittest.IsolatedAsyncioTestCase):
 
 
 class Reading(unittest.IsolatedAsyncioTestCase):
-    """Message 1 was open before the client began, at the head 2."""
+    """Message 1 is already streaming when the client starts at seq 2."""
 
     async def asyncSetUp(self) -> None:
         self.message = {"conv": "g", "seq": 1, "stream": "open", "body": {"text": "éa"}}
@@ -99,7 +99,7 @@ class Reading(unittest.IsolatedAsyncioTestCase):
         )
 
     async def read(self, *appends: tuple[int, str]) -> list[str]:
-        """Returns the texts that the program gets for these events."""
+        """Feeds these (offset, text) appends to the inbox, and returns what the application receives."""
         for offset, text in appends:
             self.inbox.take({"ev": "msg.appended", "conv": "g", "seq": 1, "offset": offset, "text": text})
         self.inbox.take({"ev": "typing"})

@@ -1,4 +1,4 @@
-"""The lease of a `typing` event."""
+"""Tests the expiry of typing indicators."""
 
 import asyncio
 import unittest

@@ -1,4 +1,4 @@
-"""The client sends and understands the examples of tests/vectors."""
+"""Tests the client against the protocol test vectors in tests/vectors, and tests event ordering."""
 
 import asyncio
 import json
@@ -20,7 +20,7 @@ def vectors(name: str) -> Any:
 
 
 class Socket:
-    """A WebSocket of which the test is the other side."""
+    """A fake WebSocket that the test controls."""
 
     def __init__(self) -> None:
         self.sent: asyncio.Queue[str] = asyncio.Queue()
@@ -47,7 +47,7 @@ class Vectors(unittest.IsolatedAsyncioTestCase):
         self.reader.cancel()
 
     async def answer(self, op: str, fields: Any, reply: str) -> tuple[Any, Any]:
-        """Sends a command. Returns it as it was sent, and what came of it."""
+        """Sends a command and responds with `reply`. Returns the sent frame and the outcome."""
         asking = asyncio.create_task(self.connection.request(op, fields))
         sent = json.loads(await self.socket.sent.get())
         self.socket.incoming.put_nowait(reply.replace('"re":?', f'"re":{sent["rid"]}'))
@@ -86,13 +86,13 @@ class Vectors(unittest.IsolatedAsyncioTestCase):
     async def test_replies(self) -> None:
         for one in vectors("replies"):
             re = one["value"].pop("re")
-            one["value"].get("err", {}).pop("status", None)  # `close_message` tells it
+            one["value"].get("err", {}).pop("status", None)  # CaucusError omits it; `close_message` returns it
             _, outcome = await self.answer("conv.info", {}, one["json"].replace(f'"re":{re}', '"re":?', 1))
             self.assertEqual(outcome, one["value"], one["name"])
 
 
 class Order(unittest.IsolatedAsyncioTestCase):
-    """The inbox, with a node that has 250 entries in the conversation `g`."""
+    """Tests the inbox against a fake server with 250 entries in conversation `g`."""
 
     async def asyncSetUp(self) -> None:
         self.head = 250
@@ -233,7 +233,7 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(inbox.since, {})
 
     def sync_with(self, since: dict[str, int], **row: Any) -> None:
-        """A new inbox gets a row of `g` that has only the newest message."""
+        """Starts a new inbox whose `sync` response contains only the latest message of `g`."""
 
         async def ask(op: str, fields: dict[str, Any]) -> dict[str, Any]:
             return (

@@ -1,8 +1,8 @@
-"""The client of a Caucus chat server.
+"""The Python SDK for the Caucus chat server.
 
-`CaucusClient` is for programs that chat, `CaucusServer` for the back end of a
-product: users, tokens, conversations and the event feed. `account` registers people
-and logs them in. `types` has the objects of the protocol.
+`CaucusClient` is the WebSocket client, for bots and other chat clients. `CaucusServer` is the REST API client for
+backends: users, tokens, conversations and the event feed. `account` handles registration and login, and `types`
+contains the protocol's types.
 """
 
 from . import account, types

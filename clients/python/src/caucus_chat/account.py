@@ -1,8 +1,8 @@
-"""What a person does over HTTP: register, log in, and use invite and reset links.
+"""REST calls for user accounts: registration, login, 2FA, and invite and password reset links.
 
-`url` is the node's address, such as "https://host.example/chat", or a list of several
-nodes. A request that changes something is sent only once, because a link may work only
-once. Each function raises a CaucusError if the node refuses or none answers.
+`url` is a node URL, such as "https://host.example/chat", or a list of them. Requests that change an account are
+never retried, because a link may be single-use. Each function raises a CaucusError if the server rejects the request
+or cannot be reached.
 """
 
 from contextlib import aclosing
@@ -34,8 +34,11 @@ async def _ask(
 
 
 async def registration(url: Urls) -> Registration:
-    """Returns {registration, setup?, oidc?}: "open", "invite" or "closed", whether
-    the setup link works, and the `label` of single sign-on."""
+    """Returns {registration, setup?, oidc?}.
+
+    `registration` is "open", "invite" or "closed". `setup` is present while the setup link is valid, and `oidc` has
+    the provider's `label` if SSO is configured.
+    """
     return cast(Registration, await _ask(url, "GET", "register"))
 
 
@@ -49,10 +52,10 @@ async def register(
     setup: str | None = None,
     activation: str | None = None,
 ) -> Account:
-    """Creates an account. Returns {user, conv?}, with the group that it has joined.
+    """Creates an account. Returns {user, conv?}, where `conv` is the group that the user joined.
 
-    Unless registration is "open", this needs the code of an `invite` link, the code
-    of a new server's `setup` link, or an `activation` for this one user.
+    Unless registration is "open", pass one of these codes: `invite` from an invite link, `setup` from a new server's
+    setup link, or an `activation` issued for this username.
     """
     return cast(
         Account,
@@ -71,32 +74,31 @@ async def register(
 
 
 async def invite_info(url: Urls, code: str) -> InvitePreview:
-    """Says who invites, and where to: {state, creator, creator_name, title?,
-    members?, may_register}."""
+    """Describes an invite link: {state, creator, creator_name, title?, members?, may_register}."""
     return cast(InvitePreview, await _ask(url, "GET", path_of("invites", code)))
 
 
 async def reset_info(url: Urls, code: str) -> Account:
-    """Says whose password a reset link sets, and who made it: {user, by?}."""
+    """Returns {user, by?} for a password reset link: the account to reset, and who created the link."""
     return cast(Account, await _ask(url, "GET", path_of("resets", code)))
 
 
 async def reset_password(url: Urls, code: str, password: str, *, otp: str | None = None) -> Login:
-    """Uses a reset link, which revokes all older tokens, and logs in."""
+    """Sets a new password with a reset link, revokes all older tokens, and logs in."""
     return cast(Login, await _ask(url, "POST", path_of("resets", code), password=password, otp=otp))
 
 
 async def login(url: Urls, user: str, password: str, *, otp: str | None = None) -> Login:
-    """Logs in. An unknown name and a wrong password are both `bad_credentials`.
+    """Logs in. Raises `bad_credentials` for both an unknown username and a wrong password.
 
-    After `otp_required`, call it again with `otp`: the code from the authenticator app,
-    or a recovery code. After `second_factor_required`, use `enable_second_factor`.
+    If it raises `otp_required`, call it again with `otp`: a code from the authenticator app, or a recovery code. If
+    it raises `second_factor_required`, enrol in 2FA with `enable_second_factor`.
     """
     return cast(Login, await _ask(url, "POST", "login", user=user, password=password, otp=otp))
 
 
 async def renew(url: Urls, token: str) -> Login:
-    """Gets a new token with a valid one."""
+    """Exchanges a valid token for a new one."""
     return cast(Login, await _ask(url, "POST", "token", bearer(token)))
 
 
@@ -106,17 +108,20 @@ async def change_password(url: Urls, token: str, password: str, new_password: st
 
 
 async def logout(url: Urls, token: str, *, everywhere: bool = False) -> None:
-    """Ends this token's login; with `everywhere`, all of the user's logins."""
+    """Revokes this token's session, or all of the user's sessions if `everywhere` is set."""
     await _ask(url, "POST", "logout", bearer(token), everywhere=everywhere)
 
 
 async def logins(url: Urls, token: str) -> LoginList:
-    """Returns {logins}: the user's own, the last renewed one first. One is `current`."""
+    """Lists the user's sessions as {logins}, most recently renewed first. The caller's is marked `current`."""
     return cast(LoginList, await _ask(url, "GET", "logins", bearer(token)))
 
 
 async def end_login(url: Urls, token: str, id: str) -> None:
-    """Ends a login, with its sessions and pushes. "others" ends all but the current one."""
+    """Revokes a session, which closes its connections and stops its push notifications.
+
+    The `id` "others" revokes all sessions except the current one.
+    """
     await _ask(url, "DELETE", path_of("logins", id), bearer(token))
 
 
@@ -133,9 +138,10 @@ async def start_second_factor(url: Urls, user: str) -> TotpSecret:
 async def enable_second_factor(
     url: Urls, user: str, password: str, *, secret: str, new_otp: str, otp: str | None = None
 ) -> Enrollment:
-    """Revokes all tokens, logs in, and returns the `recovery_codes` too.
+    """Enables 2FA and revokes all tokens. Returns a new token and the `recovery_codes`.
 
-    `new_otp` is the app's code for `secret`. With `otp`, it replaces the user's second factor.
+    `new_otp` is the authenticator app's current code for `secret`. To replace an existing authenticator, also pass
+    `otp`.
     """
     return cast(
         Enrollment,
@@ -146,7 +152,7 @@ async def enable_second_factor(
 
 
 async def disable_second_factor(url: Urls, user: str, password: str, *, otp: str) -> None:
-    """Turns the second factor off."""
+    """Disables two-factor authentication."""
     await _ask(url, "POST", "second-factor/disable", user=user, password=password, otp=otp)
 
 

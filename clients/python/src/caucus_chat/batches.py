@@ -1,4 +1,4 @@
-"""Reads that take several commands. Both classes share them."""
+"""Reads that are split into several requests. Shared by `CaucusClient` and `CaucusServer`."""
 
 from collections.abc import AsyncIterator, Iterable
 
@@ -7,14 +7,14 @@ from .commands import Commands
 from .types import Message, Profile
 
 BATCH = 100
-"""Caucus takes so many users or messages in one command."""
+"""The server's limit on users or messages per command."""
 
 
 class BatchCommands(Commands):
-    """Any number of messages or profiles."""
+    """Fetches any number of messages or profiles, in batches."""
 
     async def get_messages(self, conv: str, seqs: Iterable[int]) -> list[Message]:
-        """Returns these messages as they are now, for example to quote them."""
+        """Returns the current state of these messages, for example to quote them."""
         rest = list(dict.fromkeys(seqs))
         found: list[Message] = []
         while rest:
@@ -24,7 +24,7 @@ class BatchCommands(Commands):
         return found
 
     async def pins(self, conv: str) -> AsyncIterator[Message]:
-        """The pinned messages, the newest first."""
+        """Yields the pinned messages, newest first."""
         before = None
         while True:
             page = await self._persist("conv.pins", conv=conv, **given(before=before))

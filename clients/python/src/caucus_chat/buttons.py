@@ -1,4 +1,4 @@
-"""Clicks, and waits for a click, on the buttons of a message. Both classes share this."""
+"""Clicks message buttons and waits for approvals. Shared by `CaucusClient` and `CaucusServer`."""
 
 import asyncio
 import contextlib
@@ -11,18 +11,18 @@ from .types import Decision, Entered
 
 
 class ButtonCommands(Commands):
-    """Approvals and polls. `send` makes their buttons."""
+    """Methods for approvals and polls. To create one, pass `actions` to `send`."""
 
     _reread_s = 1.0
-    """How often `wait_for_decision` reads the message, unless an event comes first."""
+    """The polling interval of `wait_for_decision`. An event ends the wait early."""
     _checks_ids = False
-    """Whether the precondition `id` works with every version of the server."""
+    """Whether this class can enforce the `id` precondition even if the server does not support it."""
 
     async def click(self, message: Mapping[str, Any], action: str, *, cid: str | None = None) -> Entered:
-        """Clicks a button of `message`, as you have seen it.
+        """Clicks a button on this version of `message`.
 
-        Raises a CaucusError `conflict` if another click has won, or if the message
-        was edited since. In a poll, "" takes the vote back.
+        Raises the CaucusError `conflict` if another click has already decided the approval, or if the message has
+        since been edited. In a poll, the action "" retracts the vote.
         """
         return await self.act(
             message["conv"],
@@ -34,17 +34,18 @@ class ButtonCommands(Commands):
         )
 
     async def wait_for_decision(self, message: Mapping[str, Any]) -> Decision:
-        """Returns the click that has won on a message with `once`, even if that was
-        long ago. `message` may be the answer of `send`. `body` is what was decided on;
-        only an edit before cluster version 4 loses it.
+        """Returns the click that decided an approval (a message sent with `once`), waiting for it if necessary.
 
-        Waits through failures of Caucus, so put it into `asyncio.timeout`. Raises a
+        `message` may be the result of `send`. The returned `body` is the message body at the time of the decision.
+        It is absent only if the message was edited afterwards, at a cluster version below 4.
+
+        Waits indefinitely, even through server outages, so wrap the call in `asyncio.timeout`. Raises the
         CaucusError `message_not_found` if the message is deleted.
         """
         conv, seq = message["conv"], message["seq"]
         with self._watch_message(conv, seq) as changed:
             while True:
-                changed.clear()  # before the read, so that no event falls between the two
+                changed.clear()  # before the read, so that an event during the read is not missed
                 if decision := await self._read_decision(conv, seq, message.get("id")):
                     return decision
                 with contextlib.suppress(TimeoutError):
@@ -52,7 +53,7 @@ class ButtonCommands(Commands):
                         await changed.wait()
 
     async def _read_decision(self, conv: str, seq: int, id_: str | None) -> Decision | None:
-        """None: nobody has decided yet, or Caucus cannot answer just now."""
+        """Returns None if there is no decision yet, or if the server is temporarily unavailable."""
         try:
             page = await self._persist("msg.get", conv=conv, seqs=[seq], seen=seq)
         except CaucusError as error:
@@ -60,7 +61,7 @@ class ButtonCommands(Commands):
                 return None
             raise
         message = next(iter(page["messages"]), {})
-        if "body" not in message or (id_ and message["id"] != id_):  # a rollback reuses seqs
+        if "body" not in message or (id_ and message["id"] != id_):  # a server rollback can reuse the seq
             raise CaucusError("message_not_found", "the message does not exist, or was deleted")
         if not message.get("once"):
             raise ValueError("wait_for_decision needs a message that was sent with `once`")
@@ -71,5 +72,5 @@ class ButtonCommands(Commands):
 
     @contextlib.contextmanager
     def _watch_message(self, conv: str, seq: int) -> Iterator[asyncio.Event]:
-        """Yields an event that a class with a connection sets if the message changes."""
+        """Yields an event that is never set. `CaucusClient` overrides this to signal changes to the message."""
         yield asyncio.Event()

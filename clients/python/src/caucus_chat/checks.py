@@ -1,7 +1,6 @@
-"""Checks the arguments that decide what a request means.
+"""Validates arguments whose misuse could change the meaning of a request.
 
-A wrong one is a bug of the caller, so each check raises a TypeError or a
-ValueError.
+An invalid argument is a bug in the caller, so these functions raise a TypeError or a ValueError.
 """
 
 import re
@@ -10,12 +9,11 @@ from types import EllipsisType
 from typing import Any
 
 _ID = re.compile(r"(?!\.\.?\Z)[A-Za-z0-9_.@|+=~:-]+")
-"""The characters of the ids of users and conversations. In a path, "." and ".."
-would name another resource."""
+"""Valid user and conversation ids. "." and ".." are excluded: in a URL path they refer to another resource."""
 
 
 def checked_id(value: object, name: str = "an id") -> str:
-    """Returns the id of a user or a conversation."""
+    """Validates and returns a user or conversation id."""
     if not isinstance(value, str):
         raise TypeError(f"{name} must be a str, not {value!r}")
     if not _ID.fullmatch(value):
@@ -24,18 +22,18 @@ def checked_id(value: object, name: str = "an id") -> str:
 
 
 def checked_list(values: Iterable[Any], name: str) -> list[Any]:
-    """Returns the values as a list. "ann" must not become "a", "n" and "n"."""
+    """Returns the values as a list. Rejects a string, which would otherwise be split into characters."""
     if isinstance(values, (str, bytes)):
         raise TypeError(f"{name} must be a list, such as [{values!r}]")
     return list(values)
 
 
 def checked_fields(fields: dict[str, Any]) -> dict[str, Any]:
-    """Returns the fields of a command of the protocol."""
+    """Validates and returns the fields of a protocol command."""
     for name in ("op", "rid"):
         if name in fields:
             raise TypeError(f"{name} is reserved and cannot be used as a command field")
-    # With None in one of these, a command can mean something else.
+    # An accidental None in one of these fields could change the command's meaning.
     for name in ("as", "conv", "user"):
         if name in fields:
             checked_id(fields[name], name)
@@ -43,8 +41,7 @@ def checked_fields(fields: dict[str, Any]) -> dict[str, Any]:
 
 
 def scope(conv: str | EllipsisType) -> dict[str, str]:
-    """Returns an optional `conv` as fields. None is an error: a missing group must
-    never mean the whole server."""
+    """Returns the optional `conv` field. Rejects None, so that a bug cannot widen a request to the whole server."""
     return {} if conv is ... else {"conv": checked_id(conv, "conv")}
 
 

@@ -1,4 +1,4 @@
-"""A client that reconnects by itself."""
+"""The WebSocket client, which reconnects automatically."""
 
 import asyncio
 import contextlib
@@ -30,14 +30,14 @@ from .types import Event, Right
 from .typists import Typists
 
 _PATIENCE_S = 30.0
-"""Nobody waits longer for a command, and later it may no longer be wanted."""
+"""The retry deadline for commands. After this long, the caller may no longer want the command to run."""
 _STEADY_S = 15.0
-"""Only a connection that lasted so long resets the backoff."""
+"""The reconnect backoff resets only after a connection has lasted this long."""
 _FRAME_BYTES_MAX = 16 * 1024 * 1024
 _TOKEN_S = 30.0
-"""After this time, a call of the function `token` counts as failed."""
+"""The timeout for the `token` callback."""
 _REFUSALS_MAX = 3
-"""If the server refuses so many tokens in a row, the next one will not help."""
+"""The client gives up after the server has rejected this many tokens in a row."""
 
 _log = logging.getLogger("caucus_chat")
 
@@ -50,41 +50,36 @@ def _error_of(error: OSError | WebSocketException) -> CaucusError:
 
 
 class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
-    """A user's connection to Caucus.
+    """A user's WebSocket connection to Caucus.
 
         async with CaucusClient("ws://127.0.0.1:8080/ws", token) as client:
             async for event in client:
                 if event["ev"] == "message" and event["from"] != client.me:
                     await client.send(event["conv"], {"text": "pong"})
 
-    The events are those of the protocol. Each entry of a conversation comes once
-    and in order, however often the connection is lost. After a loss, messages
-    come as they are now, with later edits.
+    Iterating yields protocol events. Each conversation's entries arrive exactly once and in order, even across
+    reconnects. Messages fetched after a reconnect already include later edits.
 
-    `send` tries again until the server accepts or refuses the message. Other
-    methods give up after 30 s.
+    `send` retries until the server accepts or rejects the message. Other methods give up after 30 s.
 
-    A message with `stream: "open"` grows by the `text` of each `msg.appended`. These
-    events never overlap and leave no gap. If the message began before this client,
-    the first one has the text so far, at `offset` 0. `message.closed` has the whole
-    body, also an end that no append has brought.
+    For a message with `stream: "open"`, append the `text` of each `msg.appended` event. These events have no gaps or
+    overlaps. If the stream started before this client did, the first event has all text so far, at `offset` 0.
+    `message.closed` has the complete body, which may include text that no append delivered.
 
-    `token` is a text, or a function that returns one for each new connection. A
-    text is valid for a limited time; then the events end with a CaucusError.
-    If the function raises, the client logs that and calls it again later, unless
-    the error is a CaucusError without `retry`.
+    `token` is a string, or a callback that returns one for each new connection. When a string token expires,
+    iteration raises a CaucusError. If the callback raises, the client logs the error and retries, unless it is a
+    CaucusError with `retry=False`.
 
-    `url` may be several addresses, which are tried in turn. If none of them can
-    ever work, `connect` raises a CaucusError `cannot_connect`.
+    `url` may be a list of URLs for failover. If all of them fail permanently, `connect` raises the CaucusError
+    `cannot_connect`.
 
-    Save `client.position` when you have handled an event, and pass it as `since` to
-    continue there after a restart. Without `since`, the client begins now. It may
-    also be the newest `seq` that you have, by `conv`, but that cannot show whether
-    the operator has restored a backup. A conversation that `since` lacks begins
-    where the user joined it.
+    To resume after a restart, save `client.position` after handling each event, and pass it as `since`. Without
+    `since`, only new events are delivered. `since` may also map each `conv` to the latest `seq` that you have, but
+    then the client cannot detect a restore from backup. A conversation that is missing from `since` is replayed from
+    the point where the user joined.
     """
 
-    _reread_s = 5.0  # only for events that a lost connection has missed
+    _reread_s = 5.0  # polling only covers events missed while disconnected
     _checks_ids = True
 
     def __init__(
@@ -96,17 +91,17 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         device: str = "",
     ) -> None:
         self.me = ""  # the user's own id, once connected
-        self.hello: dict[str, Any] = {}  # its last answer: `role`, `may_invite`, ...
-        self.rights: list[Right] = []  # the user's own; always up to date
+        self.hello: dict[str, Any] = {}  # the latest `hello` response: `role`, `may_invite`, ...
+        self.rights: list[Right] = []  # the user's server-wide permissions, kept up to date
         self._urls = [url] if isinstance(url, str) else list(url)
         if not self._urls:
             raise ValueError("the client needs a server URL")
         if not (callable(token) or (isinstance(token, str) and token)):
             raise ValueError("the client needs a token, or a callback that returns one")
-        self._url = self._urls[0]  # of the newest session
-        self._useless: set[str] = set()  # addresses that can never work
-        self._refusals = 0  # of tokens, since the last session
-        self._problem = CaucusError.disconnected()  # of the last connection
+        self._url = self._urls[0]  # the URL of the latest connection
+        self._useless: set[str] = set()  # URLs that failed with a permanent error
+        self._refusals = 0  # tokens rejected since the last successful `hello`
+        self._problem = CaucusError.disconnected()  # why the last connection ended
         self._token = token
         self._device = device
         self._session: dict[str, bool] = {}  # the fields of `session.set`
@@ -115,20 +110,20 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self._preconditions = Preconditions()
         self._typists = Typists(self._inbox.take)
         self._watched: set[str] = set()
-        self._awaited: dict[asyncio.Event, tuple[str, int]] = {}  # `conv` and `seq`
-        self._lost_watches: asyncio.Queue[float] = asyncio.Queue()  # delays in s
+        self._awaited: dict[asyncio.Event, tuple[str, int]] = {}  # waiter -> the message's (conv, seq)
+        self._lost_watches: asyncio.Queue[float] = asyncio.Queue()  # delays before resubscribing, in seconds
         self._marks = Marks(lambda op, fields: self.command(op, repeat=True, **fields))
         self._online: asyncio.Future[Connection] | None = None
         self._tasks: list[asyncio.Task[None]] = []
 
     @property
     def since(self) -> dict[str, int]:
-        """The newest `seq` of each conversation that the program has got."""
+        """Maps each conversation to the latest `seq` that the application has received."""
         return self._inbox.since
 
     @property
     def position(self) -> str:
-        """Says which events the program has got. Save it, and pass it as `since`."""
+        """A checkpoint of the events received so far. Save it, and pass it as `since` to resume."""
         return self._inbox.position
 
     async def connect(self) -> None:
@@ -143,7 +138,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         await self._connection()
 
     async def close(self) -> None:
-        """Ends the connection and the events. The client cannot be used again."""
+        """Closes the connection and ends the iteration. The client cannot be reused."""
         for task in self._tasks:
             task.cancel()
         await asyncio.gather(*self._tasks, return_exceptions=True)
@@ -176,32 +171,32 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     # -- commands --------------------------------------------------------------
 
     async def command(self, op: str, /, *, repeat: bool = False, **fields: Any) -> dict[str, Any]:
-        """Sends any command of the protocol. Returns its `ok`.
+        """Sends any protocol command, and returns the response's `ok` field.
 
-        With `repeat`, sends it again for up to 30 s if its answer is lost.
+        With `repeat`, retries lost responses and temporary errors for up to 30 s.
         """
         return await self._ask(op, checked_fields(fields), repeat, _PATIENCE_S)
 
     async def set_active(self, active: bool) -> None:
-        """Says whether a person is using this client: then pushes wait.
+        """Reports whether the user is actively using this client, which defers push notifications.
 
-        Holds across reconnects. A bot does not call it.
+        The value survives reconnects. Bots do not need to call this.
         """
         self._session["active"] = bool(active)
-        if self._tasks:  # a retry sends the newest value
+        if self._tasks:  # the dict is passed by reference, so a retry sends the latest value
             await self._ask("session.set", self._session, True, _PATIENCE_S)
 
     async def watch_group(self, conv: str) -> None:
-        """Asks for a group's `typing` and `presence.batch` events.
+        """Subscribes to a group's `typing` and `presence.batch` events.
 
-        The watch outlasts the connection, but not the membership. Raises a
-        CaucusError `too_large` beyond 20 groups.
+        The subscription survives reconnects, and ends when the user leaves the group. Raises the CaucusError
+        `too_large` for more than 20 groups.
         """
         await self._persist("presence.watch", conv=conv)
         self._watched.add(conv)
 
     async def unwatch_group(self, conv: str) -> None:
-        """Ends `watch_group`."""
+        """Cancels a `watch_group` subscription."""
         self._watched.discard(conv)
         await self._persist("presence.unwatch", conv=conv)
 
@@ -242,7 +237,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             return await self._ask_for_ever(op, checked_fields(fields))
         if op in ("mark.read", "mark.delivered"):
             return await self._marks.send(op, **fields)
-        if op == "mark.unread":  # a later read mark would undo it
+        if op == "mark.unread":  # a pending read receipt would otherwise clear the unread marker
             await self._marks.wait_for_read(fields["conv"])
         return await self.command(op, repeat=True, **fields)
 
@@ -270,7 +265,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     # -- the connection --------------------------------------------------------
 
     async def _connection(self) -> Connection:
-        """Waits for a connection. Raises what has ended the client."""
+        """Waits for a connection. If the client has stopped, raises the error that stopped it."""
         if self._online is None:
             raise CaucusError("disconnected", "call connect() first")
         return await asyncio.shield(self._online)
@@ -279,7 +274,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         if self._online is None or self._online.done():
             self._online = asyncio.get_running_loop().create_future()
         self._online.set_exception(error)
-        self._online.exception()  # perhaps nobody waits for it
+        self._online.exception()  # suppresses asyncio's "exception was never retrieved" warning
 
     async def _stay_connected(self) -> None:
         tries = 0
@@ -302,8 +297,8 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     def _may_pass(self, error: CaucusError, url: str) -> bool:
         """Whether another connection may succeed after this error."""
         if error.code == "cannot_connect":
-            # A client that has worked never gives up: a bad certificate, for
-            # example, may be that of a hotel's login page.
+            # After one successful connection, even permanent errors are retried: an invalid certificate, for example,
+            # may come from a captive portal.
             self._useless.add(url)
             return bool(self.me) or not self._useless.issuperset(self._urls)
         if error.code in ("bad_token", "token_expired") and callable(self._token):
@@ -333,7 +328,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
                 reader.cancel()
                 if self._online and self._online.done():
                     self._online = asyncio.get_running_loop().create_future()
-                await socket.close()  # else a cancelled task looks like an error
+                await socket.close()  # otherwise cancellation would close the socket with an error code
 
     def _take(self, event: dict[str, Any]) -> None:
         if event["ev"] == "rights.changed":
@@ -379,12 +374,12 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             raise CaucusError("no_token", f"the token callback failed: {error!r}", retry=True) from error
 
     async def _begin_now(self, connection: Connection) -> None:
-        """Lists the conversations once, because `since` needs all their heads."""
+        """Lists all conversations, so that `since` starts at the latest seq of each."""
         page = await connection.request("conv.list", {"order": "recent", "limit": 100})
         cursor = None if page.get("partial") else page.get("cursor")
         rows = page["conversations"]
         after: dict[str, Any] = {}
-        while "next" in page or page.get("partial"):  # by id: that order is stable
+        while "next" in page or page.get("partial"):  # paginate in id order, which is stable
             page = await connection.request("conv.list", {"limit": 100, **after})
             rows += page["conversations"]
             after = {"after": page.get("next")}

@@ -1,4 +1,4 @@
-"""One WebSocket. It never reconnects: the client makes a new one."""
+"""One WebSocket connection. To reconnect, `CaucusClient` creates a new instance."""
 
 import asyncio
 import contextlib
@@ -21,7 +21,7 @@ _PAGES_IN_FLIGHT_MAX = 4
 
 
 class Connection:
-    """Sends commands, matches replies to them, and passes events on."""
+    """Sends commands, matches responses to them, and forwards events."""
 
     def __init__(self, socket: ClientConnection, on_event: Callable[[dict[str, Any]], None]) -> None:
         self._socket = socket
@@ -31,7 +31,7 @@ class Connection:
         self._pages = asyncio.Semaphore(_PAGES_IN_FLIGHT_MAX)
 
     async def request(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
-        """Sends a command. Returns its `ok`, or raises a CaucusError."""
+        """Sends a command. Returns the response's `ok` field, or raises a CaucusError."""
         async with self._pages if op in PAGE_OPS else contextlib.nullcontext():
             return await self._request(op, fields)
 
@@ -47,14 +47,14 @@ class Connection:
             async with asyncio.timeout(_ANSWER_S):
                 return await reply
         except TimeoutError:
-            await self._socket.close()  # it is dead
+            await self._socket.close()  # assume that the connection is dead
             raise CaucusError.disconnected() from None
         except ConnectionClosed:
             raise CaucusError.disconnected() from None
         finally:
             del self._waiting[rid]
             if reply.done() and not reply.cancelled():
-                reply.exception()  # perhaps it failed while the command left
+                reply.exception()  # retrieves an error set during `send`, so that asyncio does not warn
 
     async def read(self) -> None:
         """Reads what the node sends until the connection ends."""

@@ -1,4 +1,4 @@
-"""Writes JSON as the node measures it: in bytes of UTF-8."""
+"""Serialises JSON to UTF-8 bytes, the unit of the server's size limits."""
 
 import json
 from collections.abc import Iterable, Iterator
@@ -8,10 +8,9 @@ _Item = TypeVar("_Item")
 
 
 def to_json(value: object) -> bytes:
-    """Escapes no letter: the node's limits would count six bytes for each.
+    """Serialises without ASCII escapes, each of which would count as six bytes against the server's limits.
 
-    Half of a surrogate pair stays an escape. The node mends it in a text, and
-    refuses it in an id.
+    Lone surrogates remain escaped. The server replaces them in text, and rejects them in ids.
     """
     return json.dumps(value, allow_nan=False, ensure_ascii=False, separators=(",", ":")).encode(
         errors="backslashreplace"
@@ -19,8 +18,7 @@ def to_json(value: object) -> bytes:
 
 
 def batches_of(items: Iterable[_Item], count_max: int, bytes_max: int) -> Iterator[list[_Item]]:
-    """Splits items into lists within both limits. An item that is too large gets a
-    list of its own."""
+    """Splits items into batches within both limits. An oversized item gets a batch of its own."""
     batch: list[_Item] = []
     total = 0
     for item in items:

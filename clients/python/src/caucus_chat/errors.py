@@ -1,4 +1,4 @@
-"""The error of a failed request, and how long to wait before the next try."""
+"""The SDK's error type and retry delays."""
 
 import random
 import ssl
@@ -12,15 +12,14 @@ _NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE")
 
 
 class CaucusError(Exception):
-    """A request has failed.
+    """Raised when a request fails.
 
-    `code` is an error code of the protocol, or one of the client's own, such as
-    "disconnected". `retry` says whether the same request may succeed later, and
-    `retry_after` after how many seconds. For the code "refused", `text` is the reason
-    that the check gave. "gap" and "closed" have the message's `length` in bytes.
+    `code` is a protocol error code, or an SDK code such as "disconnected". `retry` is true if the same request may
+    succeed later, and `retry_after` is the suggested delay in seconds. For the code "refused", `text` is the
+    moderation webhook's reason. The stream errors "gap" and "closed" include the message's `length` in bytes.
 
-    `reason` refines some codes, for example "muted" for "forbidden". Use it instead of
-    matching `text`, which may change.
+    `reason` refines some codes, for example "muted" for "forbidden". Use it instead of matching `text`, which may
+    change.
     """
 
     def __init__(
@@ -43,7 +42,7 @@ class CaucusError(Exception):
 
     @classmethod
     def from_wire(cls, error: dict[str, Any]) -> Self:
-        """Reads the `err` of a reply."""
+        """Converts the `err` field of a response."""
         return cls(
             error["code"],
             error.get("text", ""),
@@ -55,13 +54,12 @@ class CaucusError(Exception):
 
     @classmethod
     def from_network(cls, error: BaseException, *, lasting: bool = False) -> Self:
-        """Explains why a connection has failed. `lasting`: another attempt would
-        fail in the same way, as after an error of TLS."""
+        """Converts a network error. `lasting` marks it as permanent, which TLS handshake errors are anyway."""
         text = str(error) or type(error).__name__
         cause: BaseException | None = error
         while cause and not isinstance(cause, ssl.SSLError):
             cause = cause.__cause__ or cause.__context__
-        # The other kinds of SSLError mean that the connection was cut.
+        # Compare exact types, because the other SSLError subclasses only indicate a dropped connection.
         if type(cause) in (ssl.SSLError, ssl.SSLCertVerificationError):
             lasting = True
             if getattr(cause, "reason", "") in _NO_TLS:
@@ -81,19 +79,21 @@ class CaucusError(Exception):
 
 
 def is_removed_already(op: str | None, error: CaucusError, tries: int) -> bool:
-    """Whether an earlier try of a removal has worked, but its answer was lost."""
+    """Whether a retried deletion failed only because an earlier attempt, whose response was lost, succeeded."""
     return tries > 1 and op in REMOVALS and error.code in ("conv_not_found", "not_member")
 
 
 def backoff(tries: int) -> float:
-    """Returns the seconds to wait after so many failures. Half of them are
-    jitter, so that clients that lost the same node do not return together."""
+    """Returns the exponential backoff in seconds after `tries` failures.
+
+    Half of it is jitter, so that the clients of a failed node do not all reconnect at once.
+    """
     ceiling = min(_LONGEST_S, _FIRST_S * 2 ** min(tries, 10))
     return ceiling / 2 * (1 + random.random())
 
 
 def retry_wait(error: CaucusError, tries: int) -> float:
-    """Returns the seconds to wait before the next try: as the server says."""
+    """Returns the delay in seconds before a retry: the server's `retry_after` plus jitter, or else the backoff."""
     if error.retry_after > 0:
         return error.retry_after + _SPREAD_S * random.random()
     return backoff(tries)

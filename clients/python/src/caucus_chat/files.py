@@ -1,4 +1,4 @@
-"""Uploads with tus, and downloads. Both classes share them."""
+"""Resumable uploads (tus) and downloads. Shared by `CaucusClient` and `CaucusServer`."""
 
 import asyncio
 import base64
@@ -18,7 +18,7 @@ from .sender import cid_or_new
 from .transport import Access, error_of
 
 _CHUNK_BYTES = 1024 * 1024
-"""By default, nginx takes no larger body."""
+"""The largest request body that nginx accepts by default."""
 _FAILURES_MAX = 10
 
 
@@ -32,7 +32,7 @@ class _Upload:
         self._id = ""
 
     async def resume(self, access: Access) -> str:
-        """Sends what the node lacks. Returns the file's id."""
+        """Starts the upload, or resumes it from the server's offset. Returns the file id."""
         if self._id:
             offset = int((await self._send(access, "HEAD", {}))["Upload-Offset"])
         else:
@@ -68,24 +68,24 @@ class _Upload:
         error = error_of(response)
         if self._id and response.status_code in (404, 409, 423):
             error.retry = True
-        if response.status_code == 404:  # the node with the first part has died
+        if response.status_code == 404:  # the node with the partial upload is down, so start again
             self._id = ""
         raise error
 
 
 class FileCommands(Commands):
-    """Files of messages, and avatars."""
+    """Methods for attachments and avatars."""
 
     @abstractmethod
     def _access(self) -> AbstractAsyncContextManager[Access]:
-        """Reaches a node over HTTP, as the user of this object."""
+        """Provides the node list and headers for HTTP requests as this client's user."""
 
     async def upload(self, conv: str | None, content: bytes | BinaryIO, *, name: str, type: str | None = None) -> str:
-        """Uploads a file for one message in `conv`, or with None for the user's
-        avatar. Returns its id once it is durable: `send(..., files=[{"id": id}])`.
+        """Uploads an attachment for one message in `conv`, or the user's avatar if `conv` is None.
 
-        An open file must be able to seek. `type` defaults to a guess from `name`.
-        Continues after a lost connection, and gives up at the tenth failure.
+        Returns the file id once the file is stored durably. Attach it with `send(..., files=[{"id": id}])`. A file
+        object must be seekable. `type` is guessed from `name` by default. Resumes after a lost connection, and gives
+        up after ten failures.
         """
         upload = _Upload(
             io.BytesIO(content) if isinstance(content, bytes) else content,
@@ -108,8 +108,7 @@ class FileCommands(Commands):
                 await asyncio.sleep(retry_wait(error, tries))
 
     async def download(self, file_id: str, into: BinaryIO) -> None:
-        """Writes a file's bytes to `into`. Does not resume: after a CaucusError,
-        `into` may have a part of them."""
+        """Downloads a file to `into`. Does not resume, so `into` may hold partial data after a CaucusError."""
         links = (await self.file_links([file_id]))["links"]
         if not links:
             raise CaucusError("message_not_found", "file not found")

@@ -1,4 +1,4 @@
-"""Puts events into order: each entry of a conversation once, without holes."""
+"""Orders incoming events, so that each conversation's entries are delivered exactly once and without gaps."""
 
 import asyncio
 import json
@@ -10,65 +10,65 @@ from typing import Any
 from .errors import CaucusError
 
 _READY_MAX = 1000
-"""Events that wait for the program. Then further ones wait for their order."""
+"""Maximum number of ordered events waiting for the application. When it is reached, ordering pauses."""
 _RAW_MAX = 10_000
-"""Events that wait for their order. Beyond it all are dropped, and their entries
-are loaded again."""
+"""Maximum number of events waiting to be ordered. On overflow, all are dropped and `sync` refetches the entries."""
 _LEFT_MAX = 1000
-"""Conversations that the user has left. Beyond it the oldest is forgotten."""
+"""Maximum number of former conversations whose last seq is remembered. The oldest is evicted first."""
 _SINCE_MAX = 1000
 _SINCE_BYTES_MAX = 40 * 1024
 _TOUCHED_MAX = 4
-"""Only `sync` moves the cursor. If more conversations than this have changed, a
-checkpoint moves it, so that the next connection need not repeat them."""
+"""Live events do not advance the sync cursor. Once more conversations than this have changed, the client runs an
+extra `sync` (a checkpoint), so that the next reconnect does not fetch those changes again.
+"""
 _CHECKPOINT_S = 30.0
 _SOON_S = 0.5
 _NEWEST_MAX = 10
-"""The rollback check gives up if the user has left this many conversations."""
+"""Maximum number of conversations to try. The rollback check gives up if the user has left all of them."""
 _CHECK_S = 5.0
-"""After this time, the rollback check is postponed, so that other shards need not wait."""
+"""After this timeout the rollback check is postponed, so that one unavailable shard does not block the others."""
 _AFTER_ALL = "~"
 """Sorts after every `conv`."""
 
 
 def _text_of(body: dict[str, Any]) -> str:
-    """The author may have put any JSON there."""
+    """Returns the body's `text`, or "" if it is not a string. Senders can put any JSON there."""
     text = body.get("text")
     return text if isinstance(text, str) else ""
 
 
 class Inbox:
-    """Takes what the node sends, and loads what is missing.
+    """Receives events from the server, and fetches any entries that are missing.
 
-    `ask(op, fields)` sends a command, and waits for a connection if necessary.
+    `ask(op, fields)` sends a command, waiting for a connection if necessary.
     """
 
     def __init__(
         self, ask: Callable[[str, dict[str, Any]], Awaitable[dict[str, Any]]], since: str | Mapping[str, int]
     ) -> None:
         saved: dict[str, Any] = json.loads(since) if isinstance(since, str) else {"since": since}
-        self.since: dict[str, int] = dict(saved["since"])  # the newest `seq` that the program has
-        self._seen = dict(self.since)  # also of events that wait in `_ready`
-        self._left: dict[str, int] = {}  # the same for conversations that the user has left
-        self._cursor: str | None = None  # without one, `sync` names all of `_seen`
-        # It may cover events that the program never got, so it can only show a restore.
+        self.since: dict[str, int] = dict(saved["since"])  # conv -> latest seq returned by `next`
+        self._seen = dict(self.since)  # like `since`, but includes the events queued in `_ready`
+        self._left: dict[str, int] = {}  # like `_seen`, for conversations that the user has left
+        self._cursor: str | None = None  # without a cursor, `sync` sends all positions in `_seen`
+        # The saved cursor may be ahead of what the application processed, so it is used only to detect a restore.
         self._saved_cursor: str | None = saved.get("cursor")
         self._touched: set[str] = set()  # conversations with entries since the cursor
-        self._newest_id = int(saved.get("id", 0))  # of all entries so far
+        self._newest_id = int(saved.get("id", 0))  # the highest entry id seen so far
         # The `id` and `seq` of the newest entry in the most recently active conversations.
         self._newest: dict[str, tuple[int, int]] = {conv: (int(id_), seq) for conv, id_, seq in saved.get("newest", ())}
-        self._is_verified = True  # the server of this connection has these entries
+        self._is_verified = True  # whether this connection has passed the rollback check
         self._timer: asyncio.TimerHandle | None = None  # for the next `sync`
-        # The bytes of each open message that were passed on, by `conv` and `seq`.
+        # (conv, seq) -> the number of bytes delivered so far, for each streaming message.
         self._lengths: dict[tuple[str, int], int] = {}
         self._ask = ask
-        self._raw: asyncio.Queue[dict[str, Any] | None] = asyncio.Queue()  # None: catch up
+        self._raw: asyncio.Queue[dict[str, Any] | None] = asyncio.Queue()  # None triggers a `sync`
         self._ready: asyncio.Queue[dict[str, Any] | Exception] = asyncio.Queue()
         self._has_room = asyncio.Event()
 
     @property
     def position(self) -> str:
-        """What a new inbox needs as `since`, to go on after the last `next`."""
+        """A checkpoint. A new inbox that gets it as `since` resumes after the last event returned by `next`."""
         return json.dumps(
             {
                 "since": self.since,
@@ -79,7 +79,7 @@ class Inbox:
         )
 
     async def next(self) -> dict[str, Any]:
-        """Returns the next event for the program, or raises what ended them."""
+        """Returns the next event, or raises the error that ended the event stream."""
         event = await self._ready.get()
         self._has_room.set()
         if isinstance(event, Exception):
@@ -92,34 +92,34 @@ class Inbox:
         return event
 
     def end(self, error: Exception) -> None:
-        """There are no further events, because of this error."""
+        """Ends the event stream. `next` raises `error` after the queued events."""
         self._ready.put_nowait(error)
 
     def take(self, event: dict[str, Any]) -> None:
-        """Takes an event from the node."""
+        """Queues an event received from the server."""
         if self._raw.qsize() >= _RAW_MAX:
             self.catch_up()
         elif event["ev"] == "heads":
             self._plan_sync(_SOON_S)
         elif event["ev"] == "resync":
-            # All clients of the node get this at once.
+            # All of the node's clients receive `resync` at once, so add jitter.
             within: Any = event.get("within_ms", 0)
             asyncio.get_running_loop().call_later(random.random() * within / 1000, self.catch_up)
         else:
             self._raw.put_nowait(event)
 
     def plan_rollback_check(self) -> None:
-        """Call this before `hello`, because entries from the new connection prove nothing."""
+        """Schedules the rollback check. Call it before `hello`: only older entries can reveal a rollback."""
         self._is_verified = not (self._newest and (self._cursor or self._saved_cursor))
 
     def catch_up(self) -> None:
-        """Loads everything that is new. What waits for its order is part of it."""
+        """Schedules a `sync`. Unprocessed events are dropped, because the sync refetches their entries."""
         while not self._raw.empty():
             self._raw.get_nowait()
         self._raw.put_nowait(None)
 
     def start_at(self, rows: list[dict[str, Any]], cursor: str | None) -> None:
-        """The program wants only what comes after these rows of `conv.list`."""
+        """Starts each conversation in these `conv.list` results at its latest seq, skipping its history."""
         self._cursor = cursor
         for row in rows:
             conv, head = row["conv"], row["head"]
@@ -161,14 +161,16 @@ class Inbox:
             await self._begin(conv)
 
     def _leave(self, conv: str) -> None:
-        """If the user turns out to be a member still, no entry may come twice."""
+        """Stops tracking a conversation. Keeps its seq, to avoid duplicates if the user is in fact still a member."""
         self._left[conv] = self._seen.pop(conv)
         if len(self._left) > _LEFT_MAX:
             del self._left[next(iter(self._left))]
 
     async def _ask_as_member(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
-        """Returns {} if the user is no longer in the conversation. Any other error
-        ends the events, because to go on would leave a gap."""
+        """Sends a command, and returns {} if the user is no longer a member of the conversation.
+
+        Any other error ends the event stream, because continuing would leave a gap.
+        """
         try:
             return await self._ask(op, fields)
         except CaucusError as error:
@@ -177,8 +179,10 @@ class Inbox:
             return {}
 
     async def _begin(self, conv: str) -> None:
-        """Loads a new conversation. Its first entries may be older than the connection,
-        and `sync` may have been too early for them."""
+        """Loads a newly seen conversation from the point where the user joined.
+
+        Its first entries may predate this connection, and `sync` may have run too early to report them.
+        """
         if row := await self._ask_as_member("conv.info", {"conv": conv}):
             self._begin_at_joining(conv, row)
             await self._fill(conv, row["head"])
@@ -204,7 +208,7 @@ class Inbox:
         if seq > self._seen[conv]:
             self._seen[conv] = seq
             self._note_newest(conv, entry)
-            entry.setdefault("ev", "message")  # pages leave it out
+            entry.setdefault("ev", "message")  # history pages omit `ev` for messages
             await self._put(entry)
 
     def _note_newest(self, conv: str, entry: dict[str, Any]) -> None:
@@ -215,8 +219,7 @@ class Inbox:
                 del self._newest[min(self._newest, key=self._newest.__getitem__)]
 
     async def _fill(self, conv: str, head: int) -> None:
-        """Loads the entries up to `head` that are missing. Those before the
-        conversation's `first_seq` are gone, and the node skips them."""
+        """Fetches the missing entries up to seq `head`. The server skips any before `first_seq`."""
         while self._seen[conv] < head:
             page = await self._ask_as_member(
                 "msg.history", {"conv": conv, "after": self._seen[conv], "seen": head, "limit": 100, "entries": True}
@@ -227,7 +230,7 @@ class Inbox:
                 self._seen[conv] = head
 
     def _plan_sync(self, seconds: float) -> None:
-        """Waits up to twice as long, unless a `sync` is planned before then."""
+        """Schedules a `sync` after one to two times `seconds`, unless one is already due by then."""
         loop = asyncio.get_running_loop()
         if self._timer and self._timer.when() <= loop.time() + 2 * seconds:
             return
@@ -274,12 +277,12 @@ class Inbox:
 
     async def _has_entry(self, conv: str, seq: int, id_: int) -> bool | None:
         """None: the entry has expired, or the user is not in the conversation."""
-        for linearizable in (False, True):  # this node may only be behind
+        for linearizable in (False, True):  # the second read rules out replica lag
             page = await self._ask_as_member(
                 "msg.history",
                 {"conv": conv, "after": seq - 1, "limit": 1, "entries": True, "linearizable": linearizable},
             )
-            if not page:  # `gone` does not list a conversation whose creation was rolled back
+            if not page:  # the `gone` list of `sync` omits conversations whose creation was rolled back
                 await self._remove(conv)
             if not page or page["first_seq"] > seq:
                 return None
@@ -310,14 +313,17 @@ class Inbox:
             await self._put({"ev": "conv.removed", "conv": conv})
 
     async def _rewind(self) -> None:
-        """The operator has restored a backup, so a `seq` that the program has may now
-        belong to another entry. Such an entry has a higher `id` than all that it has."""
-        await self._wait_for_program(0)  # or a waiting event would raise `since` again
+        """Rewinds each conversation after a restore from backup.
+
+        Seqs that were already delivered may now belong to new entries. Those entries are recognised by their `id`,
+        which is higher than any id seen before.
+        """
+        await self._wait_for_program(0)  # drain the queue first, or its events would advance `since` again
         for seqs in (self._seen, self._left):
             for conv, seq in list(seqs.items()):
                 if (last := await self._last_old_seq(conv, seq)) is not None:
                     seqs[conv] = last
-                else:  # if the user comes back, it begins at the joining
+                else:  # if the user rejoins, delivery starts at the join
                     await self._remove(conv)
                     self._left.pop(conv, None)
                     self.since.pop(conv, None)
@@ -327,7 +333,7 @@ class Inbox:
         self._is_verified = True
 
     async def _last_old_seq(self, conv: str, seq: int) -> int | None:
-        """None: the user is not in the conversation."""
+        """Returns the last seq up to `seq` that predates the restore, or None if the user is not a member."""
         while seq > 0:
             page = await self._ask_as_member(
                 "msg.history", {"conv": conv, "before": seq + 1, "limit": 20, "entries": True}
@@ -341,8 +347,11 @@ class Inbox:
         return 0
 
     def _since_behind(self, after: str) -> dict[str, int]:
-        """What the cursor does not say of the conversations behind `after`, up to the
-        limits. `sync` goes through them in the same order."""
+        """Builds the `since` field for one page of `sync`, within the size limits.
+
+        It has the positions that the cursor does not cover, for conversation ids greater than `after`. They are
+        taken in id order, which is also the server's order.
+        """
         since = {}
         size = 0
         named = self._touched & self._seen.keys() if self._cursor else self._seen.keys()
@@ -356,20 +365,20 @@ class Inbox:
     async def _take_row(self, row: dict[str, Any]) -> None:
         conv, head = row["conv"], row["head"]
         if 0 < self._seen.get(conv, 0) < row.get("start", 0):
-            await self._remove(conv)  # it was deleted, and a new one has its id
+            await self._remove(conv)  # the conversation was deleted and recreated with the same id
         if conv not in self._seen:
             self._begin_at_joining(conv, row)
-        elif head < self._seen[conv]:  # the operator has restored an older copy
+        elif head < self._seen[conv]:  # the server was restored from an older backup
             self._seen[conv] = row["from_seq"] - 1
         self._seen[conv] = max(self._seen[conv], row["first_seq"] - 1)
         for entry in row["messages"]:
             if entry["seq"] > self._seen[conv] + 1:
-                break  # a row leaves out edits, reactions, pins and clicks: read the log
+                break  # `sync` omits edits, reactions, pins and clicks, so `_fill` fetches the rest
             await self._put_entry(entry)
         await self._fill(conv, head)
         await self._take_unfinished(conv, row)
 
-    # -- open messages ---------------------------------------------------------
+    # -- streaming messages ----------------------------------------------------
 
     async def _take_unfinished(self, conv: str, row: dict[str, Any]) -> None:
         known = {key[1] for key in self._lengths if key[0] == conv}
@@ -382,7 +391,7 @@ class Inbox:
         for seq, body in bodies.items():
             if seq in known:
                 await self._put_text(conv, seq, 0, _text_of(body))
-            else:  # its close may have been passed on since the row was read
+            else:  # refetch, because the stream may have closed since this response was produced
                 await self._load_text(conv, seq)
         if row.get("more_unfinished"):
             for seq in sorted(known - bodies.keys()):
@@ -418,7 +427,7 @@ class Inbox:
                 await self._put_text(conv, seq, 0, _text_of(message["body"]))
 
     async def _put_text(self, conv: str, seq: int, offset: int, text: str) -> None:
-        """Passes on the part of the text that is new."""
+        """Emits the part of `text` that has not been delivered yet."""
         length = self._lengths.setdefault((conv, seq), 0)
         if new := text.encode()[length - offset :]:
             self._lengths[conv, seq] += len(new)

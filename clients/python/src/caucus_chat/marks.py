@@ -1,4 +1,4 @@
-"""Gathers the user's marks."""
+"""Coalesces the user's read and delivery receipts (`mark.*`)."""
 
 import asyncio
 from collections.abc import Awaitable, Callable
@@ -8,16 +8,15 @@ _Key = tuple[str, str]  # op, conv
 
 
 class Marks:
-    """Has one mark of each kind under way in a conversation. The marks that are set
-    in the meantime become one command."""
+    """Keeps one receipt of each kind in flight per conversation. Later receipts are merged into one command."""
 
     def __init__(self, ask: Callable[[str, dict[str, Any]], Awaitable[Any]]) -> None:
         self._ask = ask
-        self._owed: dict[_Key, int] = {}  # the highest seq that has not left yet
+        self._owed: dict[_Key, int] = {}  # the highest seq waiting to be sent
         self._newest: dict[_Key, asyncio.Task[Any]] = {}
 
     async def send(self, op: str, conv: str, seq: int) -> Any:
-        """Returns when the node has stored this mark or a higher one."""
+        """Returns once the server has stored a receipt for this seq or a higher one."""
         key = op, conv
         if key in self._owed:
             self._owed[key] = max(self._owed[key], seq)
@@ -27,7 +26,7 @@ class Marks:
         return await asyncio.shield(self._newest[key])
 
     async def wait_for_read(self, conv: str) -> None:
-        """Returns when the read marks so far have an outcome."""
+        """Waits until the conversation's pending read receipts have succeeded or failed."""
         if task := self._newest.get(("mark.read", conv)):
             await asyncio.wait([task])
 

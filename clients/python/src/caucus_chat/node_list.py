@@ -1,5 +1,4 @@
-"""Chooses the node for each request over HTTP, and moves on when that node is dead
-or hangs (decision 0110)."""
+"""Chooses the node for each HTTP request, and fails over when that node is down or hangs (decision 0110)."""
 
 import asyncio
 import contextlib
@@ -13,22 +12,22 @@ import httpx
 from .errors import CaucusError
 
 WAIT_S = 30
-"""How long a request for events waits for the next one. Caucus allows no more."""
+"""The long-poll duration of the event feed. This is the server's maximum."""
 _ANSWER_S = WAIT_S + 15.0
-"""Longer than Caucus works on a request."""
+"""The request timeout, which exceeds the longest time that the server takes to respond."""
 _PROBE_TIMEOUT_S = 2.0
-"""A node that has not answered /readyz by then counts as dead."""
+"""A node that does not respond to /readyz within this time is considered down."""
 _PROBE_INTERVAL_S = 3.0
-"""How often a request that has no answer yet probes its node."""
+"""Interval between health probes of a node while a request to it is pending."""
 _NODE_FAILURES = (502, 503, 504)
 """The node cannot serve the request, or its proxy cannot reach it."""
 
 Urls = str | Iterable[str]
-"""The address of a node, or those of several nodes of one cluster."""
+"""The URL of one node, or the URLs of several nodes in the same cluster."""
 
 
 def _checked_url(url: str) -> str:
-    """Returns the node's address without a slash at its end."""
+    """Validates a base URL and removes trailing slashes."""
     if not re.fullmatch(r"https?://[^\s/?#@]+(/[^\s?#]*)?", url):
         raise ValueError("url must look like http://127.0.0.1:8080 or https://host.example/chat")
     return url.rstrip("/")
@@ -36,7 +35,7 @@ def _checked_url(url: str) -> str:
 
 @contextlib.contextmanager
 def network_errors() -> Iterator[None]:
-    """Turns a failure of the connection into a CaucusError."""
+    """Converts network errors to CaucusError."""
     try:
         yield
     except (httpx.TransportError, ssl.SSLError) as error:
@@ -44,15 +43,15 @@ def network_errors() -> Iterator[None]:
 
 
 class NodeList:
-    """Connections to the API of some nodes. The caller closes them."""
+    """An HTTP client that fails over between nodes. The caller must call `aclose`."""
 
     def __init__(self, urls: Urls, headers: dict[str, str], transport: httpx.AsyncBaseTransport | None = None) -> None:
-        # Requests go to the first one.
+        # In failover order: requests try the first URL first.
         self._urls = [_checked_url(url) for url in ([urls] if isinstance(urls, str) else urls)]
         if not self._urls:
             raise ValueError("the list of URLs is empty")
         self._http = httpx.AsyncClient(timeout=_ANSWER_S, transport=transport, headers=headers)
-        # Requests that hang can fill a pool, so probes have their own.
+        # Health probes use a separate connection pool, because hung requests can exhaust the main one.
         self._probes = self._http if len(self._urls) == 1 else httpx.AsyncClient(transport=transport)
 
     async def aclose(self) -> None:
@@ -60,11 +59,10 @@ class NodeList:
         await self._probes.aclose()
 
     async def send(self, method: str, path: str, *, repeat: bool, **options: Any) -> httpx.Response:
-        """Sends a request. `options` are `stream`, and those of `httpx.Request`.
+        """Sends a request. `options` accepts `stream` and the arguments of `httpx.Request`.
 
-        With `repeat`, tries each node at most once. Without it, looks for a ready
-        node first, because a failure does not tell whether the request has arrived.
-        Raises a CaucusError if no node answers.
+        With `repeat`, tries each node at most once. Otherwise, selects a ready node and sends only once, because a
+        failed request may still have been executed. Raises a CaucusError if no node responds.
         """
         if len(self._urls) > 1:
             if repeat:
@@ -100,8 +98,10 @@ class NodeList:
         return response
 
     async def _watch(self, url: str, attempt: asyncio.Task[httpx.Response]) -> httpx.Response:
-        """Gives `attempt` up when another node is ready and `url` is not. A timeout
-        could not tell a node that hangs from a long poll or a slow network."""
+        """Awaits `attempt`, and cancels it if `url` fails its health probe while another node is ready.
+
+        A plain timeout could not distinguish a hung node from a long poll or a slow network.
+        """
         try:
             while True:
                 await asyncio.wait([attempt], timeout=_PROBE_INTERVAL_S)

@@ -1,5 +1,7 @@
-"""Ties commands to the message that the program has seen. A server whose data was rolled
-back, for example to a VM snapshot, reuses seqs, but never ids."""
+"""Adds the target message's id to commands, so that they cannot hit another message after a rollback.
+
+A server that was rolled back, for example to a VM snapshot, reuses seqs but never ids.
+"""
 
 from collections import OrderedDict
 from typing import Any
@@ -8,7 +10,7 @@ from .connection import Connection
 from .errors import CaucusError
 
 _IDS_MAX = 10_000
-"""Beyond it the oldest id is forgotten, and only an explicit `id` protects its message."""
+"""The size of the id cache. Commands on evicted messages are protected only if the caller passes `id`."""
 _VERSION = 4
 """From this cluster version on, the server compares ids itself."""
 _FIELDS = {"msg.send": ("reply_to", "reply_to_id")} | {
@@ -23,7 +25,7 @@ class Preconditions:
         self._ids: OrderedDict[tuple[Any, Any], str] = OrderedDict()
 
     def note(self, message: dict[str, Any]) -> None:
-        """The program has received or sent this message."""
+        """Records the id of a message that the application has received or sent."""
         if "id" in message:
             self._ids[message["conv"], message["seq"]] = message["id"]
             if len(self._ids) > _IDS_MAX:
@@ -38,7 +40,7 @@ class Preconditions:
     async def request(
         self, connection: Connection, hello: dict[str, Any], op: str, fields: dict[str, Any]
     ) -> dict[str, Any]:
-        """Sends a command once. If the server does not accept the id, compares it first."""
+        """Sends a command once. If the server does not support id preconditions, checks the id first."""
         seq_field, id_field = _FIELDS.get(op, ("", ""))
         if fields.keys() >= {"conv", seq_field, id_field} and hello.get("cluster_version", 0) < _VERSION:
             fields = dict(fields)

@@ -1,4 +1,4 @@
-"""What the methods of commands.py need of `CaucusClient` and `CaucusServer`."""
+"""The base class of the generated methods in commands.py. `CaucusClient` and `CaucusServer` implement it."""
 
 import uuid
 from abc import ABC, abstractmethod
@@ -9,7 +9,7 @@ from .checks import given
 
 
 def cid_or_new(cid: str | None = None) -> str:
-    """Returns the idempotency key for all tries of one command."""
+    """Returns `cid`, or a new idempotency key if it is None."""
     return uuid.uuid4().hex if cid is None else cid
 
 
@@ -18,10 +18,10 @@ class Sender(ABC):
 
     @abstractmethod
     async def _persist(self, op: str, /, **fields: Any) -> Any:
-        """Sends a command until it has an answer. Returns its `ok`."""
+        """Sends a command with retries, and returns the response's `ok` field."""
 
     async def _rows(self, op: str, name: str, /, **fields: Any) -> AsyncIterator[Any]:
-        """The rows of all pages. A page may be empty and still have a `next`."""
+        """Yields the items of a paginated list. A page can be empty without being the last."""
         after = None
         while True:
             page = await self._persist(op, **fields, **given(after=after))

@@ -1,9 +1,8 @@
-"""What the back end of a product does with Caucus, over HTTP.
+"""The REST API client for backends.
 
-All methods may be repeated without harm, so they are: a request whose answer is
-lost, or that Caucus cannot serve now, is sent again for `patience` seconds. After
-that, or if Caucus refuses it, they raise a CaucusError. A malformed argument is a
-ValueError or a TypeError, and nothing is sent.
+Except for `command` and `put_webhook`, commands are retried for `patience` seconds after lost responses and
+temporary errors. After that, or on a permanent error, they raise a CaucusError. A malformed argument raises a
+ValueError or a TypeError before anything is sent.
 """
 
 import asyncio
@@ -31,19 +30,19 @@ from .types import CheckOptions, Event, ImportedMessage, Webhook
 
 _IMPORT_MESSAGES_MAX = 64
 _IMPORT_BYTES_MAX = 120 * 1024
-"""The node takes 128 KiB in one request."""
+"""Below the server's limit of 128 KiB per request."""
 
 
 class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
-    """A Caucus server, as the back end of a product uses it.
+    """A backend's client for the Caucus REST API.
 
         async with CaucusServer("http://127.0.0.1:8080", key) as caucus:
             await caucus.put_user("ann", name="Ann")
-            token = await caucus.token("ann")      # for Ann's front end
+            token = await caucus.token("ann")      # for Ann's frontend
             await caucus.put_conversation("a:order-17", members=["ann"])
-            await caucus.send("a:order-17", {"text": "It has left."})
+            await caucus.send("a:order-17", {"text": "Your order has shipped."})
 
-    `url` may list several nodes of one cluster. `key` is from `caucus admin key add`.
+    `url` may list several nodes of one cluster. `key` is an API key from `caucus admin key add`.
     """
 
     def __init__(
@@ -64,17 +63,19 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         await self._nodes.aclose()
 
     def as_user(self, user: str) -> Self:
-        """Returns the same server, but with the name and the rights of this user."""
+        """Returns a client that acts on behalf of this user, with that user's permissions."""
         result = copy.copy(self)
-        # A missing user must never mean the service itself, which may do more.
+        # Reject None rather than falling back to the API key's broader permissions.
         result._user = checked_id(user, "the acting user")
         return result
 
-    # -- commands; the others are in commands.py -------------------------------
+    # -- commands (the generated ones are in commands.py) ----------------------
 
     async def import_messages(self, conv: str, messages: Iterable[ImportedMessage]) -> int:
-        """Adds messages from another system, oldest first. Returns how many were
-        new. Many messages take several requests. If one fails, repeat the whole call."""
+        """Imports messages from another system, oldest first. Returns how many were new.
+
+        A large import is split into several requests. If one fails, it is safe to repeat the whole call.
+        """
         checked_id(conv)
         added = 0
         for batch in batches_of(messages, _IMPORT_MESSAGES_MAX, _IMPORT_BYTES_MAX):
@@ -82,7 +83,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         return added
 
     async def command(self, op: str, /, **fields: Any) -> dict[str, Any]:
-        """Sends any command of the protocol, once. Returns its `ok`."""
+        """Sends any protocol command, without retries. Returns the response's `ok` field."""
         if self._user and fields.get("as", self._user) != self._user:
             raise ValueError("the `as` field differs from the user passed to as_user()")
         checked_fields(fields)
@@ -98,13 +99,11 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         types: Iterable[str] = (),
         save: Callable[[str], object] | None = None,
     ) -> AsyncIterator[Event]:
-        """All events of the cluster, for ever, each with its `cursor`.
+        """Iterates over the cluster's event feed indefinitely, retrying through outages.
 
-        Waits through failures of Caucus. `after` is the cursor behind which to
-        begin; without it, begins now. `save(cursor)` is called when your loop
-        has finished with an event: keep the cursor in a `CursorFile`, and pass it as
-        `after` when your program starts again. `types` are the events to get, such
-        as ["message"].
+        Each event has a `cursor`. `after` is the cursor to resume from; without it, the feed starts now.
+        `save(cursor)` is called after your loop has processed an event. Persist the cursor with a `CursorFile`, and
+        pass it as `after` on the next start. `types` selects the event types, such as ["message"].
         """
 
         async def keep(cursor: str) -> None:
@@ -114,7 +113,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
         wanted = ",".join(checked_list(types, "types")) or None
         while True:
-            # The first answer only says where "now" is. Save that at once.
+            # Without a cursor, do not long-poll: get the current position and save it immediately.
             page = await self._ask(
                 "GET", "events", given(after=after or None, types=wanted, wait_s=WAIT_S if after else 0), math.inf
             )
@@ -137,11 +136,12 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         conversations: Iterable[str] = (),
         check: CheckOptions | None = None,
     ) -> str | None:
-        """Creates or changes a webhook. It gets the feed's events, or with `check`
-        the messages of conversations that name it.
+        """Creates or updates a webhook that receives events.
 
-        Returns the secret for `verify_webhook`, or None if the webhook existed.
-        Tries only once, because only the first answer has the secret.
+        With `check`, it is a moderation webhook instead, which reviews messages in the conversations that use it.
+
+        Returns the secret for `verify_webhook`, or None if the webhook already existed. The request is never
+        retried, because only the first response contains the secret.
         """
         answer = await self._try(
             "PUT",
@@ -161,7 +161,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         return cast(list[Webhook], (await self._ask("GET", "webhooks"))["webhooks"])
 
     async def rewind_webhook(self, name: str, to: int) -> None:
-        """Sends all events since `to` again, which is in ms since 1970."""
+        """Redelivers all events since `to`, a Unix time in milliseconds."""
         await self._ask("POST", path_of("webhooks", name, "rewind"), {"to": to})
 
     async def delete_webhook(self, name: str) -> None:
@@ -189,7 +189,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         op = (fields or {}).get("op")
         for tries in itertools.count(1):
             try:
-                # Only this loop repeats a removal, because it must count the tries.
+                # Disable NodeList's own retries for deletions, so that `tries` counts every attempt.
                 return await self._try(method, path, fields or {}, repeat=op not in REMOVALS)
             except CaucusError as error:
                 if is_removed_already(op, error, tries):
@@ -198,7 +198,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
                 if not error.retry or time.monotonic() + wait > end:
                     raise
             await asyncio.sleep(wait)
-        raise AssertionError  # the loop has no end
+        raise AssertionError  # unreachable
 
     async def _try(self, method: str, path: str, fields: dict[str, Any], *, repeat: bool = False) -> dict[str, Any]:
         async with self._access() as access:

@@ -1,4 +1,4 @@
-"""Writes a message piece by piece. Both classes share this."""
+"""Streams a message in chunks. Shared by `CaucusClient` and `CaucusServer`."""
 
 import asyncio
 import codecs
@@ -13,13 +13,13 @@ from .errors import CaucusError
 from .types import Ack, Action, StreamClosed
 
 _JOIN_S = 0.05
-"""After an append, the pieces of this time are joined."""
+"""The pause after each append, during which chunks accumulate for the next one."""
 _KEEP_ALIVE_S = 2.0
-"""A silent source causes an empty append, which also tells of a reader's "Stop"."""
+"""Keep-alive interval while the source is idle. An empty append keeps the stream open and detects cancellation."""
 _APPEND_CHARACTERS_MAX = 2048
-"""An append fits into a frame even if JSON escapes each of its characters."""
+"""Chosen so that an append fits in one frame even if JSON escapes every character."""
 _PIECES_MAX = 1024
-"""Pieces that wait for an append. Beyond it, the source waits."""
+"""Maximum number of buffered chunks. Reading from the source pauses while the buffer is full."""
 _ABORT_S = 5.0
 """If a failed stream cannot be closed in this time, the node closes it later."""
 _UNUSED_SEQ = 2**53 - 1
@@ -28,7 +28,7 @@ _OTHER_WRITER = "another client is streaming to this message"
 
 Source = AsyncIterable[str] | AsyncIterable[bytes]
 ResumableSource = Callable[[str], Source]
-"""Gets the text that the message has already, and returns the pieces after it."""
+"""Receives the text streamed so far, and returns the remaining chunks."""
 Resume = Literal["continue", "replace"]
 _Send = Callable[..., Awaitable[Ack]]
 
@@ -41,7 +41,7 @@ class StreamResult(StreamClosed):
 
 
 async def _read_source(source: Source, pieces: asyncio.Queue[str | Exception]) -> None:
-    """Queues whole characters, and at last the exception that ended the source."""
+    """Decodes the source into `pieces` without splitting characters. The last item is the exception that ended it."""
     utf8 = codecs.getincrementaldecoder("utf-8")("replace")
     # A str from JSON can end within a surrogate pair.
     utf16 = codecs.getincrementaldecoder("utf-16-le")("replace")
@@ -64,7 +64,7 @@ async def _read_source(source: Source, pieces: asyncio.Queue[str | Exception]) -
 
 
 async def _join_pieces(source: Source) -> AsyncGenerator[str, None]:
-    """Yields the text of each append. Reads on while the caller sends it."""
+    """Yields the text for each append, and keeps reading the source in the background."""
     pieces: asyncio.Queue[str | Exception] = asyncio.Queue(_PIECES_MAX)
     reader = asyncio.create_task(_read_source(source, pieces))
     try:
@@ -90,19 +90,22 @@ async def _join_pieces(source: Source) -> AsyncGenerator[str, None]:
 
 
 async def _is_cid_used(send: _Send, cid: str) -> bool:
-    """No command looks up a `cid`. But the node checks it before `reply_to`, so the
-    answer to a send that cannot be stored tells us."""
+    """Checks whether a `cid` has been used.
+
+    There is no lookup command, so this sends a message with an invalid `reply_to`. The server checks the `cid`
+    first, so the error code gives the answer and nothing is stored.
+    """
     try:
         await send(cid=cid, reply_to=_UNUSED_SEQ)
     except CaucusError as error:
         if error.code not in ("conflict", "message_not_found"):
             raise
         return error.code == "conflict"
-    return True  # for a deleted message, any content is a retry
+    return True  # the `cid` of a deleted message is accepted as a duplicate, whatever the content
 
 
 class StreamCommands(Commands):
-    """Messages that grow while people read them."""
+    """Methods for streamed messages, whose text is delivered incrementally."""
 
     async def stream(
         self,
@@ -121,24 +124,22 @@ class StreamCommands(Commands):
         for_: Iterable[str] | None = None,
         resume: Resume | None = None,
     ) -> StreamResult:
-        """Sends one message whose text comes from an async iterator of str, or of
-        UTF-8 bytes. Returns when the message is closed.
+        """Streams an async iterator of str or UTF-8 bytes into one message. Returns once the stream is closed.
 
-        If a reader stops the message, this closes the source, and `status` is
-        "cancelled". If the source raises, or Caucus refuses an append, this closes
-        the message as "failed" and raises that error. Cancelling the task closes
-        it as "cancelled".
+        If a reader stops the stream, the source is closed and `status` is "cancelled". If the source raises or the
+        server rejects an append, the stream is closed as "failed" and the error is re-raised. Cancelling the task
+        closes the stream as "cancelled".
 
-        `body` has the message's other fields, and the beginning of its `text`.
-        With `author`, a service writes in the name of that user.
+        `body` holds the message's other fields and any initial `text`. With `author`, a backend posts on behalf of
+        that user.
 
-        `resume` is for an answer that an earlier call with this `cid` may have begun.
-        "continue" appends to it, and "replace" deletes it and writes a new message. A
-        message that has failed is always replaced. `source` is then a function of the
-        text so far, and `body` has no `text`. If the answer is done or stopped, this
-        only returns how it has ended. It raises `message_not_found` if somebody has
-        deleted it, and `conflict` if another writer has taken it over. Cancelling the
-        task leaves the message open for the next call.
+        Set `resume` if an earlier call with the same `cid` may have started the message. "continue" appends to it,
+        and "replace" deletes it and starts a new one. A failed stream is always replaced. With `resume`:
+
+        - `source` must be a function that receives the text so far, and `body` must have no `text`.
+        - If the stream is already done or cancelled, its result is returned without writing.
+        - Raises `message_not_found` if the message was deleted, and `conflict` if another writer took it over.
+        - Cancelling the task leaves the stream open for the next call.
         """
         checked_id(conv, "conv")
         body = {"text": "", **(body or {})}
@@ -163,7 +164,7 @@ class StreamCommands(Commands):
             return await self._write_all(conv, seq, body["text"], source, author, is_shared=False)
         if resume not in ("continue", "replace"):
             raise TypeError('resume must be "continue" or "replace"')
-        # An iterator would begin again, and so double the text.
+        # A plain iterator would restart from the beginning and duplicate the text.
         if not cid or not callable(source) or body["text"]:
             raise TypeError("resume needs a cid, a function that returns the source, and a body without `text`")
         seq, found = await self._resume_message(conv, send, cid, resume, author)
@@ -174,16 +175,17 @@ class StreamCommands(Commands):
     async def _resume_message(
         self, conv: str, send: _Send, cid: str, resume: Resume, author: str | None
     ) -> tuple[int, str | StreamClosed]:
-        """Returns the answer's seq, with its text if it is open, or else its end.
+        """Returns the message's seq, plus its text if the stream is open, or its final status if it is closed.
 
-        A closed message cannot grow again, so a failed one is replaced by a new message.
-        Its `cid` comes from the seq of the failed one. So each instance of a back end,
-        in either package, finds the same replacement.
+        A closed stream cannot be reopened, so a failed message is replaced by a new one. The replacement's `cid` is
+        derived from the failed message's seq, so every backend instance finds the same replacement, whether it uses
+        the Python or the JavaScript SDK.
         """
         failed_seq = None
         while True:
             seq = (await send(cid=cid))["seq"]
-            # Not before the send: a deleted message without a replacement stays deleted.
+            # Delete the failed message only once its replacement exists. Otherwise a crash here would look like a
+            # deliberate deletion, which is never resumed.
             if failed_seq:
                 await self._delete_if_allowed(conv, failed_seq)
             cid = f"replaces-{seq}"
@@ -198,7 +200,7 @@ class StreamCommands(Commands):
                 failed_seq = None
 
     async def _delete_if_allowed(self, conv: str, seq: int) -> None:
-        """Without the right `delete`, the reader should still get the new answer."""
+        """Ignores a missing `delete` permission, so that the replacement message is still streamed."""
         try:
             await self.delete_message(conv, seq)
         except CaucusError as error:
@@ -207,7 +209,7 @@ class StreamCommands(Commands):
 
     async def _continue_or_close(self, conv: str, seq: int, resume: Resume, author: str | None) -> str | StreamClosed:
         try:
-            # The answer to a repeated send does not say what has happened since.
+            # A duplicate send returns the original ack, so use an empty append to get the current length.
             if (await self.append(conv, seq, 0, "", author=author))["length"] == 0:
                 return ""
             if resume == "continue":
@@ -222,12 +224,14 @@ class StreamCommands(Commands):
     async def _write_all(
         self, conv: str, seq: int, text: str, source: Source, author: str | None, *, is_shared: bool
     ) -> StreamResult:
-        """Appends the source after `text`, and closes the message. `is_shared`: another
-        instance of the back end may be writing to it, or may go on with it later."""
+        """Appends `source` after the existing `text`, then closes the stream.
+
+        `is_shared` means that another backend instance may be writing to the message, or may resume it later.
+        """
         length = len(text.encode())
 
         async def append_all() -> bool:
-            """Returns False if somebody has closed the message before the end."""
+            """Returns False if the stream was closed before the source ended."""
             nonlocal length
             async with contextlib.aclosing(_join_pieces(source)) as pieces:
                 async for piece in pieces:
@@ -247,8 +251,8 @@ class StreamCommands(Commands):
         except (Exception, asyncio.CancelledError) as error:
             is_cancelled = isinstance(error, asyncio.CancelledError)
             is_conflict = isinstance(error, CaucusError) and error.code == "conflict"
-            # A shutdown must not look like "Stop", and a close would end the other
-            # writer's answer.
+            # Leave a resumable stream open. Closing it on shutdown would look like a reader's "Stop", and closing it on
+            # a conflict would cut off the other writer.
             if is_shared and (is_cancelled or is_conflict):
                 raise
             with contextlib.suppress(CaucusError, TimeoutError):
@@ -261,7 +265,7 @@ class StreamCommands(Commands):
                         length=length if is_shared else None,
                     )
             raise
-        # `length` spares the answer of a writer that is ahead.
+        # The `length` precondition prevents closing the stream if another writer has appended more text.
         end = await self.close_message(conv, seq, "done", author=author, length=length if is_shared else None)
         if is_shared and end["status"] == "done" and (not is_complete or end["length"] != length):
             raise CaucusError("conflict", _OTHER_WRITER)

@@ -1,4 +1,4 @@
-"""Sends one request to the HTTP API, and turns a failure into a CaucusError."""
+"""Sends one REST API request, and converts failures to CaucusError."""
 
 import re
 from typing import Any, cast
@@ -12,11 +12,11 @@ from .errors import CaucusError
 from .node_list import NodeList
 
 Access = tuple[NodeList, dict[str, str]]
-"""The nodes, and further headers for each request."""
+"""The node list, and extra headers for each request."""
 
 
 def path_of(*parts: str) -> str:
-    """Joins ids to a path. None of them can lead to another endpoint."""
+    """Joins ids into a URL path, validating and escaping them to prevent path traversal."""
     return "/".join(quote(checked_id(part), safe="") for part in parts)
 
 
@@ -39,7 +39,7 @@ def error_of(response: httpx.Response) -> CaucusError:
 
 
 def bearer(token: str) -> dict[str, str]:
-    """Returns the header that carries a token or a key."""
+    """Returns the `Authorization` header for a token or API key."""
     if not isinstance(token, str) or not re.fullmatch("[!-~]+", token):
         raise ValueError("the token or key is empty or contains whitespace or another invalid character")
     return {"Authorization": f"Bearer {token}"}
@@ -48,8 +48,10 @@ def bearer(token: str) -> dict[str, str]:
 async def send_request(
     access: Access, method: str, path: str, fields: dict[str, Any], *, repeat: bool
 ) -> dict[str, Any]:
-    """Sends `fields` as the query of a GET, or else as JSON. Returns the answer.
-    `repeat`: whether another node may get the request after a failure."""
+    """Sends `fields` as query parameters for GET, and otherwise as JSON. Returns the response body.
+
+    `repeat` allows retrying on another node after a failure.
+    """
     nodes, headers = access
     if method == "GET":
         response = await nodes.send(method, path, repeat=repeat, params=fields, headers=headers)

@@ -1,22 +1,22 @@
-"""Ends typing whose end does not come, for example because a node has died."""
+"""Expires typing indicators whose stop event never arrives, for example because a node crashed."""
 
 import asyncio
 from collections.abc import Callable, Mapping
 from typing import Any
 
 LEASE_S = 7.0
-"""The protocol's lease: an `on` holds for this time."""
+"""How long a typing indicator lasts without a refresh, as defined by the protocol."""
 
 
 class Typists:
-    """Calls `emit` with an `off` when a lease is over."""
+    """Calls `emit` with a synthetic `on: False` event when a typing indicator expires."""
 
     def __init__(self, emit: Callable[[dict[str, Any]], None]) -> None:
         self._emit = emit
         self._leases: dict[tuple[str, str], asyncio.TimerHandle] = {}
 
     def note(self, event: Mapping[str, Any]) -> None:
-        """Takes each `typing` event that the program gets."""
+        """Starts or cancels the expiry timer for a `typing` event delivered to the application."""
         key = (event["conv"], event["user"])
         if timer := self._leases.pop(key, None):
             timer.cancel()
@@ -28,5 +28,5 @@ class Typists:
             self._leases.popitem()[1].cancel()
 
     def _expire(self, event: dict[str, Any]) -> None:
-        self.note(event)  # tries again, because the inbox may drop waiting events
+        self.note(event)  # restart the timer, in case the inbox drops the synthetic event
         self._emit({**event, "on": False})

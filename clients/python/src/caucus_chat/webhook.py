@@ -1,4 +1,4 @@
-"""Signatures of webhooks, as https://www.standardwebhooks.com says."""
+"""Signs and verifies webhook requests as specified at https://www.standardwebhooks.com."""
 
 import hashlib
 import hmac
@@ -12,10 +12,9 @@ from typing import Any
 from .errors import CaucusError
 
 _AGE_MAX_S = 300
-"""Older or newer requests are refused, so that nobody can repeat them."""
+"""Maximum difference between a request's timestamp and the current time. Limits replay attacks."""
 _SECRET = re.compile(r"(?:whsec_)?([A-Za-z0-9+/]{32,}={0,2})")
-"""At least 24 bytes, as the standard says. Anybody could sign with an empty
-secret."""
+"""Requires at least 24 bytes, as the standard does. An empty secret would let anyone forge signatures."""
 
 
 def _key_of(secret: str) -> bytes:
@@ -28,7 +27,7 @@ def _key_of(secret: str) -> bytes:
 
 
 def sign_webhook(secret: str, id: str, timestamp: int | str, body: str | bytes) -> str:
-    """Returns the header `webhook-signature`, for tests of your receiver."""
+    """Computes the `webhook-signature` header, for testing your webhook receiver."""
     key = _key_of(secret)
     text = body.encode() if isinstance(body, str) else body
     signed = f"{id}.{timestamp}.".encode(errors="replace") + text
@@ -37,11 +36,10 @@ def sign_webhook(secret: str, id: str, timestamp: int | str, body: str | bytes) 
 
 
 def verify_webhook(secret: str, headers: Mapping[str, str], body: str | bytes, *, now: float | None = None) -> Any:
-    """Returns the content of a webhook.
+    """Verifies a webhook's signature and timestamp, and returns its parsed body.
 
-    Raises a CaucusError `bad_signature` if Caucus has not sent it just now.
-    `body` is the text or the bytes as they arrived, not parsed. Raises a
-    ValueError if the secret is empty or malformed.
+    `body` is the raw request body. Raises the CaucusError `bad_signature` if verification fails, and a ValueError if
+    the secret is empty or malformed.
     """
     given = {name.lower(): value for name, value in headers.items()}
     timestamp = given.get("webhook-timestamp", "")
