@@ -1,5 +1,5 @@
-// Answers direct messages and mentions word by word, with any OpenAI-compatible
-// service. docs/guides/streams.md says how to start it.
+// An AI assistant that streams answers to direct messages and mentions from any OpenAI-compatible API. See
+// docs/guides/streams.md for how to run it.
 import { CaucusClient, waitForDecision } from "caucus-chat";
 import WebSocket from "ws";
 
@@ -11,13 +11,13 @@ const {
   MODEL,
   RESUME = "replace",
 } = process.env;
-/** The server remembers a `cid` for 7 days, so an older question might get a second answer. */
+/** The server deduplicates by `cid` for 7 days, so older questions are skipped to avoid answering them twice. */
 const RECENT_MS = 6 * 24 * 60 * 60 * 1000;
 const bot = new CaucusClient({ url: `${CAUCUS_URL.replace("http", "ws")}/ws`, token: CAUCUS_KEY, WebSocket });
 /** Unlike `bot.history`, this waits for a reconnect. */
 const history = (conv, range) => bot.persist("msg.history", { conv, ...range });
 
-/** `written`: the beginning of the answer, from before a restart. */
+/** Streams the model's answer. `written` is the text that was already sent before a restart. */
 async function* askModel(conv, seq, written) {
   const page = await history(conv, { before: seq + 1, limit: 20 });
   const messages = page.messages
@@ -42,8 +42,10 @@ async function* askModel(conv, seq, written) {
   }
 }
 
-/** A deletion cannot be undone, so it needs an approval. After a restart, the `cid` finds the
- * same buttons again, and their decision if somebody has clicked in the meantime. */
+/**
+ * Asks for approval, because deletion cannot be undone. After a restart, the idempotency key (`cid`) returns the same
+ * approval message, including any decision made in the meantime.
+ */
 async function cleanUp(conv, { seq, from }) {
   const approval = await bot.send(conv, { text: "Delete my recent answers here?" }, [], {
     cid: `approval-${seq}`,
@@ -59,7 +61,7 @@ async function cleanUp(conv, { seq, from }) {
     if (message.from === bot.me && message.stream) await bot.deleteMessage(conv, message.seq, { id: message.id });
 }
 
-// The `cid` names the question, so a second call never makes a second answer.
+// The `cid` is derived from the question's seq, so calling this twice never produces two answers.
 async function answer(conv, question) {
   const { seq, body } = question;
   if (/^(@\S+ )?clean up$/i.test(body.text)) return cleanUp(conv, question);
@@ -67,7 +69,7 @@ async function answer(conv, question) {
 }
 
 function isQuestion({ conv, from, ts, body, stream, actions, mentions }) {
-  if (from === bot.me || !body || stream || actions) return false; // the last two: another assistant
+  if (from === bot.me || !body || stream || actions) return false; // streams and buttons come from other bots
   return ts > bot.nodeTime() - RECENT_MS && (conv.startsWith("d:") || mentions?.includes(bot.me));
 }
 
@@ -83,7 +85,7 @@ async function startAnswers(conv, progress) {
   }
 }
 
-const progressByLog = new WeakMap(); // after a restore, a conversation has a new log
+const progressByLog = new WeakMap(); // keyed by log, because a restore from backup replaces the log
 function serve({ conv, log }) {
   const progress = progressByLog.get(log) ?? { reading: Promise.resolve() };
   progressByLog.set(log, progress);

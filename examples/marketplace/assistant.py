@@ -1,4 +1,4 @@
-"""Answers each question in a "Help" conversation, word by word."""
+"""An AI assistant that streams an answer to each question in a "Help" conversation."""
 
 import asyncio
 import json
@@ -53,14 +53,14 @@ async def answer(assistant: CaucusServer, question: MessageEvent) -> None:
     def words(_: str) -> AsyncIterator[str]:
         return ask_model(question["body"]["text"]) if MODEL_URL else recite()
 
-    try:  # after a crash, the cid finds the unfinished answer
+    try:  # after a crash, the idempotency key (cid) identifies the unfinished answer
         await assistant.stream(question["conv"], words, cid=f"answer-{question['seq']}", resume="replace")
-    except Exception:  # the other answers go on
+    except Exception:  # one failure must not cancel the other answers
         logging.exception("the assistant could not answer")
 
 
 async def answer_questions(caucus: CaucusServer, cursor: CursorFile) -> None:
-    """Answers run concurrently. A cursor is saved only after all answers before it."""
+    """Answers questions concurrently. Saves a feed cursor only once all earlier answers have finished."""
     steps: asyncio.Queue[asyncio.Task[None] | str] = asyncio.Queue(1000)
 
     async def save_cursors() -> None:
@@ -72,7 +72,7 @@ async def answer_questions(caucus: CaucusServer, cursor: CursorFile) -> None:
         async for event in caucus.events(after=cursor.load() or "@0", types=["message"], save=steps.put):
             if (
                 event["ev"] == "message"
-                and "body" in event  # or it was deleted
+                and "body" in event  # deleted messages have no body
                 and event["conv"] == f"a:help-{event['from']}"
             ):
                 await steps.put(tasks.create_task(answer(caucus.as_user("assistant"), event)))

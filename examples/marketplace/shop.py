@@ -1,4 +1,4 @@
-"""The back end of a marketplace: people, orders, rights, a check, and tokens.
+"""The marketplace backend: users, orders, permissions, a moderation webhook and tokens.
 
 start.sh sets CAUCUS_URL, CAUCUS_KEY, CURSOR_FILE and PORT.
 """
@@ -25,10 +25,10 @@ caucus = CaucusServer(os.environ["CAUCUS_URL"], os.environ["CAUCUS_KEY"])
 
 
 async def create_people() -> None:
-    await caucus.put_user("shop", name="Marketplace")  # the user of our key
+    await caucus.put_user("shop", name="Marketplace")  # the user that the API key posts as
     await caucus.put_user("assistant", name="Assistant", rights={"stream": True, "delete": True})
     for user, name in PEOPLE.items():
-        await caucus.put_user(user, name=name)  # a new user may only send text
+        await caucus.put_user(user, name=name)  # by default, these users may only send text
         await caucus.put_conversation(
             f"a:help-{user}", title="Help", members=[user, "assistant"], rights={"cancel": True}
         )
@@ -36,7 +36,7 @@ async def create_people() -> None:
 
 async def open_order(number: int, buyer: str, item: str) -> None:
     conv = f"a:order-{number}"
-    # The shop is a member, because people see only the names of fellow members.
+    # Add the shop as a member, because these users can see only their co-members' display names.
     await caucus.put_conversation(
         conv, title=item, members=[buyer, SELLER, "shop"], rights={"upload": True}, check="marketplace"
     )
@@ -44,7 +44,7 @@ async def open_order(number: int, buyer: str, item: str) -> None:
 
 
 async def make_token(request: web.Request) -> web.Response:
-    # This example has no login. Your product takes the user from its own session!
+    # This example has no login. In production, take the user from your own session, never from the request URL.
     user = request.query.get("user", "")
     if user not in PEOPLE:
         raise web.HTTPForbidden()
@@ -57,7 +57,7 @@ async def name_server(_: web.Request) -> web.Response:
 
 
 async def check_message(request: web.Request) -> web.Response:
-    """Caucus asks this before it stores a message of an order."""
+    """The moderation webhook. Caucus calls it before storing a message in an order's conversation."""
     try:
         message = verify_webhook(request.app[CHECK_SECRET], request.headers, await request.read())
     except CaucusError:
@@ -87,7 +87,7 @@ async def main() -> None:
         ]
     )
     async with caucus:
-        # Only a new webhook shows its secret. Your product adds it once, and keeps that.
+        # The secret is returned only on creation. In production, create the webhook once and store its secret.
         await caucus.delete_webhook("marketplace")
         app[CHECK_SECRET] = await caucus.put_webhook(
             "marketplace", f"http://127.0.0.1:{PORT}/check", check={"timeout_ms": 5000, "on_failure": "refuse"}

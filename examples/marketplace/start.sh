@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Starts the marketplace and a node for it, whose data is deleted at the end.
-# Usage: start.sh FOLDER, with the programs caucusd and caucus in FOLDER.
+# Starts the marketplace with a temporary Caucus node, whose data is deleted on exit.
+# Usage: start.sh DIR, where DIR contains the caucusd and caucus binaries.
 set -euo pipefail
 programs="$(realpath "${1:?pass the directory that contains caucusd, or run: ./dev marketplace}")"
 cd "$(dirname "${BASH_SOURCE[0]}")"

@@ -1,4 +1,4 @@
-// The page: a header with the unread count, and the chat.
+// The marketplace frontend: a header with the unread count, and the embedded chat.
 
 import { CaucusChat } from "caucus-chat/react";
 import { StrictMode, useState } from "react";
