@@ -1,9 +1,8 @@
-# Caucus. Each folder is one library, linked only to the libraries that it may
-# use, so a forbidden use fails to link. scripts/check/layers.py checks the
-# includes.
+# Each source directory is a library that links only to its allowed dependencies, so a layering
+# violation fails to link. scripts/check/layers.py checks the includes.
 cmake_minimum_required(VERSION 3.25)
 project(caucus LANGUAGES C CXX)
-# Not in project(), which takes only numbers.
+# Set separately, because project() accepts only numeric versions.
 set(CAUCUS_VERSION 1.1.0-dev)
 
 set(CMAKE_CXX_STANDARD 20)
@@ -17,19 +16,20 @@ option(CAUCUS_WERROR "Warnings are errors" OFF)
 option(CAUCUS_HARDEN "Use the hardening flags of Debian" OFF)
 option(CAUCUS_TESTS "Build tests/ (needs doctest)" OFF)
 option(CAUCUS_BENCH "Build bench/ (needs Google Benchmark)" OFF)
-# The shared RocksDB calls a function for each use of a thread-local variable
-# (docs/internals/decisions/0023). But only the shared one knows what it needs.
+# Static RocksDB is faster, because the shared library makes a function call for each thread-local
+# access (docs/internals/decisions/0023). It is opt-in, because a static library does not record its
+# dependencies.
 option(CAUCUS_STATIC_ROCKSDB "Prefer a static RocksDB, built like Debian's" OFF)
 option(CAUCUS_CCACHE "Use the compiler cache, if there is one" ON)
 set(CAUCUS_SANITIZE "" CACHE STRING "Argument of -fsanitize=, or nothing")
 option(CMAKE_UNITY_BUILD "Compile several files as one" ON)
-set(CMAKE_UNITY_BUILD_BATCH_SIZE 32) # how many files compile as one
+set(CMAKE_UNITY_BUILD_BATCH_SIZE 32) # source files per unity group
 
 include(compiler)
 include(dependencies)
 include(layers)
 
-# In the order of the layers: each folder may use only folders above it.
+# Libraries in layer order: each may depend only on those above it.
 caucus_library(support PRIVATE PkgConfig::sodium PkgConfig::libcurl unistring cctz)
 caucus_library(model PUBLIC caucus_support)
 caucus_library(cluster PUBLIC caucus_model)
@@ -89,16 +89,15 @@ endif()
 caucus_executable(caucus cli)
 caucus_executable(caucus-redis redis)
 
-# With sanitizers these take minutes to optimise, and no test needs their speed.
+# With sanitizers, these targets take minutes to optimise, and no test needs the speed.
 if(CAUCUS_SANITIZE)
   foreach(target caucus_cli caucus_redis caucus-redis)
     target_compile_options(${target} PRIVATE -Og)
   endforeach()
 endif()
 
-# Most presets compile several files as one (docs/internals/decisions/0022).
-# These compile alone. The first two include headers whose names clash with
-# others. The last two are so slow that each needs a core.
+# Excluded from the unity build (docs/internals/decisions/0022). The first two files include headers
+# with conflicting names. The last two compile so slowly that each needs its own job.
 set_source_files_properties(
   apps/caucus/chat/screen/screen_view.cpp net/socket/tcp_progress.cpp
   net/socket/http_session.cpp tests/net/socket/session_rig_test.cpp

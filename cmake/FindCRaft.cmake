@@ -1,12 +1,12 @@
-# Finds the header and the library of C-Raft, as CRaft::raft: in CRAFT_ROOT, or
-# else in the system. Caucus uses only the core, which needs nothing but libc.
+# Finds C-Raft in CRAFT_ROOT, or otherwise in the system, and defines CRaft::raft. Caucus uses only
+# the Raft core, which depends only on libc.
 #
-# Debian 12's own 0.15 has the same file names, but can lose committed entries.
-# Only the header tells the version. So the library must have the same prefix, and
-# must be static: the loader could pick another one.
+# Debian 12's C-Raft 0.15 has the same file names, but can lose committed entries. Only the header
+# contains the version, so the library must come from the same prefix. It must also be static, or
+# the dynamic loader could pick another version.
 include(FindPackageHandleStandardArgs)
 
-# Searches again each time, because CRAFT_ROOT may have changed.
+# Discard cached results, because CRAFT_ROOT may have changed.
 unset(CRaft_INCLUDE_DIR CACHE)
 unset(CRaft_LIBRARY CACHE)
 if(CRAFT_ROOT)

@@ -1,4 +1,4 @@
-# Benchmarks: bench/*.cpp become one Google Benchmark program.
+# Builds bench/*.cpp into one Google Benchmark binary.
 file(GLOB benches CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/*.cpp")
 add_executable(caucus_bench ${benches})
 target_link_libraries(caucus_bench PRIVATE caucus_actors Boost::headers
@@ -9,7 +9,7 @@ file(GLOB rooms CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/load/*.cpp")
 add_executable(caucus_rooms ${rooms})
 target_link_libraries(caucus_rooms PRIVATE caucus_cli CLI11::CLI11
                       nlohmann_json::nlohmann_json)
-# Fills a node's data folder faster than clients could.
+# Populates a data directory directly, which is faster than using clients.
 file(GLOB filler CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/bench/fill/*.cpp")
 add_executable(caucus_fill ${filler})
 target_link_libraries(caucus_fill PRIVATE caucus_node caucus_cli CLI11::CLI11

@@ -1,9 +1,9 @@
-# CAF's own build reads this file (see cmake/pinned.cmake). It compiles CAF in a
-# few large groups of files, because most of the time goes to headers that all
-# files share. Only the group that runs for every message gets -O2.
+# Injected into CAF's build by cmake/pinned.cmake. Compiles CAF as a unity build, because shared
+# headers dominate its compile time. Only the hot path gets -O2.
+#
+# Changing any line except an unindented comment invalidates the cached CAF build.
 
-# The files that run for every actor, for every message, and for every batch of
-# a link.
+# The hot path: code that runs per actor, per message or per cluster link batch.
 set(caf_hot_files
     abstract_actor abstract_channel abstract_coordinator action actor actor_addr
     actor_clock actor_control_block actor_registry actor_system behavior
@@ -16,10 +16,10 @@ set(caf_hot_files
     abstract_broker basp_broker default_multiplexer header instance
     message_queue scribe scribe_impl stream tcp worker)
 
-# These declare names that other files declare too.
+# Compiled separately, because their file-local names conflict with other files.
 set(caf_lone_files binary_serializer native_socket)
 
-# Neither Caucus nor the rest of CAF uses these.
+# Sources that neither Caucus nor the rest of CAF uses.
 set(caf_unused_files actor_companion actor_pool json json_reader json_writer
                      monotonic_buffer_resource sha1)
 

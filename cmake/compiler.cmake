@@ -7,8 +7,7 @@ endif()
 
 find_program(CCACHE_PROGRAM ccache)
 if(CAUCUS_CCACHE AND CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  # ccache sees paths below the tree as relative. So another clone or build
-  # folder can use what this one compiled.
+  # Make ccache use relative paths, so that clones and build directories share the cache.
   set(launcher ${CMAKE_COMMAND} -E env
       CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_NOHASHDIR=1
       CCACHE_SLOPPINESS=pch_defines,time_macros
@@ -17,13 +16,12 @@ if(CAUCUS_CCACHE AND CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${launcher})
 endif()
 
-# Only two link jobs run at once: each takes much memory, because several
-# programs contain all of CAF and Beast.
+# Limit linking to two jobs, because binaries with CAF and Beast need a lot of memory to link.
 set_property(GLOBAL PROPERTY JOB_POOLS link=2)
 set(CMAKE_JOB_POOL_LINK link)
 
-# A group of sources takes up to 3 GB. So the machine's memory limits the jobs
-# too; a container's own limit does not. Only Ninja knows pools.
+# A unity group needs up to 3 GB to compile, so limit the jobs by physical memory. Container memory
+# limits are not detected, and only Ninja supports job pools.
 if(CMAKE_UNITY_BUILD)
   cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
   math(EXPR compile_jobs "${memory_mib} / 3072")
@@ -34,7 +32,7 @@ if(CMAKE_UNITY_BUILD)
   set(CMAKE_JOB_POOL_COMPILE compile)
 endif()
 
-# Links in a third of the time.
+# mold links in a third of the time.
 find_program(MOLD_PROGRAM mold)
 if(MOLD_PROGRAM AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
@@ -42,10 +40,10 @@ elseif(EXISTS /usr/libexec/mold/ld)
   add_link_options(-B/usr/libexec/mold) # a cross compiler does not find ld.mold
 endif()
 
-# Full RELRO: the table of library functions is read-only once a program runs.
+# Full RELRO: the global offset table is read-only at run time.
 add_link_options(LINKER:-z,relro,-z,now)
 
-# What dpkg-buildflags gives on Debian 13. Its compiler makes PIE by default.
+# The hardening flags of Debian 13's dpkg-buildflags. Debian's compiler enables PIE by default.
 if(CAUCUS_HARDEN)
   add_compile_options(-fstack-protector-strong -fstack-clash-protection
                       -Wformat -Werror=format-security
@@ -57,18 +55,18 @@ if(CAUCUS_HARDEN)
   endif()
 endif()
 
-# GNU ar writes the index itself. ranlib would copy the archive once more.
+# Skip ranlib, which would copy the archive again. GNU ar already writes the index.
 set(CMAKE_CXX_ARCHIVE_FINISH "")
 
 add_compile_options(-Wall -Wextra -Wpedantic
                     $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor>
                     $<$<COMPILE_LANGUAGE:CXX>:-Woverloaded-virtual>)
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  # Captures keep objects alive, and the page's files are long strings.
+  # Unused lambda captures keep objects alive, and the embedded web client uses long strings.
   add_compile_options(-Wno-unused-lambda-capture -Wno-overlength-strings)
 endif()
 if(CAUCUS_WERROR)
-  # These two warn about libstdc++ 12 without cause when sanitizers are on.
+  # With sanitizers, the two exempted warnings have false positives in libstdc++ 12.
   add_compile_options(-Werror -Wno-error=maybe-uninitialized
                       -Wno-error=restrict)
 endif()
@@ -82,10 +80,10 @@ if(CAUCUS_SANITIZE)
     add_compile_definitions(BOOST_ASIO_DISABLE_FENCED_BLOCK)
   endif()
   if(CAUCUS_SANITIZE MATCHES "undefined")
-    # Undefined behaviour ends the program: a line in a log is easily missed.
+    # Abort on undefined behaviour, because a log line is easily missed.
     add_compile_options(-fno-sanitize-recover=undefined)
-    # These check every use of a pointer and take a quarter of the compile time.
-    # The address sanitizer or the processor catches the same errors.
+    # Disable the per-pointer checks, which take a quarter of the compile time. The address
+    # sanitizer or the CPU catches the same errors.
     add_compile_options(-fno-sanitize=null,alignment,object-size,vptr)
   endif()
 endif()

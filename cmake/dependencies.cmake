@@ -1,5 +1,5 @@
-# Finds the libraries and tools, and names all missing ones in one error. Then
-# builds CAF and C-Raft, unless they are installed.
+# Finds the libraries and tools, and reports all missing ones in a single error. Then builds CAF and
+# C-Raft, unless they are installed.
 include(pinned)
 set(missing "")
 
@@ -13,7 +13,7 @@ macro(need_package name)
   endif()
 endmacro()
 
-# Makes the target PkgConfig::NAME. Usage: need_module(NAME MODULE)
+# Defines the target PkgConfig::NAME. Usage: need_module(NAME MODULE)
 macro(need_module name module)
   if(PkgConfig_FOUND)
     pkg_check_modules(${name} QUIET IMPORTED_TARGET "${module}")
@@ -25,7 +25,7 @@ macro(need_module name module)
   endif()
 endmacro()
 
-# Makes the target NAME for a library that has no pkg-config file everywhere.
+# Defines the target NAME for a library that may lack a pkg-config file.
 # Usage: need_library(NAME HEADER [PREFERRED_FILE])
 macro(need_library name header)
   find_path(${name}_INCLUDE_DIR ${header})
@@ -67,7 +67,7 @@ need_module(ncursesw ncursesw)
 need_library(unistring uninorm.h)
 need_library(cctz cctz/time_zone.h)
 
-unset(rocksdb_LIBRARY CACHE) # the option may have changed
+unset(rocksdb_LIBRARY CACHE) # CAUCUS_STATIC_ROCKSDB may have changed
 if(CAUCUS_STATIC_ROCKSDB)
   need_library(rocksdb rocksdb/db.h librocksdb.a)
 else()
@@ -90,16 +90,15 @@ foreach(program npm bash flock)
   endif()
 endforeach()
 
-# Optional. caucusd is a little faster with it (docs/internals/decisions/0102).
+# Optional: mimalloc makes caucusd slightly faster (docs/internals/decisions/0102).
 find_library(mimalloc_LIBRARY mimalloc)
 
-# Optional, for `caucus probe sockets --by uring`; a program built without it
-# prints an error there. Static, so that the program needs no library at run
-# time.
+# Optional: without liburing, `caucus probe sockets --by uring` fails with an error. It is linked
+# statically to avoid a run-time dependency.
 find_path(uring_INCLUDE_DIR liburing.h)
 find_library(uring_LIBRARY liburing.a)
 
-# Searches again each time, because CAF_ROOT may have changed.
+# Discards the cached result, because CAF_ROOT may have changed.
 macro(find_caf)
   unset(CAF_DIR CACHE)
   find_package(CAF ${caf_version} EXACT CONFIG QUIET COMPONENTS core io ${ARGN})

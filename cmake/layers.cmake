@@ -1,6 +1,6 @@
-# Functions that make a library of a folder, and a program of a main.cpp.
+# Helpers that build a library from a source directory, and a binary from a main.cpp.
 
-# The folder of each library that is not named like its folder.
+# Source directories of the libraries whose name differs from their directory.
 set(caucus_folder_replication cluster/raft)
 set(caucus_folder_files storage/files)
 set(caucus_folder_backup storage/backup)
@@ -10,8 +10,8 @@ set(caucus_folder_node apps/caucusd)
 set(caucus_folder_cli apps/caucus)
 set(caucus_folder_redis apps/caucus-redis)
 
-# Sets OUT to the sources of the library NAME below ROOT, without main.cpp and
-# without the libraries inside its folder. Each build looks for new files.
+# Sets OUT to the sources of library NAME under ROOT, excluding main.cpp and nested libraries. New
+# files are picked up on every build.
 function(caucus_sources out name root)
   set(folder ${name})
   if(DEFINED caucus_folder_${name})
@@ -30,7 +30,7 @@ function(caucus_sources out name root)
   set(${out} "${found}" PARENT_SCOPE)
 endfunction()
 
-# Makes the library caucus_NAME.
+# Defines the library caucus_NAME.
 # Usage: caucus_library(NAME [PUBLIC libs...] [PRIVATE libs...])
 function(caucus_library name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PUBLIC;PRIVATE")
@@ -41,13 +41,13 @@ function(caucus_library name)
                         PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})
 endfunction()
 
-# Makes PROGRAM from its main.cpp and the library caucus_NAME.
+# Defines the binary PROGRAM from its main.cpp and the library caucus_NAME.
 function(caucus_executable program name)
   add_executable(${program} "${PROJECT_SOURCE_DIR}/apps/${program}/main.cpp")
   target_link_libraries(${program} PRIVATE caucus_${name})
 endfunction()
 
-# Makes the library caucus_web: all files of the browser client, as bytes.
+# Defines the library caucus_web, which embeds the bundled web client.
 function(caucus_web_library)
   set(bundle "${PROJECT_BINARY_DIR}/web")
   set(script "${PROJECT_SOURCE_DIR}/scripts/bundle_web.sh")
@@ -69,7 +69,7 @@ function(caucus_web_library)
   target_include_directories(caucus_web PUBLIC "${PROJECT_SOURCE_DIR}")
 endfunction()
 
-# Makes the table that net/slack/emoji_codes.cpp includes.
+# Generates the shortcode table that net/slack/emoji_codes.cpp includes.
 function(caucus_add_emoji_codes target)
   set(web "${PROJECT_SOURCE_DIR}/web")
   set(table "${PROJECT_BINARY_DIR}/emoji/emoji_codes.inc")

@@ -1,18 +1,18 @@
-# Fetches CAF and C-Raft, and builds each once into the cache that all build
-# folders share (docs/internals/decisions/0048).
+# Downloads CAF and C-Raft, and builds them once into a cache that all build directories share
+# (docs/internals/decisions/0048).
 #
-# `cmake -P cmake/pinned.cmake` builds only CAF, which needs only a compiler. So
-# ./dev can do that while it installs the other libraries.
+# `cmake -P cmake/pinned.cmake` builds only CAF. That needs just a compiler, so ./dev runs it while
+# installing the other libraries.
 cmake_minimum_required(VERSION 3.25)
 
-# Exact, because actors/runtime/ uses CAF's internals.
+# Pinned to an exact version, because actors/runtime/ uses CAF's internals.
 set(caf_version 0.18.7)
 set(caf_files_sha256 1496ac09ff37772d8289db76ccd08c40ffd2720aaf9d97ce4c75907a07f2bc73)
 set(caf_in_debian a/actor-framework/actor-framework_${caf_version}.orig.tar.gz)
 set(caf_upstream https://github.com/actor-framework/actor-framework/archive/refs/tags/${caf_version}.tar.gz)
 
-# Exact, because 0.15 can lose committed entries, and later versions have other
-# rules about who frees memory.
+# Pinned to an exact version: 0.15 can lose committed entries, and later versions change the memory
+# ownership rules.
 set(craft_version 0.22.1)
 set(craft_files_sha256 2063078943579b8c758f311e5db723806624f69cc9ac39681bfc77892c575d2b)
 set(craft_in_debian r/raft/raft_${craft_version}.orig.tar.gz)
@@ -24,14 +24,14 @@ else()
   set(caucus_cache "$ENV{HOME}/.cache/caucus")
 endif()
 
-# Ends the name of a library's folder in the cache.
+# A suffix that keeps cross-compiled libraries separate in the cache.
 set(caucus_target_suffix "")
 if(CMAKE_CROSSCOMPILING)
   set(caucus_target_suffix -${CMAKE_SYSTEM_PROCESSOR})
 endif()
 
-# Downloads the archive of LIBRARY from the machine's Debian mirror, if it has one.
-# apt does that itself, because it knows the proxy and the password.
+# Downloads the source archive of LIBRARY from the configured Debian mirror, if any. Uses apt, so
+# that its proxy settings and credentials apply.
 function(caucus_download_from_debian library file)
   cmake_host_system_information(RESULT suite QUERY DISTRIB_VERSION_CODENAME)
   execute_process(COMMAND apt-get indextargets --no-release-info --format "$(REPO_URI)"
@@ -53,8 +53,8 @@ function(caucus_download_from_upstream library file)
   endif()
 endfunction()
 
-# Unpacks ARCHIVE into FOLDER. Sets OUT to whether it has exactly the files of
-# LIBRARY. Times, owners and modes do not count. A link or a device changes the hash.
+# Unpacks ARCHIVE into FOLDER, and sets OUT to whether the contents match the pinned hash of
+# LIBRARY. Timestamps, owners and modes are ignored. Symbolic links and devices change the hash.
 function(caucus_unpack out library archive folder)
   set(${out} FALSE PARENT_SCOPE)
   if(NOT EXISTS "${archive}")
@@ -62,7 +62,7 @@ function(caucus_unpack out library archive folder)
   endif()
   file(REMOVE_RECURSE "${folder}")
   file(MAKE_DIRECTORY "${folder}")
-  # Not file(ARCHIVE_EXTRACT), which would follow a path with ".." out of FOLDER.
+  # Avoid file(ARCHIVE_EXTRACT), which lets paths containing ".." escape FOLDER.
   execute_process(WORKING_DIRECTORY "${folder}" OUTPUT_VARIABLE hash COMMAND sh -c [[
     tar -xf "$0" --strip-components=1 --no-same-owner --exclude=.git && {
       find . ! -type d ! -type f
@@ -76,8 +76,8 @@ function(caucus_unpack out library archive folder)
   endif()
 endfunction()
 
-# Unpacks the source of LIBRARY (caf or craft) into FOLDER, from the first archive
-# that has the right files. That archive stays in the cache.
+# Unpacks the source of LIBRARY (caf or craft) into FOLDER. Tries the cache, Debian and upstream in
+# turn, and caches the first archive that matches the pinned hash.
 function(caucus_fetch_source library folder)
   set(name "${library}-${${library}_version}")
   set(archive "${caucus_cache}/archives/${name}.tar.gz")
@@ -115,16 +115,16 @@ function(caucus_run_cmake name)
   endif()
 endfunction()
 
-# Builds LIBRARY into the folder NAME of the cache, unless that folder was built on
-# this system with this RECIPE. The other arguments are options for CMake.
+# Builds LIBRARY into the cache directory NAME, unless it was already built on this OS with the same
+# RECIPE, which acts as a cache key. Further arguments are passed to CMake.
 function(caucus_build_once library name recipe)
   set(prefix "${caucus_cache}/${name}")
   set(work "${caucus_cache}/tmp/${name}")
-  set(CMAKE_SYSROOT "") # or CMake describes the system in there, also in later calls
+  set(CMAKE_SYSROOT "") # otherwise this and later OS queries would describe the sysroot
   cmake_host_system_information(RESULT system QUERY DISTRIB_ID)
   cmake_host_system_information(RESULT release QUERY DISTRIB_VERSION_ID)
   cmake_host_system_information(RESULT processor QUERY OS_PLATFORM)
-  string(REPLACE x86_64 amd64 processor "${processor}") # as in existing caches
+  string(REPLACE x86_64 amd64 processor "${processor}") # keeps existing caches valid
   string(STRIP "${name} ${system}-${release} ${processor} ${recipe}" stamp)
   file(LOCK "${work}.lock" GUARD FUNCTION)
   if(EXISTS "${prefix}/.stamp")
@@ -153,16 +153,16 @@ function(caucus_build_once library name recipe)
   caucus_run_cmake(${name} --build "${work}/build" --parallel ${jobs})
   file(REMOVE_RECURSE "${prefix}")
   caucus_run_cmake(${name} --install "${work}/build")
-  # Last, so that the next run repeats an interrupted build.
+  # Write the stamp last, so that an interrupted build is retried.
   file(WRITE "${prefix}/.stamp" "${stamp}\n")
   file(REMOVE_RECURSE "${work}")
 endfunction()
 
-# Sets OUT to the prefix of our own CAF.
+# Builds the pinned CAF if needed, and sets OUT to its install prefix.
 function(caucus_provide_caf out)
   set(name caf-${caf_version}${caucus_target_suffix})
   set(unity "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/caf_unity.cmake")
-  # caf_unity.cmake raises the files that matter to -O2.
+  # caf_unity.cmake compiles the hot path with -O2.
   set(options -DCMAKE_BUILD_TYPE=Release "-DCMAKE_CXX_FLAGS_RELEASE=-Og -DNDEBUG")
   if(CAUCUS_SANITIZE MATCHES "thread")
     # Without an instrumented CAF the thread sanitizer cannot see how actors
@@ -175,19 +175,19 @@ function(caucus_provide_caf out)
   list(JOIN options " " recipe)
   execute_process(COMMAND grep -v "^#" "${unity}" COMMAND cksum OUTPUT_VARIABLE checksum)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${unity}")
-  # An option that does not change what we link stays out of the recipe: a new
-  # recipe makes every machine build CAF again.
+  # Keep options that do not affect the linked code out of the cache key (`recipe`), because
+  # changing the key rebuilds CAF on every machine.
   caucus_build_once(caf ${name} "${recipe} ${checksum}" ${options}
                     -S "${caucus_cache}/tmp/${name}/source"
                     "-DCMAKE_PROJECT_INCLUDE=${unity}" -DCAF_ENABLE_OPENSSL_MODULE=OFF)
   set(${out} "${caucus_cache}/${name}" PARENT_SCOPE)
 endfunction()
 
-# Sets OUT to the prefix of our own C-Raft.
+# Builds the pinned C-Raft if needed, and sets OUT to its install prefix.
 function(caucus_provide_craft out)
   set(name craft-${craft_version}${caucus_target_suffix})
-  # A cache that predates this file still holds Debian's binary of C-Raft.
-  # Any other text as the recipe makes every machine build C-Raft again.
+  # The cache key is empty, so that old caches with Debian's C-Raft binary stay valid. Changing the
+  # key rebuilds C-Raft on every machine.
   caucus_build_once(craft ${name} "" -S "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/craft"
                     "-DSOURCE=${caucus_cache}/tmp/${name}/source")
   set(${out} "${caucus_cache}/${name}/usr" PARENT_SCOPE)

@@ -1,17 +1,15 @@
-# Tests: tests/ mirrors the folders. Each library has a doctest program NAME_test.
-# Folders whose library links CAF get CAUCUS_TEST_WITH_CAF=1 in the shared
-# tests/main.cpp, which then registers our message types.
+# Unit tests. tests/ mirrors the source tree, and each library has a doctest binary NAME_test. For
+# libraries that use CAF, CAUCUS_TEST_WITH_CAF=1 makes tests/main.cpp register our message types.
 enable_testing()
-add_custom_target(unit_tests) # builds all programs NAME_test
+add_custom_target(unit_tests) # builds all NAME_test binaries
 
-# Each sanitizer reads its own variable and ignores the others.
-# The thread sanitizer cannot see the atomics of librocksdb, libstdc++ and
-# OpenSSL: Debian builds them without instrumentation. Memory that they pass
-# between threads would look like a race. So accesses made by these libraries
-# are ignored, but not those of our own code in their callbacks. A suppression
-# such as "race:librocksdb" would be worse. It drops every race that has one of
-# their functions on a stack, ours too, and misses those where libstdc++ is in
-# between.
+# Each sanitizer reads only its own variable.
+#
+# Debian's librocksdb, libstdc++ and OpenSSL are not instrumented, so the thread sanitizer cannot
+# see their atomics and would report false races. `ignore_noninstrumented_modules` skips their
+# memory accesses, but still checks our callbacks. A suppression such as "race:librocksdb" would be
+# worse: it hides our own races if the library is on the stack, and misses false reports that go
+# through libstdc++.
 set(caucus_sanitizer_environment
     "ASAN_OPTIONS=strict_string_checks=1:detect_stack_use_after_return=1"
     "UBSAN_OPTIONS=print_stacktrace=1"
@@ -25,15 +23,15 @@ if(CMAKE_CROSSCOMPILING)
   message(STATUS "Leaving out discovery_test.cpp, which cannot run under qemu")
 endif()
 
-# Compiles tests/main.cpp once; test programs link the result.
+# Compiles tests/main.cpp once, for all test binaries to link.
 function(caucus_test_main name)
   add_library(${name} OBJECT "${PROJECT_SOURCE_DIR}/tests/main.cpp")
   target_include_directories(${name} PUBLIC "${PROJECT_SOURCE_DIR}")
   target_link_libraries(${name} PUBLIC doctest::doctest ${ARGN})
-  # Compiles faster. An exception inside a CHECK then ends its test case.
+  # These asserts compile faster, but an exception inside a CHECK aborts the test case.
   target_compile_definitions(${name} PUBLIC DOCTEST_CONFIG_SUPER_FAST_ASSERTS)
-  # doctest puts __FILE__ into the tests. Without the path of this clone, other
-  # clones can take them from the compiler cache.
+  # Strip the clone's path from __FILE__, which doctest embeds, so that clones can share the
+  # compiler cache.
   target_compile_options(
     ${name} INTERFACE "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
 endfunction()
@@ -52,8 +50,8 @@ function(caucus_tests name main)
     ENVIRONMENT "${caucus_sanitizer_environment}")
 endfunction()
 
-# Library caucus_mutants: cluster/raft/ compiled again, with deliberate faults
-# that a test can switch on. Only tests link it.
+# caucus_mutants is a build of cluster/raft/ for mutation testing, with deliberate bugs that tests
+# can enable. Only tests link it.
 function(caucus_mutants_library)
   caucus_sources(sources replication "${PROJECT_SOURCE_DIR}")
   add_library(caucus_mutants STATIC EXCLUDE_FROM_ALL ${sources})
@@ -62,7 +60,7 @@ function(caucus_mutants_library)
   target_link_libraries(caucus_mutants PUBLIC caucus_model PRIVATE CRaft::raft)
 endfunction()
 
-# Program caucus_sim: thousands of simulated clusters, for ./dev check sim.
+# caucus_sim runs thousands of simulated clusters for ./dev check sim.
 function(caucus_sim_program)
   add_executable(caucus_sim EXCLUDE_FROM_ALL
                  "${PROJECT_SOURCE_DIR}/tests/sim/main.cpp")
@@ -70,7 +68,7 @@ function(caucus_sim_program)
                                            Threads::Threads)
 endfunction()
 
-# Programs NAME_fuzz from tests/fuzz/NAME_fuzz.cpp, for ./dev check fuzz.
+# Builds one fuzzer per tests/fuzz/NAME_fuzz.cpp, for ./dev check fuzz.
 function(caucus_fuzz_programs)
   file(GLOB sources CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/tests/fuzz/*_fuzz.cpp")
@@ -115,8 +113,8 @@ caucus_tests(auth caucus_test_main PkgConfig::sodium PkgConfig::jwt
              OpenSSL::Crypto)
 caucus_tests(net caucus_test_main caucus_auth nlohmann_json::nlohmann_json
              OpenSSL::SSL)
-# Only for these files: the path differs between clones, so the compiler cache
-# cannot share what is compiled with it.
+# Define the path only for the files that need it, because an absolute path prevents clones from
+# sharing the compiler cache.
 file(GLOB vector_tests "${PROJECT_SOURCE_DIR}/tests/net/protocol/vector_*_test.cpp")
 set_source_files_properties(
   ${vector_tests} PROPERTIES COMPILE_DEFINITIONS
@@ -144,7 +142,7 @@ add_test(NAME layers COMMAND "${Python3_EXECUTABLE}"
   "${PROJECT_SOURCE_DIR}/scripts/check/layers.py" "${PROJECT_SOURCE_DIR}")
 set_tests_properties(layers PROPERTIES LABELS unit)
 
-# caucusd with one function replaced, for the tests of upgrades.
+# A caucusd that poses as an older version, for the upgrade tests.
 add_executable(caucusd-older "${PROJECT_SOURCE_DIR}/apps/caucusd/main.cpp"
                "${PROJECT_SOURCE_DIR}/tests/process/older/older_program.cpp")
 target_link_libraries(caucusd-older PRIVATE caucus_node)

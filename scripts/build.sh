@@ -2,9 +2,9 @@
 # Builds a preset of CMakePresets.json. Source lib.sh first.
 . "$root/scripts/container.sh"
 
-# Installs missing dependencies, runs CMake if needed, and builds.
-# Usage: build_preset PRESET [words for install.sh]...
-# If the array `targets` is set, builds only these targets.
+# Installs missing dependencies, runs CMake if needed, and builds. If the array `targets` is set,
+# builds only those targets.
+# Usage: build_preset PRESET [INSTALL_SH_ARGUMENT]...
 build_preset() {
   local preset="$1" code=0
   shift
@@ -26,7 +26,7 @@ build_preset() {
     || fail "building $preset failed; the errors are above"
 }
 
-# Ninja notices changes of CMake files, but not of CMakePresets.json or CAF_ROOT.
+# Reruns CMake if CMakePresets.json or CAF_ROOT changed, which Ninja does not detect.
 configure_preset() {
   local preset="$1" dir="$root/build/$1"
   local caf="CAF_ROOT:PATH=${CAF_ROOT:+$(realpath -m "$CAF_ROOT")}"

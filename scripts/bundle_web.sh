@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Fetches the page's libraries if they are missing, and bundles the page. The build
-# runs this. Usage: bundle_web.sh FOLDER, or for another script of web/bundler/:
-# bundle_web.sh OUTPUT SCRIPT
+# Installs the web client's npm dependencies if needed, and bundles it. Called by the build.
+# Usage: bundle_web.sh OUTPUT_DIR
+#        bundle_web.sh OUTPUT SCRIPT    (runs another script in web/bundler/)
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/lib.sh"

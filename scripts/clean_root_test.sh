@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
-# Tests that Caucus builds and runs on a fresh machine. Installs a minimal
-# Debian into a folder, clones the committed tree into it and runs a command
-# there, as an ordinary user who may use sudo. Needs root rights, debootstrap and
-# the machine's Debian mirror. Removes everything afterwards. That user skips the
-# tests that need network namespaces or mounts; `sudo ./dev test` includes them.
+# Tests that Caucus builds and runs on a fresh machine. Creates a temporary minimal Debian chroot,
+# clones the committed tree into it, and runs a command as an unprivileged user with sudo. Requires
+# root, debootstrap and a Debian mirror. Tests that need network namespaces or mounts are skipped
+# unless the command is `sudo ./dev test`.
 #
 # Usage: clean_root_test.sh [--suite bookworm|trixie] [--with-cache DIR]
 #                           [--keep] [smoke | COMMAND ARGS...]
-# The default command is ./dev test. "smoke" starts ./dev run and waits until
-# its page answers. --with-cache keeps the built dependencies and ccache in DIR
-# for the next run, and gives DIR to that user; without it everything is built
-# again. --keep does not remove the Debian folder.
+#   COMMAND       defaults to ./dev test
+#   smoke         start ./dev run, and check that it serves the web client
+#   --with-cache  keep built dependencies and ccache in DIR, which is chowned to the test user
+#   --keep        do not delete the chroot
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/lib.sh"
@@ -29,8 +28,8 @@ while [ $# -gt 0 ]; do
 done
 [ $# -gt 0 ] || set -- ./dev test
 
-# Takes the mirror and the download settings of this machine. Also its own
-# certificates, which a proxy may need.
+# Creates the chroot with the host's mirror, apt settings and CA certificates, which a proxy may
+# require.
 make_root() {
   local mirror
   mirror=$(find_apt_mirror)
@@ -40,7 +39,7 @@ make_root() {
     || { tail -n 20 "$1.log" >&2; fail "debootstrap failed"; }
   apt-config dump Acquire >"$1/etc/apt/apt.conf.d/90machine"
   cp /etc/resolv.conf "$1/etc/resolv.conf"
-  echo "127.0.0.1 localhost $(uname -n)" >"$1/etc/hosts" # an installer would write it
+  echo "127.0.0.1 localhost $(uname -n)" >"$1/etc/hosts" # normally written by the Debian installer
   chroot "$1" useradd --create-home --uid 1000 ann
   echo 'ann ALL=(ALL) NOPASSWD: ALL' >"$1/etc/sudoers.d/ann"
   mkdir -p "$1/usr/local/share/ca-certificates" "$1/home/ann/.cache"
@@ -50,11 +49,11 @@ make_root() {
   chown -R 1000:1000 "$1/home/ann" ${cache:+"$cache"}
 }
 
-# Runs in separate namespaces, so its mounts and processes end with it. Removing
-# the folder afterwards then cannot reach files outside it.
+# This script runs in private namespaces, so its mounts and processes disappear when it exits.
+# Deleting the chroot therefore cannot follow a bind mount to the host's files.
 inside='
   set -e
-  mount --bind "$1" "$1" # ip netns wants / to be a mount point
+  mount --bind "$1" "$1" # ip netns requires / to be a mount point
   mount --rbind /dev "$1/dev"
   mount -t tmpfs tmpfs "$1/dev/shm"
   mount -t proc proc "$1/proc"
@@ -69,7 +68,7 @@ run_inside() {
   unshare --mount --pid --fork --kill-child bash -c "$inside" bash "$dir" "$cache" "$@"
 }
 
-# The root shares this machine's network, so the smoke run has its own port.
+# The chroot shares the host's network, so the smoke test uses a non-default port.
 smoke='
   ./dev run --listen 127.0.0.1:18080 > /tmp/run.log 2>&1 &
   run=$!

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# Repeats ./dev run, test or caucus in a container, for a system that cannot build
-# Caucus. This file must run on macOS: bash 3.2, BSD tools. Source lib.sh first.
+# Reruns ./dev run, test or caucus in a container, on systems that cannot build Caucus natively.
+# This file must work on macOS (bash 3.2, BSD tools). Source lib.sh first.
 
-# A volume for the container's home folder: the node's data, and the caches.
+# The volume for the container's home directory, which holds the node's data and the caches.
 home_volume=caucus-dev
 container_home=/var/lib/dev
-# Marks the containers in which this tree runs a node.
+# Labels the containers that ./dev run starts from this checkout.
 node_label="caucus-dev-run=$root"
 
 # Prints the first of Podman and Docker that works.
@@ -35,7 +35,7 @@ take_node_options() {
   done
 }
 
-# Adds to `options` what a node needs: its port, and its data folder.
+# Adds the node's port mapping and data directory to the container `options`.
 add_node_options() {
   local listen="${CAUCUS_LISTEN:-127.0.0.1:8080}" data="${CAUCUS_DATA:-}" port
   take_node_options
@@ -44,7 +44,7 @@ add_node_options() {
   [[ "$listen" == *:[1-9]* ]] || fail "in a container, --listen needs an address and a fixed port, such as 127.0.0.1:8080"
   options+=(--publish "$listen:$port" --env "CAUCUS_LISTEN=0.0.0.0:$port"
     --env "CAUCUS_CLIENT_URL=${CAUCUS_CLIENT_URL:-http://${listen/#0.0.0.0:/127.0.0.1:}}")
-  # Otherwise an option such as --backup-to could name a folder that ends with the container.
+  # Use a read-only root, so that options such as --backup-to cannot write to ephemeral storage.
   options+=(--read-only --label "$node_label")
   if [ -n "$data" ]; then
     (umask 077 && mkdir -p "$data")
@@ -54,13 +54,13 @@ add_node_options() {
     data="$container_home/.local/share/caucus"
     say "the node keeps its data in the volume $home_volume"
   fi
-  options+=(--env "CAUCUS_DATA=$data") # also for ./dev caucus
+  options+=(--env "CAUCUS_DATA=$data") # also used by ./dev caucus
 }
 
-# Runs in the container, as its root. The owner of build/ then takes over, so that
-# new files belong to the user, however the engine maps user ids. install.sh ran
-# for the image, and runs again for the tools that live in the cache. Beside a running
-# node, chown -R would fail on a file that RocksDB has just removed.
+# The container's startup script. It runs as root, and then switches to the owner of build/, so that
+# new files belong to the host user under any UID mapping. install.sh runs again for the tools kept
+# in the cache volume. `find` replaces `chown -R`, which would fail if a running RocksDB deleted a
+# file.
 # shellcheck disable=SC2016 # the container's shell expands these
 container_start='
   root="$1" words="$2" && shift 2
@@ -69,8 +69,8 @@ container_start='
   [ "$user" = 0 ] || find "$HOME" -ignore_readdir_race -uid 0 -exec chown -h "$user:$group" {} +
   exec setpriv --reuid "$user" --regid "$group" --clear-groups "$root/dev" "$@"'
 
-# Runs ./dev caucus beside the node of ./dev run, where it finds the node's port
-# and folder. Descriptors 3 and 4 are the user's input and output: see caucus.sh.
+# Runs ./dev caucus in the container of ./dev run, where the node's port and data directory are
+# accessible. Descriptors 3 and 4 are the user's stdin and stdout (see caucus.sh).
 join_node_container() {
   local container
   container=$("$engine" ps --quiet --filter "label=$node_label" | sed -n 1p)
@@ -80,8 +80,8 @@ join_node_container() {
     bash -ec "$container_start" bash "$root" "" "${dev_arguments[@]}" <&3 >&4
 }
 
-# Replaces this process. Returns only if the command of ./dev cannot use a container.
-# Usage: continue_in_container [words for install.sh]...
+# Re-executes ./dev in a container. Returns only if the command does not support containers.
+# Usage: continue_in_container [INSTALL_SH_ARGUMENT]...
 continue_in_container() {
   case "$command" in run | test | caucus) ;; *) return 0 ;; esac
   local engine name folder="$root" build="$root/build/container" options image
@@ -89,11 +89,11 @@ continue_in_container() {
   image="localhost/caucus-dev:$(cksum <<<"${DEV_BASE_IMAGE:-} $*" | cut -d' ' -f1)"
   case "$PWD" in "$root"/*) folder="$PWD" ;; esac
   options=(--workdir "$folder")
-  # Without the values, because other users can read a command line.
+  # Pass variables by name only, because other users can read command lines.
   for name in "${!CAUCUS_@}"; do options+=(--env "$name"); done
   [ "$command" != caucus ] || join_node_container
-  # The tree has the same path inside, so that arguments can name its files. With
-  # SELinux, the container could not read it unless we relabelled all of it.
+  # Mount the checkout at the same path, so that file arguments stay valid. Disable SELinux
+  # labelling, which would require relabelling the whole checkout.
   options+=(--rm --init --security-opt label=disable
     --volume "$root:$root" --volume "$build:$root/build" --env "DEV_HOST_BUILD=$build"
     --volume "$home_volume:$container_home" --env "HOME=$container_home" --volume /tmp)

@@ -9,7 +9,7 @@ import re
 import sys
 
 DOCTEST = re.compile(r"\[doctest\] test cases: *\d+ *\| *(\d+) passed *\| *(\d+) failed")
-# The runner of node writes "# pass 3" (tap) or "i pass 3" (spec) once per run.
+# The Node.js test runner prints "# pass 3" (tap) or "i pass 3" (spec) once per run.
 NODE = re.compile(r"^(?:#|\S) (pass|fail|cancelled) (\d+)$", re.MULTILINE)
 ESCAPES = re.compile(r"\x1b\[[0-9;]*m")
 
@@ -22,7 +22,7 @@ def count_ctest(text):
         cases = DOCTEST.search(block)
         if cases:
             passed += int(cases.group(1))
-            # A sanitizer can fail a program in which all cases passed.
+            # A sanitizer can fail a test binary even if all its cases passed.
             failed += int(cases.group(2)) or (0 if ok else 1)
         else:
             passed += ok

@@ -1,18 +1,18 @@
 # shellcheck shell=bash
-# Functions and settings for all scripts: messages, cache folder, root rights.
-# On the way to container.sh, all code must also run on macOS: bash 3.2, BSD tools.
+# Shared helpers for all scripts: messages, the cache directory and sudo. Code that runs before
+# container.sh must also work on macOS (bash 3.2, BSD tools).
 
-# Tools must not translate their messages or complain about a missing locale.
-# ccache reuses an object only under the same locale name. Older macOS lacks this one.
+# Use a fixed locale, so that tool output is untranslated and ccache entries are reusable. Older
+# macOS lacks C.UTF-8, so the warning is suppressed.
 { export LC_ALL=C.UTF-8 LANG=C.UTF-8; } 2>/dev/null
 
 # Services and minimal systems may start this script without HOME.
 HOME="${HOME:-$(getent passwd "$(id -u)" | cut -d: -f6)}"
 export HOME
-# shellcheck disable=SC2034 # for those that source this file
+# shellcheck disable=SC2034 # used by the scripts that source this file
 caucus_cache="${XDG_CACHE_HOME:-$HOME/.cache}/caucus"
 
-# install.sh exits with this code if the system does not offer what Caucus needs.
+# The exit code of install.sh on a system that lacks the required packages.
 # shellcheck disable=SC2034
 unsuitable_system=3
 
@@ -23,7 +23,7 @@ fail() {
   exit 1
 }
 
-# Prints PATH as the user finds it. It differs only in the container of ./dev.
+# Translates a path to its location on the host. This matters only inside the ./dev container.
 path_on_host() {
   case "$1" in
     "$root"/build/*) echo "${DEV_HOST_BUILD:-$root/build}${1#"$root"/build}" ;;
@@ -47,7 +47,7 @@ as_root() {
   fi
 }
 
-# Passes on one line every 30 seconds. Debian's awk would wait for a full buffer.
+# Prints one input line every 30 seconds. Avoids awk, because Debian's version buffers its input.
 sample_lines() {
   local line next_at=0
   while IFS= read -r line; do
@@ -57,9 +57,9 @@ sample_lines() {
   done
 }
 
-# Runs a long command. In a terminal, all its output is shown. Otherwise one
-# line every 30 seconds is shown, all lines go to LOG, and the end of LOG is
-# shown if the command fails. Usage: with_progress LOG COMMAND...
+# Runs a long command. On a terminal, shows all output. Otherwise writes the output to LOG, prints
+# one line every 30 seconds, and shows the end of LOG on failure.
+# Usage: with_progress LOG COMMAND...
 with_progress() {
   local log="$1"
   shift
@@ -80,7 +80,7 @@ git_here() {
   git -C "$root" -c safe.directory="$root" "$@"
 }
 
-# Prints the C and C++ files of the tree, each ended by a null byte.
+# Prints the paths of all C and C++ files, separated by NUL bytes.
 cxx_files() {
   git_here ls-files -z --cached --others --exclude-standard \
     -- '*.cpp' '*.hpp' '*.ipp' '*.c' '*.h' | while IFS= read -r -d '' file; do
@@ -88,8 +88,8 @@ cxx_files() {
   done
 }
 
-# Prints COUNT free ports. They are below those of the tests and of outgoing
-# connections, and above 10080, the highest port that browsers refuse.
+# Prints COUNT free ports. They lie below the test and ephemeral port ranges, and above 10080, the
+# highest port that browsers block.
 # Usage: free_ports COUNT
 free_ports() {
   python3 - "$1" <<'PY'
@@ -106,9 +106,9 @@ print(*(s.getsockname()[1] for s in held))
 PY
 }
 
-# Passes the node's log on and prints the address of the page. The address comes
-# from the log, because an option, the environment or a file may set it. Ignores
-# Ctrl-C, so that it also passes on what the node says while it stops.
+# Forwards the node's log, and prints the web client's URL and the setup link. The URL is read from
+# the log, because a flag, the environment or a file may set it. Ignores Ctrl-C, so that shutdown
+# messages are forwarded too.
 announce() {
   trap '' INT TERM
   local line url

@@ -26,7 +26,7 @@ import sys
 import time
 
 NODES_MAX = 9
-# With fewer nodes, the death of one leaves no majority.
+# The smallest cluster that keeps its quorum when one node fails.
 NODES_FOR_A_FAULT = 3
 START_TIMEOUT_S = 300
 ANSWER_TIMEOUT_S = 2
@@ -89,8 +89,8 @@ class Node:
         with open(self.folder / "log", "ab") as log:
             self.log = open(log.name, errors="replace")
             self.log.seek(0, os.SEEK_END)
-            # In a session of its own, Ctrl-C reaches only this script. A second
-            # signal would end the node at once.
+            # Use a new session, so that Ctrl-C reaches only this script. A second signal would
+            # abort the node's graceful shutdown.
             self.process = subprocess.Popen(line, stdin=subprocess.DEVNULL, stderr=log, start_new_session=True)
 
     def read_news(self):
@@ -177,7 +177,7 @@ def judge(nodes, status):
         return f"the others do not reach node {', '.join(missing)}"
     if status["health"] == "critical":
         return "not all shards have a leader yet"
-    # A group is settled when its leader has made all its replicas voters.
+    # `unsettled` counts the Raft groups whose replicas are not all voters yet.
     if status["unsettled"] or any(
         row["replicas"] != row["placed"] or (row["state"] == "active" and not row["placed"]) for row in rows
     ):
@@ -213,7 +213,7 @@ class Screen:
     def show(self, news, table=()):
         lines = list(news)
         if self.is_terminal:
-            if self.table:  # moves up to its first line, and erases from there
+            if self.table:  # erase the previous table
                 print(f"\r\x1b[{len(self.table)}A\x1b[J", end="")
             width = shutil.get_terminal_size().columns
             lines += [line[:width] for line in table]
@@ -227,12 +227,12 @@ class Cluster:
     def __init__(self, programs, data):
         self.programs = programs
         self.data = data
-        # The name is unique on this machine, so other clusters do not join.
+        # Derive a unique cluster name, so that other local clusters stay separate.
         self.name = "dev-" + hashlib.sha256(bytes(data)).hexdigest()[:16]
         self.nodes = []
         self.screen = Screen()
         self.must_stop = False
-        self.was_safe = True  # the table begins after `await_safety`
+        self.was_safe = True  # the first table is shown after `await_safety`
         self.has_shown_setup = False
 
     def run(self, count):
@@ -243,7 +243,7 @@ class Cluster:
         pipe = self.data / "requests"
         pipe.unlink(missing_ok=True)
         os.mkfifo(pipe, 0o600)
-        requests = os.open(pipe, os.O_RDWR)  # with a writer, it has no end of file
+        requests = os.open(pipe, os.O_RDWR)  # O_RDWR prevents EOF when a writer closes
         try:
             for node in find_nodes(self.data):
                 if node.answers("/healthz"):
@@ -267,7 +267,7 @@ class Cluster:
             self.nodes.append(node)
         if node.process:
             try:
-                node.process.wait(ANSWER_TIMEOUT_S)  # it may have been killed just now
+                node.process.wait(ANSWER_TIMEOUT_S)  # the node may be exiting right now
             except subprocess.TimeoutExpired:
                 return
             self.screen.show(node.read_news())
@@ -314,15 +314,16 @@ class Cluster:
         status = self.ask_status()
         news = self.read_news()
         links = [link for node in self.nodes for link in node.setup_links]
-        if links and not self.has_shown_setup:  # every node prints one
+        if links and not self.has_shown_setup:  # every node logs a setup link
             self.has_shown_setup = True
             news.append(f"==> to become the cluster's operator, open {links[0]}")
         removed = [row["client_url"] for row in (status or {}).get("nodes", []) if row["state"] == "removed"]
         for node in [node for node in self.nodes if node.url in removed and not node.process]:
-            (node.folder / "ports").unlink()  # it would refuse to start
+            (node.folder / "ports").unlink()  # a removed node cannot be restarted
             self.nodes.remove(node)
         verdict = judge(self.nodes, status)
-        # Without a fault, moves are safe: a replica goes only after another came.
+        # Rebalancing a healthy cluster is safe: a replica is removed only after its replacement is
+        # added.
         if verdict == MOVING and self.was_safe:
             verdict = SAFE
         self.was_safe = verdict == SAFE
@@ -367,12 +368,12 @@ def request_start(data, number):
         fail(f"there is no node {number}; this makes a new one: ./dev cluster add")
     if node.answers("/healthz"):
         fail(f"node {number} is running")
-    log = open(node.folder / "log", "a+", errors="replace")  # reads from its end
+    log = open(node.folder / "log", "a+", errors="replace")  # read only new lines
     os.write(requests, f"{node.number}\n".encode())
     deadline = time.monotonic() + START_TIMEOUT_S
     while not node.answers("/healthz"):
         for line in log.readlines():
-            if re.match("caucusd: (?!ignored)", line):  # its last words
+            if re.match("caucusd: (?!ignored)", line):  # a fatal startup error
                 fail(f"node {node.number} has not started: {line.rstrip()}")
         if time.monotonic() > deadline:
             fail(f"node {node.number} does not answer; its log is {node.folder}/log")

@@ -1,19 +1,18 @@
 #!/usr/bin/env bash
-# Runs the tests that need a real caucusd: tests/process, and tests/browser with
-# Chromium. Shows the progress and the failures. The last line has the numbers of
-# passed and failed tests.
+# Runs the tests that need a real caucusd: tests/process, and tests/browser with Chromium. Prints
+# progress and failures, and ends with the pass and fail counts.
 #
 # Usage: process_tests.sh [CAUCUSD] [KIND[/FOLDER[/NAME]]]...
-# KIND is process or browser. process/messages/talk is talk_test.mjs alone.
-# CAUCUSD is the path of the program; it can also be an environment variable.
-# All output goes to the file TEST_LOG, or else to a new temporary file.
+# KIND is process or browser. For example, process/messages/talk runs only talk_test.mjs.
+# CAUCUSD is the path of the binary, and can also be set in the environment.
+# The full output goes to the file TEST_LOG, which defaults to a temporary file.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/deps/node.sh"
 
-# The first fills the cache of compiled schemas for all others. The rest take
-# longest, so they start early and no core is idle at the end.
+# Tests that start first. The contract test fills the schema cache for all others. The rest are the
+# slowest tests, which would otherwise leave cores idle at the end.
 first=(process/protocol/contract browser/page/{chat,groups,changes} process/'*'/{partition,healing,grow,copy}
   process/'*'/{failover,drain,backup,purge,stuck_readers,feed_cluster,presence}
   process/'*'/{bystander,reconnect,entry_points,settings}
@@ -28,19 +27,19 @@ test_files() {
   done | awk '!seen[$0]++' | grep -E "/tests/($*)(/.*)?_test\.mjs\$"
 }
 
-# Runs one file, logs its times and its report, and prints "EXIT_CODE FILE". The
-# time limit only ends what hangs: a slow machine must stay far below it.
+# Runs one test file, logs its timing and report, and prints "EXIT_CODE FILE". The timeout only
+# catches hangs, so even a slow machine must stay well below it.
 run_file() {
   local report code=0 wrap=() TIMEFORMAT="--- ${1#"$root"/}: %0Rs, CPU %1Us user, %1Ss system"
   cd "$(dirname "$1")"
-  # Chromium aborts all requests when an interface of the machine changes. So a
-  # test that creates interfaces gets a network of its own.
+  # Chromium aborts all requests when a network interface changes, so tests that create interfaces
+  # run in their own network namespace.
   if grep -q lib/faults/network.mjs "$1" && unshare --net true 2>/dev/null; then
     wrap=(unshare --net sh -c 'ip link set lo up && exec "$@"' sh)
   fi
-  # `node --test` would start a second process, and extra certificates would
-  # double the time that each needs to start.
-  # Few tests run long enough to gain from optimised WebAssembly (in `fetch`).
+  # Minimise startup time: `node --test` would spawn a second process, and NODE_EXTRA_CA_CERTS
+  # doubles the startup cost. --liftoff-only skips optimising the WebAssembly in `fetch`, which few
+  # tests benefit from.
   report=$({ time timeout --foreground -k 10 1000 env -u NODE_EXTRA_CA_CERTS \
     "${wrap[@]}" node --liftoff-only --test-reporter=spec "$1"; } 2>&1) || code=$?
   {
@@ -52,13 +51,13 @@ run_file() {
   echo "$code ${1#"$root"/}"
 }
 
-# Runs the files that stdin names, JOBS at a time. Usage: run_files JOBS
+# Runs the test files listed on stdin, JOBS at a time. Usage: run_files JOBS
 run_files() {
   xargs -r -d '\n' -n 1 -P "$1" bash -c 'run_file "$1"' bash
 }
 
-# Reads the lines of run_file. A terminal gets one line that changes, and other
-# output a line for every 5%. Fails unless all files pass. Usage: show_progress FILES
+# Shows progress from the output of run_file: one updating line on a terminal, otherwise a line
+# every 5%. Fails unless all files pass. Usage: show_progress FILE_COUNT
 show_progress() {
   local total="$1" ended=0 failures=0 code file line clear=
   [ ! -t 1 ] || clear=$'\r\e[K'
@@ -91,9 +90,9 @@ for choice in "$@"; do
     || fail "there are no tests '$choice'; use process, browser, a folder such as process/messages, or a file such as process/messages/talk"
   install_npm_packages "$root/tests/${choice%%/*}"
 done
-install_npm_packages "$root/tests/process" # browser tests use its lib/, too
-# A test cannot download these itself: it runs without the extra certificates
-# that a mirror of the registry may need.
+install_npm_packages "$root/tests/process" # browser tests also use tests/process/lib
+# Install the marketplace's dependencies here, because tests run without NODE_EXTRA_CA_CERTS, which
+# a registry mirror may need.
 [[ "$(test_files "$@")" != */marketplace_test.mjs* ]] \
   || install_npm_packages "$root/examples/marketplace"
 
@@ -105,12 +104,11 @@ trap 'rm -f "$log.failed"' EXIT
 export root log
 export -f run_file
 code=0
-# Tests often wait for a timeout, so more of them run than there are cores.
-# overload_test takes all cores and limits a time, so it runs alone.
+# Run more jobs than cores, because tests often wait for timeouts. overload_test uses all cores and
+# asserts on timing, so it runs alone.
 jobs=6 alone=overload
 if grep -q __asan_init "$CAUCUSD"; then
-  # Nodes with sanitizers are slow, and partition_test limits how long five of
-  # them may take.
+  # Sanitizer builds are slow, and partition_test asserts on the timing of five nodes.
   jobs=4 alone='overload|partition'
 fi
 {

@@ -1,5 +1,5 @@
-# Runs .ci/run for each change. For a tag it also builds the packages, and keeps
-# them as an artifact of the run. It publishes nothing.
+# Runs .ci/run on every change. For a tag, also builds the packages and uploads them as a workflow
+# artifact. Nothing is published.
 name: CI
 
 on:
@@ -17,10 +17,10 @@ jobs:
     container:
       # A .deb that is built on Debian 12 also installs on 13.
       image: debian:12
-      # Some tests make network namespaces, and Podman builds the image.
+      # Privileges are needed for tests that create network namespaces, and for Podman.
       options: --privileged --init
     steps:
-      # Without git, the checkout is no repository, and ./dev check needs one.
+      # Install git before the checkout, because ./dev check needs a real repository.
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git shellcheck
       - uses: actions/checkout@v4
         with:

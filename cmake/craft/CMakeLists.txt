@@ -10,7 +10,7 @@ file(GLOB sources "${SOURCE}/src/*.c")
 list(FILTER sources EXCLUDE REGEX "/(uv[^/]*|fixture)\\.c$")
 add_library(raft STATIC ${sources})
 
-# The flags of Debian's package, so that an installed C-Raft and ours behave alike.
+# Use the same flags as Debian's package, so that both builds behave alike.
 target_compile_definitions(raft PRIVATE NDEBUG V0_ENABLED _GNU_SOURCE)
 target_compile_options(raft PRIVATE -std=c11 -O2 -g1 -w -fno-omit-frame-pointer
                        -fstack-protector-strong -fstack-clash-protection

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Counts what marks, reconnects and logins cost. Fails above their limits.
+# Measures the cost of read receipts, reconnects and logins, and fails if one exceeds its budget.
 #
 # Usage: attention.sh [BUILD_DIR]
 set -euo pipefail

@@ -1,21 +1,19 @@
 #!/usr/bin/env bash
-# Measures durable sends through a cluster on this machine (figures F5 and F6).
-# Starts three nodes on free ports with empty folders and waits until every
-# replica is in its place. Then runs `caucus load` against one node, and kills
-# another node while people talk. Takes about a minute.
+# Measures durable sends through a local three-node cluster (figures F5 and F6). Waits for
+# rebalancing to finish, runs `caucus load` against one node, and kills another node under load.
+# Takes about a minute.
 #
 # Usage: cluster.sh [BUILD_DIR [short | full]]       (default: build/release)
-# short: only the sends through three nodes, without the kill.
-# full: also measures one, two and five nodes, and as many sessions as three
-# nodes can hold; takes 4 minutes more.
-# CAUCUS_BENCH_DIR is the parent of the nodes' folders: it chooses the disk.
+#   short  measure only the sends, without the failover
+#   full   also measure 1, 2 and 5 nodes, and the connection capacity of 3 (4 minutes more)
+# CAUCUS_BENCH_DIR sets the parent of the data directories, and thus the disk to measure.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/bench/common.sh"
 
 nodes=()
-ports=() # client ports first, then the ports for links between nodes
+ports=() # client ports, followed by cluster ports
 links=()
 stop_nodes() {
   local pid
@@ -30,8 +28,8 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-# Prints how many bytes the nodes have sent each other, as TCP counts them. Both
-# ends of each socket are on this machine, and each counts what it sends.
+# Prints the total bytes sent over cluster links, from TCP statistics. Both ends of each link are
+# local, so both directions are counted.
 link_bytes() {
   ss -tinH state established 2>/dev/null | python3 -c '
 import re, sys
@@ -61,8 +59,8 @@ start_nodes() {
   done
 }
 
-# Waits until all replicas are placed and every node leads its share. Accepts a
-# warning, which two nodes always get.
+# Waits until replicas and leaders are balanced. Tolerates the health warning that a two-node
+# cluster always has.
 # Usage: await_settled COUNT
 await_settled() {
   local end=$((SECONDS + 180)) answer
@@ -83,7 +81,7 @@ sys.exit(all["unsettled"] != 0 or len(nodes) != count
   done
 }
 
-# Runs one scenario and goes on if it fails. Usage: load NAME OPTIONS...
+# Runs one scenario, and continues even if it fails. Usage: load NAME OPTIONS...
 load() {
   local pid watched=()
   for pid in "${nodes[@]}"; do watched+=(--server-pid "$pid"); done
@@ -93,16 +91,15 @@ load() {
     --json "$results/$1.json" || echo "    $1: caucus load reported errors"
 }
 
-# Kills a node under load. The longest wait for an acknowledgement shows how
-# long some conversations could not be written.
+# Kills a node under load. The maximum acknowledgement latency is the failover time.
 kill_one() {
   local victim="${nodes[1]}" watched=("${nodes[@]}") talk
   nodes=()
   smoke_seconds=9 load "cluster-kill" --connections 32 --rate 200 --seconds 9 --read-back \
     2>"$work/kill.log" &
   talk=$!
-  # The second line of progress comes in the measured time. Before the first,
-  # the users register, which takes as long as the machine needs.
+  # Wait for the second progress line, which falls inside the measurement. The preceding user
+  # registration takes a variable time.
   until [[ "$(grep -cs acknowledged "$work/kill.log")" -ge 2 ]]; do
     kill -0 "$talk" 2>/dev/null || fail "the load ended before the kill: $(cat "$work/kill.log")"
     sleep 0.1
@@ -112,8 +109,8 @@ kill_one() {
   nodes=("${watched[@]}")
 }
 
-# Opens as many sessions as the nodes' file descriptors allow. Each node gets
-# its own load generator, because one process could not hold so many.
+# Opens as many connections as the file descriptor limit allows. That limit also requires one load
+# generator per node.
 crowd() {
   local i talks=() each=19000
   say "sessions: $((each * ${#nodes[@]}))"

@@ -1,36 +1,36 @@
 # shellcheck shell=bash
-# Common start of the benchmarks that use sockets. Creates a work folder on the
-# disk to measure. Source lib.sh first; sets build, caucus, work, results.
+# Shared setup for the WebSocket benchmarks. Creates a work directory on the disk under test, and
+# sets `build`, `caucus`, `work` and `results`. Source lib.sh first.
 
 build="$(realpath "${1:-$root/build/release}")"
 caucus="$build/caucus"
 for program in "$build/caucusd" "$caucus"; do
   [ -x "$program" ] || fail "$program is missing; run: ./dev build release"
 done
-# Not in /tmp, which is often in memory: a sync must reach a disk.
+# Avoid /tmp, which is often a tmpfs: syncs must reach a real disk.
 mkdir -p "${CAUCUS_BENCH_DIR:-$build}"
 work="$(mktemp -d "${CAUCUS_BENCH_DIR:-$build}/bench-XXXXXX")"
 # Each run writes a file NAME.json here. Without CAUCUS_BENCH_RESULTS the files
 # are removed with `work`.
-# shellcheck disable=SC2034 # for those that source this file
+# shellcheck disable=SC2034 # used by the scripts that source this file
 results="${CAUCUS_BENCH_RESULTS:-$work}"
-# caucusd would read these CAUCUS_ variables as options.
+# Unexport these variables, which caucusd would treat as options.
 export -n CAUCUS_BENCH_RESULTS CAUCUS_BENCH_DIR
-# Each session needs a file descriptor; the usual soft limit is only 1024.
+# Each connection needs a file descriptor, and the usual soft limit is only 1024.
 ulimit -n "$(ulimit -Hn)"
 
-# The load generator sends more than a single client may.
-# shellcheck disable=SC2034 # for those that source this file
+# Disable the rate limits, which the load generator would exceed.
+# shellcheck disable=SC2034 # used by the scripts that source this file
 no_limits=(--connections-per-user 0 --commands-per-second 0
   --user-commands-per-second 0)
 
 # Whether this is the smoke test, ./dev check bench.
 is_smoke_test() { [ -n "${CAUCUS_TEST_SMOKE:-}" ]; }
 
-# Prints the size for this run. Usage: sized NORMAL SMOKE_TEST
+# Prints the second argument in a smoke test, otherwise the first. Usage: sized NORMAL SMOKE_TEST
 sized() { if is_smoke_test; then echo "$2"; else echo "$1"; fi; }
 
-# Runs a load generator. The smoke test caps its options, and exits if it fails.
+# Runs a load generator. In a smoke test, caps the load parameters and exits on failure.
 # Usage: generate PROGRAM ARGUMENT...
 generate() {
   is_smoke_test || { "$@"; return; }
@@ -45,8 +45,8 @@ generate() {
   "${line[@]}" || fail "this failed: ${line[*]}"
 }
 
-# Waits until a node is ready; fails after 60 s or if the node ends. Usage:
-# await_ready PORT PID LOG
+# Waits until a node is ready. Fails after 60 s, or if the node exits.
+# Usage: await_ready PORT PID LOG
 await_ready() {
   local end=$((SECONDS + 60))
   until curl -fs -o /dev/null "http://127.0.0.1:$1/readyz"; do
@@ -58,8 +58,7 @@ await_ready() {
   done
 }
 
-# Starts one node on $work/data, with these options. Sets `server` to its process
-# and `port`.
+# Starts a node on $work/data with the given options. Sets `server` (its PID) and `port`.
 server=""
 start_node() {
   port="$(free_ports 1)"

@@ -1,13 +1,10 @@
 #!/usr/bin/env bash
-# Measures nodes with many stored messages (figures F7 and F9). Fills a data
-# folder through the storage layer, reads pages of its longest conversation, and
-# measures how long a node takes to start on this folder and what it can do
-# then. Takes some minutes and 6 GB of disk.
+# Measures a node with a large database (figures F7 and F9): history reads, startup time and
+# throughput. The data is written directly through the storage layer. Takes several minutes and 6 GB
+# of disk.
 #
-# Usage: growth.sh [BUILD_DIR [MESSAGES]...]     (default: 100 k, 1 M, 10
-# M)
-# There is one conversation for ten messages; one conversation has a tenth of
-# all messages.
+# Usage: growth.sh [BUILD_DIR [MESSAGES]...]     (default: 100 k, 1 M, 10 M)
+# There is one conversation per ten messages, and the longest holds a tenth of all messages.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
@@ -22,13 +19,13 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-# Adds data to the folder, or reads pages of it. Usage: fill MESSAGES OPTIONS...
+# Populates the data directory, or reads history pages from it. Usage: fill MESSAGES OPTIONS...
 fill() {
   "$build/caucus_fill" --data "$work/data" --conversations "$(($1 / 10))" \
     --messages "$1" --long-one "$(($1 / 10))" --users "$(sized 10000 10)" "${@:2}" >/dev/null
 }
 
-# Loads the node as load.sh loads an empty one, to show the difference.
+# Applies the same load that load.sh applies to an empty node, for comparison.
 load() {
   generate "$caucus" load --url "ws://127.0.0.1:$port" --server-pid "$server" \
     --user-prefix fill --json "$results/$1.json" "${@:2}" || echo "    $1: caucus load reported errors"
@@ -36,8 +33,8 @@ load() {
 
 milliseconds() { date +%s%3N; }
 
-# The filler writes faster than RocksDB compacts. Waits until the node has caught
-# up: it then needs less than a tenth of a core.
+# caucus_fill writes faster than RocksDB compacts. Waits for compaction to finish, which shows as
+# CPU usage below a tenth of a core.
 await_compaction() {
   local before now=-10 end=$((SECONDS + 600))
   while before="$now" && now="$(awk '{ print $14 + $15 }' "/proc/$server/stat")" \

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Common start of the benchmarks in JavaScript. Source lib.sh first.
+# Shared setup for the JavaScript benchmarks. Source lib.sh first.
 
 . "$root/scripts/bench/common.sh"
 . "$root/scripts/deps/node.sh"

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Fills a group on three nodes, and kills its leader while its members talk.
+# Creates a large group on three nodes, and kills its shard's leader under load.
 #
 # Usage: large_group.sh [BUILD_DIR [MEMBERS ONLINE]]
-# Default: build/release, 20,000 with 5,000 online, and 100,000 with 10,000.
+# Default: build/release; 20,000 members with 5,000 online, then 100,000 with 10,000 online.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"

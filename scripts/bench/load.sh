@@ -1,13 +1,11 @@
 #!/usr/bin/env bash
-# Measures one node under load through WebSockets. Starts a node on a free port
-# with an empty folder, measures the limits of the machine (fdatasync, bare
-# loops that send), runs `caucus load`, and prints each figure with its ratio to
-# the limit. Takes about 2 minutes.
+# Benchmarks a single node over WebSockets. Measures hardware baselines (fdatasync, raw socket
+# sends), runs `caucus load`, and prints each result relative to its baseline. Takes about 2
+# minutes.
 #
 # Usage: load.sh [BUILD_DIR [full]]       (default: build/release)
-# full: also runs the other scenarios and the curves of the report, 3 minutes
-# more.
-# CAUCUS_BENCH_DIR is the parent of the node's folder: it chooses the disk.
+#   full  also run the remaining scenarios and the report's charts (3 minutes more)
+# CAUCUS_BENCH_DIR sets the parent of the data directory, and thus the disk to measure.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
@@ -20,9 +18,8 @@ finish() {
 trap finish EXIT
 trap 'exit 130' INT TERM
 
-# Runs one scenario. If it fails, the table shows that and the others still run.
-# All scenarios share their users, because each new one costs two password
-# hashes.
+# Runs one scenario. A failure appears in the results table and does not stop the run. Scenarios
+# share their users, because creating a user costs two password hashes.
 load() {
   local name="$1"
   shift
@@ -38,7 +35,7 @@ probe() {
     || echo "    $name: caucus probe failed, so this limit is missing"
 }
 
-# The scenarios without a goal, and the points of the curves.
+# The scenarios that have no performance target, and the data points for the charts.
 scenarios() {
   local n
   load groups --scenario groups --connections 400 --seconds 4
@@ -50,9 +47,9 @@ scenarios() {
   for n in $(sized "500 2000 5000 10000 15000" 500); do
     load "rate-$n" --scenario send --connections 32 --rate "$n" --seconds 3
   done
-  # Each size gets a new node: memory that an old one had freed would hide the
-  # cost of a session. Few machines allow more than 20000 descriptors for a
-  # process; cluster.sh measures more sessions.
+  # Restart the node for each size, because reuse of freed memory would hide the cost per
+  # connection. Few machines allow over 20000 descriptors per process, so cluster.sh covers larger
+  # counts.
   for n in $(sized "1000 3000 10000 19000" 1000); do
     stop_node
     start_node

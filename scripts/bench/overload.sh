@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
-# Measures a quiet pair beside overload (figure F12). One node is offered three
-# times its capacity: in 32 `pairs` with 2,000 sessions, in a `room` of 3,000, and
-# by the `commands` of 1,000 pairs. In `failover`, a dead node's people return.
+# Measures the latency between two light users while their node receives three times its capacity
+# (figure F12). The load shapes are:
+#   pairs     32 pairs with 2,000 connections
+#   room      a group of 3,000
+#   commands  commands from 1,000 pairs
+#   failover  a failed node's users reconnect
 #
 # Usage: overload.sh [BUILD_DIR [SHAPE]...]       (default: build/release, all)
 set -euo pipefail

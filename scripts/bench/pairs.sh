@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures what a send costs on three nodes, among 16, 400 and 2,000 pairs.
+# Measures the cost per message on three nodes, with 16, 400 and 2,000 pairs of users.
 #
 # Usage: pairs.sh [BUILD_DIR]
 set -euo pipefail

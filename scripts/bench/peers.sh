@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Compares Caucus with other chat servers: the same generator drives the same
-# room in each of them, one after the other. With 2 people, one message at a
-# time shows the cost of an acknowledgement. 16 and 100 people send as fast as
-# possible; 1000 people send 20 messages a second. JetStream with three replicas
-# gets the load that cluster.sh gives to three nodes instead. The first run
-# installs the other servers outside the tree. Takes about 4 minutes after that.
+# Compares Caucus with other chat servers, using the same load generator and room sizes:
+#   2 users           one message at a time, to measure acknowledgement latency
+#   16 and 100 users  maximum throughput
+#   1000 users        20 messages per second
+# JetStream with three replicas gets the load from cluster.sh instead. The first run installs the
+# other servers outside the source tree. The benchmark itself takes about 4 minutes.
 #
 # Usage: peers.sh [BUILD_DIR [short] [PEER]...]    (default: build/release, all)
-# short: only the rooms of 2 and 100 people.
+#   short  only the rooms with 2 and 100 users
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
@@ -29,7 +29,7 @@ start_caucus() {
   await_ready "$port" "${pids[-1]}" "$1/node.log"
 }
 
-# Measures one room; `shape` names it. Usage: room PEER SHAPE OPTIONS...
+# Benchmarks one room. SHAPE labels the result. Usage: room PEER SHAPE OPTIONS...
 room() {
   local pid watched=()
   for pid in "${pids[@]}"; do watched+=(--server-pid "$pid"); done

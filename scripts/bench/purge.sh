@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures the bytes that the purge of one edit writes.
+# Measures how many bytes a purge writes after a single message edit.
 #
 # Usage: purge.sh [BUILD_DIR]
 set -euo pipefail

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Measures Caucus and other servers in one run, and rewrites the figures and the
-# chart of docs/speed. If a part fails, it changes nothing. Run it on a quiet
-# machine.
+# Benchmarks Caucus and other servers in one run, and updates the results and the chart in
+# docs/speed. Changes nothing if any benchmark fails. Run it on an idle machine.
 #
 # Usage: readme.sh [BUILD_DIR]       (default: build/release)
 set -euo pipefail
@@ -16,7 +15,7 @@ CAUCUS_BENCH_RESULTS="$(mktemp -d)"
 export CAUCUS_BENCH_RESULTS
 trap 'rm -rf "$CAUCUS_BENCH_RESULTS"' EXIT
 
-# The machine's speed drifts, so the three clusters run right after each other.
+# Machine speed drifts over time, so the three cluster benchmarks run back to back.
 "$root/scripts/bench/peers.sh" "$build" short ejabberd socketio jetstream \
   centrifugo caucus redis_chat_durable jetstream_3 jetstream_3_durable
 "$root/scripts/bench/cluster.sh" "$build" short

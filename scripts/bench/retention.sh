@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Shows that the disk stops growing with --keep-messages.
+# Shows that disk usage stops growing with --keep-messages.
 #
 # Usage: retention.sh [BUILD_DIR]
 set -euo pipefail

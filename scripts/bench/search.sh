@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures what indexing adds to a send, and how long a search takes.
+# Measures the indexing overhead per message, and search latency.
 #
 # Usage: [MESSAGES=10000000] search.sh [BUILD_DIR]
 # The defaults are a million messages and build/release.

@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
-# Measures clusters in which each person is on a random node. Prints the bytes
-# between nodes for one send: 128 pairs of people, messages of 1,000 bytes.
-# Most of the time goes into moving replicas to the new nodes.
+# Measures inter-node traffic per message when users connect to random nodes, with 128 pairs of
+# users and 1,000-byte messages. Most of the run time is spent on rebalancing.
 #
 # Usage: spread.sh [BUILD_DIR [full | NODES...]]   (default: build/release, 3)
-# full: 3, 5, 9 and 15 nodes, also idle and with 2,000 pairs.
+#   full  3, 5, 9 and 15 nodes, also idle and with 2,000 pairs
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures 1,000 streamed messages of 30 appends a second on one node.
+# Measures 1,000 streamed messages on one node, each with 30 appends per second.
 #
 # Usage: streams.sh [BUILD_DIR]
 set -euo pipefail

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures how large uploads affect other people's sends.
+# Measures how large uploads affect other users' messages.
 #
 # Usage: upload.sh [BUILD_DIR]
 set -euo pipefail

@@ -1,12 +1,12 @@
 # shellcheck shell=bash
-# ./dev check all: runs everything that .ci/run leaves out. Goes on after a step
-# that fails, and ends with one line for each step. Source lib.sh first.
+# ./dev check all: runs the checks that .ci/run skips. Continues after a failure, and prints a
+# summary at the end. Source lib.sh first.
 
 [ $# = 0 ] || fail "usage: ./dev check all"
 summary=()
 failures=0
 
-# Usage: step ARGUMENTS_OF_DEV...
+# Usage: step DEV_ARGUMENT...
 step() {
   local start=$SECONDS result=ok
   say "./dev $*"
@@ -16,7 +16,7 @@ step() {
 
 step check workflow
 step check bench # builds the release
-step build plain # finds forgotten includes
+step build plain # finds missing includes that the unity build hides
 step test --sanitize
 step check package
 step check upgrade

@@ -1,8 +1,7 @@
 # shellcheck shell=bash
-# ./dev check arm64: builds for arm64, and runs that build under qemu: the unit
-# tests, and a node beside x86-64 nodes. CAUCUSD may name an x86-64 program that is
-# built already. qemu keeps the host's order of memory accesses, so it hides faults
-# that need arm64's weaker order.
+# ./dev check arm64: cross-compiles for arm64. Under qemu, runs the unit tests and a node in a
+# cluster with x86-64 nodes. Set CAUCUSD to use a prebuilt x86-64 binary. qemu keeps the host's
+# memory ordering, so it cannot reveal bugs caused by arm64's weaker memory model.
 
 [ $# = 0 ] || fail "usage: ./dev check arm64"
 [ "$(uname -m)" = x86_64 ] || fail "./dev check arm64 needs an x86-64 machine; on arm64, run ./dev test"

@@ -1,7 +1,6 @@
 # shellcheck shell=bash
-# ./dev check bench [BUILD_DIR [NAME]...]: runs every benchmark briefly with tiny
-# sizes, to show that it still works. The figures mean nothing. Without BUILD_DIR,
-# it builds the release. Source lib.sh first.
+# ./dev check bench [BUILD_DIR [NAME]...]: smoke-tests every benchmark with tiny sizes, so the
+# results are meaningless. Builds the release preset unless BUILD_DIR is given. Source lib.sh first.
 
 [ $# != 0 ] || "$root/dev" build release caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill
 build="$(realpath "${1:-$root/build/release}")"

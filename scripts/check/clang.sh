@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev check clang: builds all programs with Clang, and runs the unit tests.
+# ./dev check clang: builds everything with Clang, and runs the unit tests.
 
 [ $# = 0 ] || fail "usage: ./dev check clang"
 build_preset clang

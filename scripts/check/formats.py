@@ -30,7 +30,7 @@ HEADERS = [
     "actors/messages/*_messages.hpp",
     "actors/cluster/link/link_item_kind.hpp",
 ]
-# Besides those with a line CAUCUS_ROW or CAUCUS_WIRE_ID.
+# Stored root types, in addition to those declared with CAUCUS_ROW or CAUCUS_WIRE_ID.
 STORED = [
     "command",
     "cluster_map",
@@ -48,7 +48,8 @@ STORED = [
     "backups::claim",
 ]
 SENT = ["replication::message", "link_item_kind"]
-# These decide what apply writes. apply_view has only the sizes of its caches.
+# The state machine's sources, whose limits affect stored data. apply_view is skipped, because its
+# limits are only cache sizes.
 APPLY = [
     "storage/apply/*.?pp",
     "storage/format/*.?pp",
@@ -75,7 +76,7 @@ TYPES = {
     CursorKind.ENUM_DECL: "enum",
     CursorKind.TYPE_ALIAS_DECL: "alias",
 }
-SOURCES = {}  # the bytes of each file that was read
+SOURCES = {}  # cache of file contents, by path
 
 ADVICE = """
 Nodes of two versions must understand each other. So what is new needs a mark
@@ -104,7 +105,7 @@ def parse_headers():
     source = "\n".join(
         [
             *(f'#include "{path}"' for path in files(HEADERS)),
-            "namespace caucus { struct link_peer_actor; }",  # CAF encodes a handle
+            "namespace caucus { struct link_peer_actor; }",  # stub: CAF serialises actor handles
             "namespace caucus::storage::roots {",
             *(f"using stored_{n} = {name};" for n, name in enumerate(STORED + rows)),
             *(f"using sent_{n} = {name};" for n, name in enumerate(SENT)),
@@ -116,7 +117,7 @@ def parse_headers():
     unit = TranslationUnit.from_source(
         "roots.cpp",
         ["-std=c++20", f"-I{ROOT}"],
-        # CAF takes long to parse, and no format has a type of it.
+        # Stub out CAF, which is slow to parse and is not part of any format.
         [("roots.cpp", source), (f"{ROOT}/caf/message.hpp", "namespace caf { class message {}; }")],
         TranslationUnit.PARSE_SKIP_FUNCTION_BODIES,
     )
@@ -237,7 +238,7 @@ class Formats:
         name, statics = name_of(definition), statics_of(definition)
         if "added_in" in statics:
             version = max(version, number_in(statics["added_in"]))
-        if (name, version) not in self.seen:  # a type is as old as its oldest use
+        if (name, version) not in self.seen:  # revisit per version, to find the earliest use
             self.seen.add((name, version))
             if "added_fields" in statics:
                 self.marks |= marks_in(statics["added_fields"])
@@ -291,7 +292,7 @@ class Formats:
             for line in path.read_text().splitlines()
         )
         limits = [self.named[name] for name in set(re.findall(r"\blimits::\w+", code))]
-        for limit in limits:  # grows by the limits that these are made of
+        for limit in limits:  # the loop appends the limits that each limit is derived from
             limits += references(limit, CursorKind.VAR_DECL)
             kind, value = spell(limit)
             if kind.endswith("changed_limit"):
@@ -317,7 +318,7 @@ class Formats:
         )
 
 
-# Names are not stored, so they may be better now than in a release.
+# Identifiers renamed since a release. Names are not serialised, so renaming is safe.
 RENAMED = {
     "makers": "provenance",
     "group_count": "raft_group_count",

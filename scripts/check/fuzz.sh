@@ -1,7 +1,6 @@
 # shellcheck shell=bash
-# ./dev check fuzz [SECONDS]: gives each parser of outside data changed copies
-# of the files in tests/fuzz/seeds, for SECONDS each (default: 60), with
-# sanitizers. Source lib.sh and build.sh first.
+# ./dev check fuzz [SECONDS]: fuzzes each parser of untrusted input for SECONDS (default: 60), with
+# sanitizers and the corpus in tests/fuzz/seeds. Source lib.sh and build.sh first.
 
 [ $# -le 1 ] || fail "usage: ./dev check fuzz [SECONDS]"
 seconds="${1:-60}"
@@ -11,12 +10,12 @@ seconds="${1:-60}"
 targets=(fuzz_programs)
 build_preset dev
 
-# Prints the report in one piece, because several run at once. Usage: fuzz PROGRAM
+# Runs one fuzzer. Buffers its output, because fuzzers run in parallel. Usage: fuzz PROGRAM
 fuzz() {
   local name report result=ok
   name="$(basename "$1" _fuzz)"
   report="$("$1" "$seconds" "$root/tests/fuzz/seeds/$name" 2>&1)" || result=FAILED
-  [ "$result" != ok ] || report="${report##*$'\n'}" # a parser may print its progress
+  [ "$result" != ok ] || report="${report##*$'\n'}" # keep only the summary line
   echo "$result: $name: $report"
   [ "$result" = ok ]
 }

@@ -8,8 +8,8 @@ import pathlib
 import re
 import sys
 
-# The folder of each library, and the others that it may include. Each knows
-# only those above it. All may include support/.
+# MAY_INCLUDE maps each library's directory to the directories that it may include. Every library
+# may also include support/.
 BELOW_ACTORS = {
     "model",
     "cluster",
@@ -32,11 +32,11 @@ MAY_INCLUDE = {
     "web": set(),
     NODE: BELOW_ACTORS | {"actors", "web"},
     CLI: {NODE, "storage/files", "storage/backup", "net", "auth", "model"},
-    # Of actors/ only headers that need no other file.
+    # From actors/, only self-contained headers may be used.
     REDIS: {"actors", "web", "net", "auth", "model"},
 }
 
-# The same inside a library: each subfolder may include those named here.
+# Layering within a library: each subdirectory may include only those listed here.
 SHARED = {"runtime", "messages", "services"}
 SUBFOLDERS = {
     "net": {
@@ -78,17 +78,16 @@ SUBFOLDERS = {
     },
 }
 
-# The folders that may include each library (named by the first part of the
-# include's path, or all of it), and the kinds of files that may. Heavy headers
-# stay out of our own headers, because they add seconds to each file that sees
-# them.
+# LIBRARIES maps each third-party library (an include path or its first component) to the
+# directories and file types that may include it. Heavy headers are banned from our own headers,
+# because they add seconds to every file that includes them.
 ANYWHERE = {".hpp", ".h", ".cpp", ".ipp", ".c"}
 NOT_IN_HEADERS = {".cpp", ".ipp", ".c"}
 LIBRARIES = {
     "caf": ({"actors", NODE, REDIS}, ANYWHERE),
     "boost": ({"net", NODE, CLI, REDIS}, NOT_IN_HEADERS),
     "nlohmann": ({"auth", "net", "net/outbound", NODE, CLI}, NOT_IN_HEADERS),
-    "nlohmann/json_fwd.hpp": ({CLI}, ANYWHERE),  # declares only names
+    "nlohmann/json_fwd.hpp": ({CLI}, ANYWHERE),  # forward declarations only
     "rocksdb": ({"storage"}, {".cpp"}),
     "sqlite3.h": ({"storage/search"}, {".cpp"}),
     "sodium": ({"auth"}, NOT_IN_HEADERS),
@@ -102,13 +101,12 @@ LIBRARIES = {
     "raft.h": ({"cluster/raft"}, {".c", ".h"}),
 }
 
-# actors/ may include a header of these folders only if that header does not
-# include a heavy library, not even through other headers. So an actor test
-# compiles without Boost, RocksDB or JSON.
+# Headers that actors/ includes from these directories must not pull in a heavy library, even
+# transitively. Actor tests then compile without Boost, RocksDB or JSON.
 OUTER = {"net", "storage", "auth"}
 HEAVY = {"boost", "nlohmann", "rocksdb", "sodium", "sodium.h", "jwt.h", "openssl", "curl"}
 
-# What may change in any version of CAF. Only actors/runtime/ may use it.
+# Unstable CAF internals, which only actors/runtime/ may use.
 CAF_INTERNALS = re.compile(
     r"caf::(detail|policy|io::network|io::basp)|caf/(detail|scheduler|io/network)"
     r"|caf::(abstract_actor|local_actor|execution_unit|resumable)"
@@ -160,7 +158,7 @@ def may_include_within(home, path, target):
 
 def problem(root, path, target):
     """Says what is wrong with one include, or None."""
-    if target == "net/if.h":  # the system's header, not one of our net/
+    if target == "net/if.h":  # a system header, unrelated to our net/
         return None
     home, other = library_of(path.relative_to(root)), library_of(target)
     top = target.split("/")[0]
@@ -179,7 +177,7 @@ def problem(root, path, target):
         homes, kinds = LIBRARIES[library]
         if home not in homes:
             return f"{home}/ may not include {library}"
-        # Only source files of net/socket/ use its headers that have Asio.
+        # Headers in net/socket/ may include Asio, because only that directory uses them.
         if path.suffix not in kinds and path.parent != root / "net/socket":
             return f"{library} may not be included by a {path.suffix} file"
     return None

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# ./dev check monitoring: tests the metrics and deploy/ with a real Prometheus.
-# CAUCUSD may name a program that is built already. Source lib.sh first.
+# ./dev check monitoring: tests the metrics and deploy/ with a real Prometheus. Set CAUCUSD to use a
+# prebuilt binary. Source lib.sh first.
 
 [ $# = 0 ] || fail "usage: ./dev check monitoring"
 . "$root/scripts/deps/node.sh"
@@ -8,7 +8,7 @@
 . "$root/scripts/deps/servers.sh"
 [ -n "${CAUCUSD:-}" ] || "$root/dev" build
 mkdir -p "$caucus_cache/tmp"
-# Debian 12 has both programs in the first package.
+# On Debian 12, the prometheus package also contains promtool.
 for program in prometheus promtool; do
   PATH="$PATH:$caucus_cache/$program/usr/bin"
   command -v "$program" >/dev/null || unpack_server "$program"

@@ -1,7 +1,6 @@
 # shellcheck shell=bash
-# ./dev check openapi: generates a Go and a Java client from openapi.yaml, and
-# sends a message with each. CAUCUSD may name a program that is built already.
-# Source lib.sh first.
+# ./dev check openapi: generates Go and Java clients from openapi.yaml, and sends a message with
+# each. Set CAUCUSD to use a prebuilt binary. Source lib.sh first.
 
 [ $# = 0 ] || fail "usage: ./dev check openapi"
 . "$root/scripts/deps/go.sh"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# ./dev check package [STEP]...: installs and runs the packages. Each step is a file
-# in scripts/check/package/. Without a STEP it first makes all packages; with one it
-# tests those in build/packages. CAUCUSD may name a program that is built already.
+# ./dev check package [STEP]...: installs and tests the release packages. Each step is a file in
+# scripts/check/package/. Without a STEP, builds all packages first; otherwise uses those in
+# build/packages. Set CAUCUSD to use a prebuilt binary.
 
 . "$root/scripts/package/common.sh"
 choose_steps "install tarball lint deb image clients guide" "$@"

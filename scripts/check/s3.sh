@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# ./dev check s3: tests files and backups against a real S3 server. CAUCUSD may
-# name a program that is built already. Source lib.sh first.
+# ./dev check s3: tests uploads and backups against a real S3 server. Set CAUCUSD to use a prebuilt
+# binary. Source lib.sh first.
 
 [ $# = 0 ] || fail "usage: ./dev check s3"
 . "$root/scripts/deps/garage.sh"

@@ -1,7 +1,6 @@
 # shellcheck shell=bash
-# ./dev check sim [SEEDS]: runs the replication simulator with SEEDS seeds
-# (default: 10000) over all its scenarios. Then checks that the tests notice
-# every deliberate fault. CAUCUS_SEED is the first seed (default: 1). Source
+# ./dev check sim [SEEDS]: runs all scenarios of the replication simulator with SEEDS seeds
+# (default: 10000), starting at CAUCUS_SEED (default: 1). Then runs the mutation tests. Source
 # lib.sh and build.sh first.
 
 [ $# -le 1 ] || fail "usage: ./dev check sim [SEEDS]"
@@ -17,7 +16,7 @@ say "simulation: $seeds seeds from seed $first on"
 SECONDS=0
 "$root/build/release/caucus_sim" "$seeds" "$first" || fail "the simulation failed; the lines above say how to repeat the run"
 say "simulation: $seeds seeds passed in ${SECONDS}s"
-[ "$seeds" -gt 1 ] || exit 0 # somebody repeats a single run that failed
+[ "$seeds" -gt 1 ] || exit 0 # skip the mutation tests when reproducing a single seed
 say "deliberate faults: a test must notice each of them"
 "$root/build/release/mutants_test" --no-skip \
   || fail "no test noticed one of the deliberate faults; see above"

@@ -21,7 +21,7 @@ FUNCTION_LINES_MAX = 70
 CXX = {".cpp", ".hpp", ".ipp", ".c", ".h"}
 SOURCES = CXX | {".js", ".mjs", ".css", ".html", ".py", ".sh", ".cmake"}
 
-# Comments, strings and directives. Their line breaks stay, for line numbers.
+# Matches comments, strings and preprocessor directives, which are blanked out before parsing.
 NOT_CODE = re.compile(
     r'//[^\n]*|/\*.*?\*/|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"'
     r"|(?<![0-9A-Fa-f])'(?:\\.|[^'\\\n])+'|^[ \t]*#(?:\\\n|[^\n])*",
@@ -68,8 +68,7 @@ def functions(text):
                 lines = code.count("\n", start, at) + 1
                 name = " ".join(code[start:at].split("(")[0].split())
                 yield code.count("\n", 0, start) + 1, lines, name
-            # After an initialiser (`a_{1}, b_{2} {`) the head of the function
-            # continues.
+            # The function header continues after a member initialiser (`a_{1}, b_{2} {`).
             if start is not None or not inside_initialiser(code, at):
                 head_start = at + 1
         elif char == ";" and not any(e is not None for e in open_braces):

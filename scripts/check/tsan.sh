@@ -1,14 +1,12 @@
 # shellcheck shell=bash
-# ./dev check tsan: runs the unit tests of actors, net and cluster, and three
-# real nodes, with the thread sanitizer. Needs a CAF that is built with it. Not
-# part of ./dev check, because the build takes many minutes.
+# ./dev check tsan: runs the actors, net and cluster unit tests, and a three-node cluster, with the
+# thread sanitizer and an instrumented CAF. Not part of ./dev check, because the build is slow.
 
 # shellcheck disable=SC2034 # build_preset reads it
 targets=(actors_test net_test cluster_test caucusd)
 build_preset tsan node
 say "unit tests with the thread sanitizer"
-# setarch -R turns off random addresses: with those of some kernels the thread
-# sanitizer of GCC 12 does not start.
+# Disable ASLR, which prevents GCC 12's thread sanitizer from starting on some kernels.
 fixed=(setarch "$(uname -m)" -R)
 "${fixed[@]}" ctest --test-dir "$root/build/tsan" -R '^(actors|net|cluster)$' \
   --output-on-failure --no-tests=error || fail "a test failed or the thread sanitizer found a race; see above"

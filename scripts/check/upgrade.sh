@@ -14,6 +14,6 @@ use_node
 install_npm_packages "$root/tests/process"
 export CAUCUSD="${CAUCUSD:-$root/build/quick/caucusd}" PREVIOUS_RELEASE="$previous_release"
 for scenario in rollback rolling_upgrade; do
-  # After a failure, an SDK would retry for ever.
+  # The timeout is needed because the SDK retries indefinitely after a failure.
   timeout --foreground 1200 node --test-reporter=spec "$root/tests/process/releases/upgrade/$scenario.mjs"
 done

@@ -10,7 +10,7 @@ import sys
 
 COMMENT_OR_LITERAL = re.compile(r"""//.*|#define .*|'\\?.'|"(?:\\.|[^"\\\n])*\"""")
 WAIT = re.compile(r"\bAWAIT(?:_RESULT)?\(")
-# A statement's beginning, perhaps followed by `co_return`, `x =` or `type x =`.
+# Matches the start of a statement, optionally followed by `co_return`, `x =` or `type x =`.
 BEFORE = re.compile(r"(?:[;{})]|\belse)\s+(?:co_return|[\w\s:<>.-]+=)?\s*$")
 
 

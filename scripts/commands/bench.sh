@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev bench: measures the actors. bench/README.md lists the options.
+# ./dev bench: runs the benchmarks. See bench/README.md for the options.
 
 bench="$root/build/release/caucus_bench"
 # shellcheck disable=SC2034 # build_preset reads `targets`
@@ -33,8 +33,7 @@ fi
 [ "${1:-}" != --day ] || exec "$root/scripts/bench/day.sh" "$root/build/release" "${@:2}"
 [ "${1:-}" != --readme ] || exec "$root/scripts/bench/readme.sh"
 
-# Runs one part. If it fails, the other parts still run, and the report shows
-# what was measured.
+# Runs one benchmark. If it fails, the others still run, and the report has partial results.
 part() {
   say "$1, $((SECONDS / 60)) min since the start"
   "${@:2}" || parts_failed+=("$1")
@@ -70,8 +69,7 @@ if [ "${1:-}" = --full ]; then
   exit 0
 fi
 
-# --sockets: these two start nodes of their own, load them through WebSockets and
-# print a table: first one node, then a cluster of three.
+# --sockets: benchmark a single node, then a three-node cluster, over WebSockets.
 result=0
 "$root/scripts/bench/load.sh" || result=1
 "$root/scripts/bench/cluster.sh" || result=1

@@ -15,8 +15,7 @@ fi
 
 failed=()
 
-# Runs one check; if it fails, remembers NAME and goes on. Usage: check NAME
-# COMMAND...
+# Runs one check. Records a failure and continues. Usage: check NAME COMMAND...
 check() {
   local name="$1"
   shift
@@ -38,8 +37,8 @@ check_format() {
     'clang-format-14 "$1" | cmp -s - "$1" || { echo "$1: not formatted; run ./dev fmt"; exit 1; }' sh
 }
 
-# Fails if a file in the tree contains a name of this machine: the host of a
-# package registry that it is configured to use, or the path of the tree.
+# Fails if a tracked file leaks local details: a configured package registry host, or the path of
+# this checkout.
 check_machine_names() {
   local names
   # shellcheck disable=SC2016 # apt-get expands this

@@ -3,7 +3,7 @@
 
 case " $* " in
   *" --release "*) fail "--release must be the first argument of ./dev cluster" ;;
-  *" start "* | *" add "* | *" -h "* | *" --help "*) ;; # these run no program
+  *" start "* | *" add "* | *" -h "* | *" --help "*) ;; # no build needed
   *)
     # shellcheck disable=SC2034 # build_preset reads it
     targets=(caucusd caucus)

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# ./dev freeze: writes tests/releases/VERSION, which all later versions are tested
-# against. CAUCUSD may name a program that is built already.
+# ./dev freeze: writes the compatibility fixtures in tests/releases/VERSION, which all later
+# versions are tested against. Set CAUCUSD to use a prebuilt binary.
 
 [ $# = 0 ] || fail "usage: ./dev freeze"
 . "$root/scripts/deps/node.sh"

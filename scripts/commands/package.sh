@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# ./dev package [STEP]...: makes the files of a release in build/packages. Each
-# step is a file in scripts/package/. CAUCUSD may name a program that is built already.
+# ./dev package [STEP]...: builds the release artifacts in build/packages. Each step is a file in
+# scripts/package/. Set CAUCUSD to use a prebuilt binary.
 
 . "$root/scripts/package/common.sh"
 choose_steps "deb tarball image clients" "$@"

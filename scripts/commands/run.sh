@@ -1,19 +1,19 @@
 # shellcheck shell=bash
-# ./dev run: builds caucusd, starts a node, and prints the address of its page.
+# ./dev run: builds caucusd, starts a node, and prints the web client's URL.
 
 run_node() {
   local node code signalled
-  # The default folder. --data overrides it, but a configuration file does not.
+  # The default data directory. --data overrides it, but a configuration file does not.
   export CAUCUS_DATA="${CAUCUS_DATA:-${XDG_DATA_HOME:-$HOME/.local/share}/caucus}"
-  # A separate process group: Ctrl-C then reaches only this script, which sends
-  # the node one signal.
+  # Start the node in its own process group, so that Ctrl-C reaches only this script, which forwards
+  # exactly one signal.
   set -m
   "$root/build/$preset/caucusd" "$@" 2> >(announce) &
   node=$!
   set +m
   # shellcheck disable=SC2064 # expands now, while $node is known
   trap "signalled=1; kill -TERM $node 2>/dev/null || true" INT TERM
-  # A signal ends `wait` before the node has ended, so wait again.
+  # A signal interrupts `wait` before the node has exited, so wait again.
   signalled=1
   while [ -n "$signalled" ]; do
     signalled=

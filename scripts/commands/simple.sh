@@ -1,13 +1,13 @@
 # shellcheck shell=bash
-# ./dev simple: builds caucus-redis, starts a Redis for it, prints the address
-# of the page, and stops both at the end.
+# ./dev simple: builds caucus-redis, runs it with a private Redis, and prints the web client's URL.
+# Stops both on exit.
 
 data="${XDG_DATA_HOME:-$HOME/.local/share}/caucus-simple"
 pids=()
 signalled=
 
-# Starts a program in a process group of its own: Ctrl-C then reaches only this
-# script, which stops the chat before its Redis.
+# Starts a command in its own process group. Ctrl-C then reaches only this script, which stops
+# caucus-redis before Redis.
 start() {
   set -m
   "$@" &
@@ -15,8 +15,8 @@ start() {
   set +m
 }
 
-# Debian's redis-server package starts a service on the default port. The same
-# program is in redis-tools, and becomes a server by this name.
+# Avoids Debian's redis-server package, which starts a system service. redis-tools contains the same
+# binary, which acts as a server when argv[0] is redis-server.
 redis_server() {
   exec -a redis-server redis-check-rdb "$@"
 }
@@ -39,7 +39,7 @@ run_simple() {
   if await_redis "$port"; then
     say "Redis has port $port: redis-cli -p $port; its data is in $data"
     start "$root/build/$preset/caucus-redis" --redis "127.0.0.1:$port" "$@" 2> >(announce)
-    # The first one to end stops the other.
+    # When either process exits, stop the other.
     [ -n "$signalled" ] || { wait -n "${pids[@]}" || code=$?; } 2>/dev/null
   else
     say "Redis did not start; its log is $data/redis.log"

@@ -1,8 +1,7 @@
 # shellcheck shell=bash
-# ./dev soak: disturbs six nodes in three zones at random while clients write,
-# read, come and go. Checks that no acknowledged message is lost, and that every
-# session knows its messages and who is online. CAUCUSD names the program to
-# test; without it, the release build is made and tested.
+# ./dev soak: injects random faults into six nodes in three zones while clients send, read and
+# reconnect. Checks that no acknowledged message is lost, and that every client has the correct
+# messages and presence. Tests the binary CAUCUSD, or by default the release build.
 
 minutes=10
 seed=

@@ -1,14 +1,11 @@
 # shellcheck shell=bash
-# ./dev test: builds and runs the tests. The last line is "N passed, N failed",
-# the sum of all kinds.
-# ctest runs the unit tests, which are doctest programs. node runs the process
-# and browser tests against the real caucusd, see scripts/process_tests.sh.
+# ./dev test: builds and runs the tests, and prints the totals as "N passed, N failed". ctest runs
+# the unit tests, and scripts/process_tests.sh the process and browser tests.
 
 passed=0
 failed=0
 
-# Adds the counts that count_tests.py finds in LOG. A failed run without a
-# counted failure adds one.
+# Adds the test counts in LOG to the totals. A non-zero EXIT_CODE counts as at least one failure.
 # Usage: add_counts EXIT_CODE FORMAT LOG
 add_counts() {
   local code="$1" p f

@@ -10,7 +10,7 @@ const documentationOf = ({ summary, description, errors = [] }) => ({
     joinGiven([description, errors.map(({ code, when }) => `- \`${code}\`: ${when}`).join("\n")], "\n\n") || undefined,
 });
 
-/// Returns the schemas of the dump and of the base, and one for each command as it is sent.
+/// Merges the declared and the hand-written schemas, and adds a wire schema for each command.
 function allSchemas(contract, base, commands) {
   const schemas = { ...contract.schemas };
   for (const [name, schema] of Object.entries(base.components.schemas)) add(schemas, name, schema);
@@ -31,7 +31,7 @@ function add(target, name, value) {
   target[name] = value;
 }
 
-/// Gives a document the schemas that it uses, and those of `roots`.
+/// Adds the schemas that `document` or `roots` refer to.
 function withSchemas(document, schemas, ...roots) {
   document.components.schemas = Object.fromEntries(
     usedSchemas([document, roots], schemas)
@@ -75,7 +75,7 @@ export function asyncapi(contract, document) {
   document.operations.events.messages = contract.events.map(event =>
     addMessage(`event.${event.name}`, event.schema, undefined, documentationOf(event)),
   );
-  // Rules across fields are for validators. In OpenAPI they would confuse generators.
+  // Emit cross-field constraints only in AsyncAPI, because they confuse OpenAPI code generators.
   for (const [name, { "x-rules": allOf, ...schema }] of Object.entries(schemas)) schemas[name] = { ...schema, allOf };
   return withSchemas(document, schemas, ref("Command"), ref("Event"));
 }
@@ -94,7 +94,7 @@ function refusals(needsToken) {
   );
 }
 
-/// A list has commas between its items, and an object is JSON.
+/// Describes a query parameter. Arrays are comma-separated, and objects are JSON-encoded.
 function queryParameter(contract, { name, schema, isRequired, description }) {
   const { type } = contract.resolve(schema);
   return {
@@ -121,7 +121,7 @@ function describeRoute(contract, operation, route, schemas) {
   const fields = contract
     .fieldsOf(operation.request)
     .filter(({ name }) => !Object.values(route.parameters).includes(name));
-  // The HTTP layer does the waiting, so the command has no such field.
+  // Long polling is implemented in the HTTP layer, so `sync` does not declare `wait_s`.
   if (operation.name === "sync") fields.push({ name: "wait_s", schema: schemas.Wait });
   let requestBody;
   if (route.method === "GET") {
@@ -143,7 +143,7 @@ function describeRoute(contract, operation, route, schemas) {
     tags: [operation.tag ?? "commands"],
     ...documentationOf(operation),
     security: security.length > 0 ? security.map(scheme => ({ [scheme]: [] })) : undefined,
-    // The tests of the laws read this.
+    // The command invariant tests read this extension.
     "x-caucus": isCommand ? undefined : { name, sender, effect, price, audit },
     parameters,
     requestBody,
@@ -154,8 +154,8 @@ function describeRoute(contract, operation, route, schemas) {
   };
 }
 
-/// One object with the fields of all members. Generated clients cannot decode a union
-/// without a discriminator, and a message in a page has no `ev`.
+/// Flattens a union into one object with the fields of all alternatives. Generated clients need a
+/// discriminator to decode a union, and messages in history pages have no `ev`.
 function flatten({ oneOf, description }, schemas) {
   const members = oneOf.map(member => schemas[nameOf(member)]);
   const properties = {};
@@ -169,11 +169,11 @@ function flatten({ oneOf, description }, schemas) {
   };
 }
 
-/// A replacer for `JSON.stringify`.
+/// A `JSON.stringify` replacer that works around limitations of OpenAPI code generators.
 function forGenerators(key, value) {
   if (key === "x-rules") return undefined;
-  if (key === "const" && value === true) return undefined; // it would become an enum
-  // Without a format, Java's integers are too small for a time.
+  if (key === "const" && value === true) return undefined; // generators would emit an enum
+  // Without `int64`, Java clients use 32-bit integers, which cannot hold a timestamp.
   return value?.type === "integer" ? { ...value, format: "int64" } : value;
 }
 

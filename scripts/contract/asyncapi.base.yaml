@@ -47,8 +47,8 @@ channels:
     bindings:
       ws: { method: GET }
     # Close codes. `then` is the client's next step: resume (reconnect, then `sync`), login
-    # (reconnect with a new token), fresh (reconnect), repair (the client is
-    # wrong), stay_away, none.
+    # (reconnect with a new token), fresh (reconnect), repair (fix the client bug), stay_away (do
+    # not reconnect), none.
     x-close-codes:
       - { code: 1000, then: none, means: goodbye }
       - { code: 1003, then: repair, means: the frame type does not match the subprotocol }
@@ -62,8 +62,8 @@ channels:
       - { code: 4100, then: fresh, means: no `hello` within 10 s }
       - { code: 4101, then: login, means: "the token is invalid, expired or revoked" }
       - { code: 4200, then: stay_away, means: more than 20 frames that were neither JSON nor CBOR }
-    # Other codes: 4000-4099: resume, 4100-4199: login, 4200-4299: stay away. Any other
-    # code, or none at all: reconnect with growing, jittered delays, and resume.
+    # Other codes: 4000-4099: resume, 4100-4199: login, 4200-4299: stay_away. For any other code, or
+    # none, reconnect with backoff and jitter, and resume.
     messages: {}
   webhook:
     address: null

@@ -1,4 +1,4 @@
-// The dump of the declarations, and what all generators ask of it.
+// Wraps the API description from dump.cpp, with helpers that all generators share.
 
 export const ref = (name, kind = "schemas") => ({ $ref: `#/components/${kind}/${name}` });
 export const nameOf = schema => schema.$ref?.split("/").at(-1);
@@ -9,7 +9,7 @@ export const joinGiven = (parts, separator = " ") => parts.filter(Boolean).join(
 export const wrap = (text, width) =>
   text.split("\n").flatMap(paragraph => paragraph.match(new RegExp(`\\S.{0,${width - 1}}(?=\\s|$)|\\S+`, "g")) ?? [""]);
 
-/// Returns the names of all schemas that `root` needs, each after those that it uses itself.
+/// Returns the names of all schemas reachable from `root`, dependencies first.
 export function usedSchemas(root, schemas) {
   const names = new Set();
   const visit = node => {
@@ -26,11 +26,11 @@ export function usedSchemas(root, schemas) {
 export class Contract {
   constructor({ operations, declarations, events, schemas }) {
     Object.assign(this, { operations, declarations, events, schemas });
-    /// The operations that a WebSocket takes.
+    /// The operations available over WebSocket.
     this.commands = operations.filter(({ transport }) => transport !== "http");
   }
 
-  /// The quoted names of the commands whose answer is a page, as indented lines.
+  /// The quoted names of the paginated commands, as indented lines.
   listPagedOps(indent) {
     const names = this.declarations.filter(({ paged }) => paged).map(({ name }) => quote(name));
     return wrap(names.join(", "), 80)
@@ -38,7 +38,7 @@ export class Contract {
       .join("\n");
   }
 
-  /// Follows a $ref. What stands beside it wins.
+  /// Resolves a $ref. Sibling keys override the referenced schema.
   resolve({ $ref, ...own }) {
     return $ref ? { ...this.resolve(this.schemas[nameOf({ $ref })]), ...own } : own;
   }
@@ -54,7 +54,7 @@ export class Contract {
     }));
   }
 
-  /// Whether the packages keep a schema's name. An id or a time is just a string or a number.
+  /// Whether the SDKs declare a named type for this schema. Ids and timestamps stay primitives.
   isType(name) {
     const schema = this.schemas[name];
     return Boolean(schema.properties || schema.enum || schema.oneOf || schema.type === "object");
@@ -68,7 +68,7 @@ export class Contract {
     ).filter(name => this.isType(name));
   }
 
-  /// The methods of the packages. Their arguments are as in `fieldsOf`.
+  /// The SDK methods. Their arguments have the shape that `fieldsOf` returns.
   get methods() {
     return this.commands.flatMap(command => command.methods.map(method => this.#method(command, method)));
   }
@@ -92,7 +92,7 @@ export class Contract {
         "\n\n",
       ),
       positional: positional.map(text => ({ ...find(text.replace("?", "")), isRequired: !text.endsWith("?") })),
-      // The packages choose a `cid` if the caller has none.
+      // The SDKs generate an idempotency key (`cid`) if the caller omits it.
       options: options.map(find).map(field => ({ ...field, isRequired: field.isRequired && field.name !== "cid" })),
       hasCid: fields.some(field => field.name === "cid"),
     };

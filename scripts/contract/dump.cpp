@@ -1,5 +1,5 @@
-// Prints the operations, events, errors and schemas of the API as one JSON
-// object. The reference and the client packages are generated from it.
+// Prints the API's operations, events, errors and schemas as one JSON object,
+// from which the reference and the SDKs are generated.
 #include "apps/caucusd/api/access_answers.hpp"
 #include "apps/caucusd/api/cluster_answers.hpp"
 #include "apps/caucusd/api/diagnosis_answers.hpp"
@@ -12,7 +12,7 @@
 
 namespace caucus::api {
 
-/// The words of "conv.member_added" or of "pin(conv, seq)".
+/// Splits a string such as "conv.member_added" or "pin(conv, seq)" into words.
 strings split(std::string_view text, const char* separators) {
   strings result;
   while (!text.empty()) {
@@ -31,7 +31,7 @@ std::string pascal_case(std::string_view name) {
   return result;
 }
 
-/// `names`: those of all values of the enum, in their order.
+/// `names` lists all enumerators in order, separated by spaces.
 template <class Enum>
 json name_of(Enum value, std::string_view names) {
   const auto all = split(names, " ");
@@ -42,7 +42,8 @@ json name_of(Enum value, std::string_view names) {
 
 // -- operations ---------------------------------------------------------------
 
-/// Like the class in model/rights/needed_rights.cpp, but ignores conditions.
+/// Collects the permissions that a command may need. Unlike its counterpart in
+/// model/rights/needed_rights.cpp, it ignores their conditions.
 struct right_list {
   user_id sender;
   strings rows;
@@ -77,7 +78,7 @@ struct operation {
 };
 
 std::vector<operation> operations;
-strings declarations; // an operation with two structs has two
+strings declarations; // one per struct; an operation may have two
 
 json effect_json(effect does) {
   return name_of(does, "reads signals stores takes_away");
@@ -196,7 +197,7 @@ json operation_json(const operation& one) {
 
 // -- errors -------------------------------------------------------------------
 
-/// Adds the rule that `retry` follows from `code`.
+/// Adds the schema constraint that `code` determines `retry`.
 description with_retry_rule(description failure) {
   strings codes;
   for (const auto code : choices_of<errc>(error_code))
@@ -231,7 +232,7 @@ void add_event(description added) {
                                                  : added);
 }
 
-/// The first alternative stands for all kinds of entries.
+/// Skips `entry_event`, because `describe_entry_events` covers each entry kind.
 template <class... Events>
 void add_other_events(type_list<frame::entry_event, Events...>) {
   (add_event(describe_struct<Events>()), ...);

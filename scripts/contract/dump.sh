@@ -1,11 +1,11 @@
 #!/bin/sh
-# Prints all that the node declares about its API, as JSON. Needs no build.
+# Prints the API declarations as JSON. Does not need a CMake build.
 set -eu
 cd "$(dirname "$0")/../.."
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 
-# One unit, with the sources that the functions `describe` call.
+# Compile one translation unit, including the sources that the `describe` functions need.
 printf '#include "%s"\n' scripts/contract/dump.cpp model/error.cpp \
   model/large_variant.cpp model/rights/right.cpp model/rights/conv_policy.cpp \
   model/ids.cpp model/accounts/key_grant.cpp cluster/activity/activity_history.cpp \

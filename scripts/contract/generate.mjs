@@ -1,5 +1,5 @@
-// Writes all files that follow from the declarations. Reads the JSON of dump.sh from stdin.
-// With --check it writes nothing, and fails if a file is out of date.
+// Writes all generated files from the JSON of dump.sh on stdin. With --check, writes nothing and
+// fails if a file is out of date.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { json } from "node:stream/consumers";
 import { parse, stringify } from "yaml";

@@ -1,4 +1,4 @@
-// Writes the plain methods of the JavaScript package, and its types of the protocol.
+// Generates the JavaScript SDK's command methods and TypeScript protocol types.
 import { joinGiven, nameOf, quote, ref, usedSchemas, wrap } from "./contract.mjs";
 
 const namesOf = fields => fields.map(({ name }) => name);
@@ -43,7 +43,7 @@ ${contract.methods.map(methodCode).join("\n")}}
 const comment = (text, indent = "") =>
   text ? `${indent}/** ${wrap(text, 90).join(`\n${indent} * `)} */\n`.replace(/ +$/gm, "") : "";
 
-/// A type that contains a message's body has the parameter B.
+/// Types that contain a message body are generic over the body type B.
 const hasBody = (contract, name) => usedSchemas(ref(name), contract.schemas).includes("Body");
 
 function typeOf(contract, schema) {

@@ -1,4 +1,4 @@
-// Makes JSON Schema from the fields that structs describe.
+// Generates JSON Schema from the structs' `describe` functions.
 #pragma once
 
 #include "model/contract/entries.hpp"
@@ -10,7 +10,8 @@
 
 namespace caucus::api {
 
-/// A JSON value. Text is enough here, and compiles much faster than a library.
+/// Serialised JSON. Strings suffice here, and compile much faster than a
+/// library.
 using json = std::string;
 using strings = std::vector<std::string>;
 
@@ -68,7 +69,8 @@ inline json ref_to(const std::string& name) {
 /// All named schemas.
 inline std::map<std::string, json> named_schemas;
 
-/// Returns a reference. Throws if another schema has this name.
+/// Registers a named schema, and returns a `$ref` to it. Throws if a different
+/// schema has the same name.
 inline json define(const std::string& name, const json& body) {
   if (name.empty() || named_schemas.emplace(name, body).first->second != body)
     throw std::logic_error{"two different schemas have the same name: " + name
@@ -76,7 +78,7 @@ inline json define(const std::string& name, const json& body) {
   return ref_to(name);
 }
 
-/// The rule that at least one of the fields is there.
+/// A constraint that at least one of `fields` is present.
 inline json has_any(words fields) {
   strings each;
   for (const auto* name : fields)
@@ -84,7 +86,7 @@ inline json has_any(words fields) {
   return object_of({{"anyOf", array_of(each)}});
 }
 
-/// The rule that the field is there, with one of the values.
+/// A constraint that the field is present and has one of `values`.
 inline json has_value(const char* name, const strings& values) {
   const auto choice = object_of({{"enum", array_of(values)}});
   return object_of({{"required", quote_all({name})},
@@ -101,7 +103,7 @@ inline std::string description_of(const schema& shape, std::string about) {
   return about;
 }
 
-/// Returns a reference to `body` if the schema has a name, and else `body`.
+/// Returns a `$ref` to `body` if the schema is named, otherwise `body` itself.
 inline json finish(json body, const schema& shape) {
   if (shape.name == nullptr)
     return body;
@@ -224,10 +226,10 @@ inline json schema_of<right_set>(const schema&) {
 
 template <>
 inline json schema_of<right_overrides>(const schema&) {
-  return finish(
-    map_schema(right_schema(), R"({"type":"boolean"})", by_type),
-    by_type.named("RightsOverrides", "Permission overrides: the permissions "
-                                     "that a backend has granted or denied."));
+  return finish(map_schema(right_schema(), R"({"type":"boolean"})", by_type),
+                by_type.named("RightsOverrides",
+                              "Permission overrides: the permissions "
+                              "that a backend has granted or denied."));
 }
 
 template <>
@@ -248,9 +250,9 @@ struct property {
   std::string about{};
 };
 
-/// Keeps all that a struct says about itself.
+/// A visitor that records everything that a struct's `describe` declares.
 struct description : visitor<description> {
-  std::string name; // of the schema
+  std::string name; // schema name
   std::string event_name;
   std::string summary;
   std::string details;
@@ -358,7 +360,7 @@ struct description : visitor<description> {
                  {"else", object_of({{"not", has_any(fields)}})}}));
   }
 
-  /// For two structs with one name on the wire. A field stays required only if
+  /// Merges two structs that share a wire name. A field stays required only if
   /// both have it.
   void merge(description other) {
     for (auto& one : properties)
@@ -390,7 +392,7 @@ struct description : visitor<description> {
                        {"x-rules", rules.empty() ? "" : array_of(rules)}}));
   }
 
-  /// Whether the struct, or the one that contains it, is a command.
+  /// True while describing a request, including its nested structs.
   static inline bool is_request = false;
 };
 

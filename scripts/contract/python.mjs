@@ -1,7 +1,7 @@
-// Writes the types and the plain methods of the Python package.
+// Generates the Python SDK's types and command methods.
 import { joinGiven, nameOf, quote, ref, wrap } from "./contract.mjs";
 
-/// These methods send several commands, so the package has them by hand.
+/// These methods send several commands, so the SDK implements them by hand.
 const HAND_WRITTEN = ["getMessages", "pins", "profiles", "importMessages"];
 const SCALARS = { string: "str", integer: "int", number: "float", boolean: "bool", null: "None" };
 
@@ -18,7 +18,7 @@ const describeFields = fields =>
     "\n",
   );
 
-/// `module` stands before the name of a type.
+/// Returns the Python type for a schema. `module` is the prefix for named types.
 function typeOf(contract, schema, module = "") {
   const inner = part => typeOf(contract, part, module);
   const name = nameOf(schema);
@@ -46,7 +46,7 @@ function declaration(contract, name) {
 }
 
 export function pythonTypes(contract) {
-  // A method takes the fields of a request one by one.
+  // Requests need no types, because methods take their fields as separate arguments.
   const requests = contract.operations.map(({ request }) => request);
   const names = contract
     .typesFor(["Event", ...requests, ...contract.operations.map(({ answer }) => answer)])
@@ -62,7 +62,7 @@ ${names.map(name => declaration(contract, name)).join("\n")}`;
 
 /// Returns a field's `parameter` in the signature, and its `item` in the command.
 function argumentOf(contract, { name: key, schema, isRequired, description }) {
-  const name = { from: "author", for: "for_" }[key] ?? key; // these two are keywords
+  const name = { from: "author", for: "for_" }[key] ?? key; // reserved words in Python
   let type = typeOf(contract, schema, "types.");
   let value = key === "cid" ? "cid_or_new(cid)" : name;
   if (type.startsWith("list[")) {
@@ -79,7 +79,7 @@ function argumentOf(contract, { name: key, schema, isRequired, description }) {
   );
 }
 
-/// Returns the field with the rows, if the answer is a page of a plain list.
+/// Returns the array field of a paginated response that can be iterated automatically, or false.
 function rowsOf(contract, { command, options }) {
   const fields = contract.fieldsOf(command.answer);
   const lists = fields.filter(({ schema }) => contract.resolve(schema).type === "array");

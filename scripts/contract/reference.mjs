@@ -137,7 +137,8 @@ const WORDS = {
 };
 const words = name => WORDS[name] ?? name.replace(/^with_/, "").replaceAll("_", " ");
 
-/// Returns the page with new tables of commands and requests, and a new last column for each named right.
+/// Regenerates the tables in permissions.md: commands, HTTP operations, and the last column of each
+/// permission.
 export function rightsPage({ declarations, commands }, page) {
   const ofCommands = declarations.filter(({ transport }) => transport !== "http");
   const rows = ofCommands.map(({ name, runs_at, sender, needs, effect, paged, overlap, audit }) => [

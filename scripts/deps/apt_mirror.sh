@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Finds the machine's Debian mirror, for the checks that make a bare root.
+# Finds the host's Debian mirror, for the checks that create a Debian chroot.
 
-# Prints the address of the mirror that has the machine's own suite.
+# Prints the URL of the mirror for the host's Debian release.
 find_apt_mirror() {
   # sed reads all input, because apt-get fails if its pipe is closed early.
   # shellcheck disable=SC2016 # apt-get expands this, not the shell

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Unpacks Debian's arm64 packages of our libraries into FOLDER, unless they are there.
-# Installing them instead would replace some of this machine's own.
+# Unpacks the Debian arm64 packages of our dependencies into FOLDER, unless already present.
+# Installing them would replace some of the host's packages.
 # Usage: arm64_sysroot.sh FOLDER
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
@@ -15,14 +15,14 @@ packages=$(resolve_packages libc6-dev $(packages_of libraries) | paste -sd,)
 say "unpacking the libraries for arm64"
 rm -rf "$sysroot"
 mkdir -p "$sysroot"
-apt-config dump Acquire::http Acquire::https >"$sysroot.apt.conf" # such as a proxy
+apt-config dump Acquire::http Acquire::https >"$sysroot.apt.conf" # proxy settings
 with_progress "$sysroot.log" mmdebstrap --mode=chrootless --variant=extract --architectures=arm64 \
   --aptopt="$sysroot.apt.conf" --include="$packages" \
   "$(. /etc/os-release && echo "$VERSION_CODENAME")" "$sysroot" "$(find_apt_mirror)"
-# Absolute links would lead out of the sysroot.
+# Make absolute symbolic links relative, so that they stay inside the sysroot.
 find "$sysroot" -lname '/*' -print0 | while IFS= read -r -d '' link; do
   ln -sfnr "$sysroot$(readlink "$link")" "$link"
 done
-# The loader's path begins with /lib, which packages for a merged /usr do not make.
+# The dynamic loader is looked up in /lib, which merged-/usr packages do not create.
 [ -e "$sysroot/lib" ] || ln -s usr/lib "$sysroot/lib"
 echo "$packages" >"$sysroot/.packages"

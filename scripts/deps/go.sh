@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# Provides a Go that is new enough for oapi-codegen. Source lib.sh first.
+# Provides a Go toolchain that is new enough for oapi-codegen. Source lib.sh first.
 
-# Puts it on the PATH. Go's releases are modules, so any older Go can download
-# and verify one. Debian 12's is too old to do that by itself.
+# Puts the pinned Go version on PATH. Go toolchains are published as modules, so an older Go can
+# download and verify one. Debian 12's Go is too old to switch toolchains automatically.
 use_go() {
   local version=1.26.8 module dir
   [ "$(go env GOVERSION)" != "go$version" ] || return 0

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Installs the dependencies that this machine lacks; a second run is instant.
+# Installs missing dependencies: always the compiler and libraries, plus the requested extras.
 # Usage: install.sh [GROUP | servers | tsan]...
-# Always installs the compiler and the libraries. A GROUP of packages.sh adds its
-# packages. `servers` adds those for the tests of the proxy and of hooks, and
-# `tsan` a CAF for the thread sanitizer.
+#   GROUP    a package group from packages.sh
+#   servers  HAProxy and Alertmanager, for the proxy and incoming webhook tests
+#   tsan     a CAF build for the thread sanitizer
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
@@ -22,14 +22,14 @@ main() {
   done
   check_system compiler "${groups[@]}"
   mkdir -p "$caucus_cache/tmp"
-  # Only one run at a time, because two would build in the same folders.
+  # Serialise concurrent runs, which would build in the same directories.
   exec 9>"$caucus_cache/lock"
   flock --nonblock 9 || {
     say "another run is checking or installing dependencies; waiting until it is done"
     flock 9
   }
   install_packages compiler
-  # CAF compiles while apt installs the rest. Its messages wait in the pipe.
+  # Compile CAF while apt installs the other packages. The pipe buffers the build output.
   for word in "${sanitizers[@]}"; do
     [ -n "${CAF_ROOT:-}" ] \
       || cmake -DCMAKE_GENERATOR=Ninja "-DCAUCUS_SANITIZE=$word" -P "$root/cmake/pinned.cmake"

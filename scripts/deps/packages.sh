@@ -2,8 +2,8 @@
 # Lists the Debian packages that Caucus needs, and installs them. Source lib.sh
 # and node.sh first.
 
-# Prints the packages of GROUP; leaves out tools that are already there.
-# 'a>=2|b' means version 2 or newer of a, or else b.
+# Prints the packages in GROUP, omitting tools that are already available. 'a>=2|b' means package a
+# in version 2 or later, or otherwise package b.
 packages_of() {
   case "$1" in
     compiler)
@@ -11,7 +11,7 @@ packages_of() {
       ;;
     build)
       echo mold ccache git python3 pkg-config tzdata
-      # They bundle the page.
+      # Node.js and npm bundle the web client.
       has_node 18.19 || echo 'nodejs>=18.19'
       command -v npm >/dev/null || echo npm
       packages_of libraries
@@ -25,7 +25,7 @@ packages_of() {
       echo 'libboost-dev>=1.81|libboost1.81-dev'
       ;;
     format)
-      # scripts/check/formats.py parses our headers with it.
+      # scripts/check/formats.py parses our headers with libclang.
       echo python3-clang
       # Other versions of clang-format format the same code differently.
       command -v clang-format-14 >/dev/null || keep_offered clang-format-14
@@ -35,17 +35,17 @@ packages_of() {
       ;;
     node)
       has_node 18.20 || echo 'nodejs>=18.20'
-      # Some tests cut nodes off from each other with network namespaces.
+      # Some tests simulate partitions with network namespaces.
       command -v ip >/dev/null || echo iproute2
-      # python.sh installs the Python client.
+      # python.sh installs the Python SDK in a virtual environment.
       packages_of venv
       # Tests read a node's files with sst_dump and ldb.
       command -v sst_dump >/dev/null || echo rocksdb-tools
-      # One test posts to an incoming hook with Apprise.
+      # One test posts to an incoming webhook with Apprise.
       echo apprise
-      # It plays the authenticator app in the tests of the second factor.
+      # oathtool acts as the authenticator app in the 2FA tests.
       echo oathtool
-      # The test data of releases is compressed with it.
+      # The fixtures in tests/releases are compressed with xz.
       echo xz-utils
       ;;
     browser)
@@ -64,16 +64,16 @@ packages_of() {
     package-check)
       echo lintian man-db mmdebstrap procps systemd-container
       echo pebble openssl iproute2 iptables nftables netavark aardvark-dns
-      # Debian's would replace those of an installed Docker.
+      # Install these only if missing, because Debian's packages would replace Docker's own.
       command -v runc >/dev/null || echo runc
       command -v docker-compose >/dev/null || echo docker-compose
       ;;
     redis)
-      # It has the server too (scripts/commands/simple.sh), but no service.
+      # Includes the server binary (scripts/commands/simple.sh), but starts no system service.
       echo redis-tools
       ;;
     make)
-      # CMake's default generator needs it.
+      # Needed by CMake's default generator.
       echo make
       ;;
     clang)
@@ -106,7 +106,7 @@ choose_package() {
   return 1
 }
 
-# Prints the names in the given words of packages_of.
+# Prints the bare package names in specifications such as 'a>=2|b'.
 package_names() { tr ' |' '\n' <<<"$*" | sed 's/>=.*//'; }
 
 # Prints those of the given packages that are not installed, or too old.
@@ -130,12 +130,11 @@ offered_versions() {
 # Prints PACKAGE if apt can install it.
 keep_offered() { choose_package "$1" "$(offered_versions "$1")" || true; }
 
-# Reads the package lists if there are none, as in a new container. Old lists are
-# good enough to judge a system, and asking them needs no root rights.
+# Fetches the package lists if there are none, as in a new container. Stale lists are enough for the
+# compatibility check, and reading them does not require root.
 need_package_lists() { [ -n "$(apt-cache madison dpkg-dev)" ] || update_apt; }
 
-# Prints the name to install for each of the given packages. Refuses the system if
-# apt lacks one.
+# Resolves each package specification to an installable name. Exits if apt has no match.
 resolve_packages() {
   local package versions lacking=()
   versions=$(offered_versions "$@")
@@ -149,7 +148,7 @@ apt_get() {
   as_root env DEBIAN_FRONTEND=noninteractive apt-get -q -o DPkg::Lock::Timeout=600 "$@"
 }
 
-# Reads the package lists, once in each run.
+# Runs apt-get update, at most once per run.
 update_apt() {
   [ -z "${apt_is_updated:-}" ] || return 0
   apt_is_updated=1
@@ -169,8 +168,8 @@ refuse_system() {
   exit "$unsuitable_system"
 }
 
-# Exits unless this system has or offers all packages of the given groups. It
-# installs nothing, so a system that is refused stays as it was.
+# Exits unless all packages in the given groups are installed or available. Installs nothing, so an
+# unsupported system is left unchanged.
 check_system() {
   local missing
   command -v apt-get >/dev/null && command -v dpkg-query >/dev/null || refuse_system "it has no apt"

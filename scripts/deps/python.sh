@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# Installs the Python package, and what the marketplace needs, into a virtual
-# environment. Prints the path of its Python. Installing takes longer than the tests
-# that use it, so it is done again only if Python or a package has changed.
+# Installs the Python SDK and the marketplace example's dependencies into a virtual environment, and
+# prints the interpreter's path. The installation is slow, so it is cached until Python or a package
+# changes.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 environment="$root/build/python"
 requirements="$root/examples/marketplace/requirements.txt"
 cd "$root/clients/python"
 exec 9<.
-flock 9 # tests run side by side
+flock 9 # tests run in parallel
 
 want="$(python3 -VV | cat - pyproject.toml README.md src/*/*.py "$requirements" | sha256sum)"
 if [ "$(cat "$environment/.installed" 2>/dev/null)" != "$want" ]; then

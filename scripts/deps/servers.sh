@@ -19,7 +19,7 @@ install_servers() {
   local dir="$caucus_cache/prometheus-alertmanager" templates=/usr/share/prometheus/alertmanager
   PATH="$caucus_cache/haproxy/usr/sbin:$PATH" haproxy -v >/dev/null 2>&1 || unpack_server haproxy
   [ -d "$dir" ] || unpack_server prometheus-alertmanager
-  # Debian's build reads its default templates only from there.
+  # Debian's Alertmanager reads its default templates only from this system path.
   [ -f "$templates/default.tmpl" ] || [ ! -f "$dir$templates/default.tmpl" ] \
     || as_root install -D -m 644 -t "$templates" "$dir$templates"/*.tmpl
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# ./dev package clients: the npm package and the Python wheel.
+# ./dev package clients: builds the SDKs as an npm package and a Python wheel.
 
-# npm and hatchling include a LICENSE that lies beside the package's description.
+# npm and hatchling include a LICENSE file if it is next to the package manifest.
 for client in javascript python; do
   cp -r "$root/clients/$client" "$work/"
   cp "$root/LICENSE" "$work/$client/"

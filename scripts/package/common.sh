@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2034 # the steps read these variables
-# What the steps of ./dev package and ./dev check package share. Source lib.sh
-# and build.sh first.
+# Shared helpers for ./dev package and ./dev check package. Source lib.sh and build.sh first.
 
 # Sets `steps` to the given steps, or to all. Usage: choose_steps "ALL" [STEP]...
 choose_steps() {
@@ -13,7 +12,7 @@ choose_steps() {
   read -ra steps <<<"${*:-$all}"
 }
 
-# Builds the programs unless CAUCUSD names one, and sets the variables below.
+# Builds the binaries unless CAUCUSD is set, and defines the artifact paths.
 prepare_packaging() {
   "$root/scripts/deps/install.sh" package
   [ -n "${CAUCUSD:-}" ] || "$root/dev" build release caucusd caucus
@@ -30,7 +29,7 @@ prepare_packaging() {
   trap 'rm -rf --one-file-system "$work"' EXIT
 }
 
-# Runs the project in deploy/packaging/. Usage: run_cpack deb|tarball FILE
+# Builds a package with the CPack project in deploy/packaging/. Usage: run_cpack deb|tarball FILE
 run_cpack() {
   local dir="$work/cpack-$1"
   cmake -G Ninja -S "$root/deploy/packaging" -B "$dir" "-DFORMAT=$1" "-DVERSION=$version" \

@@ -5,7 +5,7 @@
 mkdir -p "$work"/unpacked/{empty,tarball}
 tar -xf "$tarball" -C "$work/unpacked/tarball"
 
-# A store of its own leaves the user's images alone. vfs works on any file system.
+# Use a private image store, so that the user's images are untouched. vfs works on any file system.
 podman=(podman --root "$work/store" --runroot "$work/run" --tmpdir "$work/podman"
   --storage-driver vfs --events-backend none --cgroup-manager cgroupfs --log-level error)
 names=("localhost/caucus:$version" localhost/caucus:latest)
@@ -13,8 +13,8 @@ names=("localhost/caucus:$version" localhost/caucus:latest)
   --timestamp "$SOURCE_DATE_EPOCH" --label "org.opencontainers.image.version=$version" \
   "${names[@]/#/--tag=}" --build-context "unpacked=$work/unpacked" \
   --file "$root/Dockerfile" "$work/unpacked" >/dev/null
-# Not compressed: the podman of Debian 12 fails to load it with gzip, and is slow with xz.
+# Leave the image uncompressed: Debian 12's Podman fails to load it with gzip, and is slow with xz.
 "${podman[@]}" save --quiet "${names[@]}" >"$image"
-# Without root rights, only podman can remove the files of the image's user.
+# In rootless mode, only Podman can delete files owned by the image's user.
 "${podman[@]}" rmi --all >/dev/null
 cp "$root"/deploy/packaging/image/compose*.yaml "$packages/"

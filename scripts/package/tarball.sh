@@ -3,5 +3,6 @@
 
 gzipped="$work/$(basename "$tarball" .xz).gz"
 run_cpack tarball "$gzipped"
-# CPack cannot choose the level. At 8, xz finds the code that both programs share.
+# Recompress, because CPack cannot set the xz level. Level 8 deduplicates the code that both
+# binaries share.
 gzip -dc "$gzipped" | xz -8 -T1 >"$tarball"

@@ -27,7 +27,7 @@ wait_until() {
   done
 }
 
-# Runs a function whose name states a behaviour. Usage: run_test NAME
+# Runs a test function, and prints its name as the result line. Usage: run_test NAME
 run_test() {
   "$1"
   echo "ok: ${1//_/ }"

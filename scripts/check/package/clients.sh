@@ -1,6 +1,5 @@
 # shellcheck shell=bash
-# ./dev check package clients: the npm package and the wheel install in empty
-# projects, and talk to a node.
+# ./dev check package clients: installs both SDKs in empty projects, and runs them against a node.
 . "$root/scripts/check/package/visitors.sh"
 
 the_npm_package_chats() {

@@ -1,12 +1,12 @@
 # shellcheck shell=bash
-# Takes the .deb through its life, under systemd in bare Debian roots. Each test
-# goes on where the last one has ended.
+# Tests the .deb's lifecycle under systemd in minimal Debian containers. Each test continues from
+# the state that the previous test left.
 . "$root/scripts/check/package/machine.sh"
 
 backups=/var/lib/caucus/backups
 port=8080
 
-# Usage: request PATH [OPTIONS_OF_CURL]...
+# Usage: request PATH [CURL_OPTION]...
 request() { in_machine_network curl -sS --fail-with-body "${@:2}" "http://127.0.0.1:$port/$1"; }
 send_command() { request api/v1/commands -H "Authorization: Bearer $key" --json "[$1]"; }
 print_node_pid() { in_machine systemctl show --value -p MainPID caucus; }
@@ -16,14 +16,14 @@ expect_old_message() {
   expect_output 'still here' send_command '{"op":"msg.history","conv":"a:news"}'
 }
 
-# Adds the lines on stdin to a unit. Usage: add_drop_in UNIT
+# Appends stdin to a systemd drop-in file. Usage: add_drop_in UNIT
 add_drop_in() {
   in_machine mkdir -p "/run/systemd/system/$1.d"
   in_machine tee -a "/run/systemd/system/$1.d/test.conf" >/dev/null
   in_machine systemctl daemon-reload
 }
 
-# The same files with a higher version.
+# Repackages the same files with a higher version, for the upgrade test.
 make_next_package() {
   dpkg-deb --raw-extract "$deb" "$work/next"
   sed -i '/^Version:/s/$/+next/' "$work/next/DEBIAN/control"
@@ -34,7 +34,7 @@ installing_starts_a_node_that_only_its_operator_can_enter() {
   local code account='"user":"ann","password":"a long password"'
   expect_output 'Setting up caucus' in_machine apt-get install -y "./${deb##*/}"
   expect_error '^$' in_machine sh -c 'command -v cc'
-  expect_output '<html' request '' # at once, because systemctl has waited
+  expect_output '<html' request '' # no retry: systemctl waits for the port to open
   wait_until request readyz
   wait_until in_machine journalctl -u caucus --grep msg=setup
   code=$(in_machine journalctl -u caucus | sed -nE 's/.*#setup=([^ ]+).*/\1/p')
@@ -72,13 +72,13 @@ the_node_backs_itself_up() {
   wait_until in_machine caucus admin backup list --from "$backups"
 }
 
-# Runs the very commands of the guide.
+# Runs the restore commands verbatim from docs/guides/packages.md.
 a_backup_is_restored_as_the_guide_says() {
   local commands
   expect_output complete in_machine caucus admin backup
-  in_machine caucus admin key remove shop >/dev/null # only the backup has it now
+  in_machine caucus admin key remove shop >/dev/null # the key now exists only in the backup
   commands=$(sed -n '/^## Restore/,/^## /s/^sudo //p' "$root/docs/guides/packages.md")
-  commands=${commands//-u caucus/runuser -u caucus --} # a bare root has no sudo
+  commands=${commands//-u caucus/runuser -u caucus --} # the container has no sudo
   expect_output 'is ready' in_machine sh -ec "$commands"
   expect_old_message
 }
@@ -112,7 +112,7 @@ a_wrong_option_fails_the_restart() {
 an_upgrade_restarts_the_node_and_keeps_all_settings() {
   local before
   before=$(print_node_pid)
-  # As with 1.0.0-rc.1.
+  # Simulate a 1.0.0-rc.1 installation, which used a systemd timer for backups.
   sed -i /^backup-to/d "$machine/etc/caucus/caucus.conf"
   in_machine mkdir -p /etc/systemd/system/timers.target.wants
   in_machine ln -s /lib/systemd/system/caucus-backup.timer /etc/systemd/system/timers.target.wants/
@@ -138,13 +138,14 @@ purging_leaves_only_the_data() {
   expect_old_message
 }
 
-# Prints a code block of "Three machines", without sudo. Usage: print_cluster_block NUMBER
+# Prints a code block from "Three machines" in the cluster guide, without sudo.
+# Usage: print_cluster_block NUMBER
 print_cluster_block() {
   sed -n '/^## Three machines/,${s/^sudo //;p}' "$root/docs/guides/cluster.md" \
     | awk -v wanted="$1" '/^```/ { ++fences; next } fences == 2 * wanted - 1'
 }
 
-# cluster/guide_test has three machines, but neither apt nor systemd.
+# Complements cluster/guide_test, which simulates three machines but uses neither apt nor systemd.
 a_new_installation_founds_a_cluster_as_the_guide_says() {
   local i
   in_machine sh -ec "$(print_cluster_block 1)"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# ./dev check package guide: runs the commands of docs/guides/install.md in a bare
-# Debian. A network namespace plays the internet, with the visitors and with Pebble
-# in place of Let's Encrypt.
+# ./dev check package guide: runs the commands from docs/guides/install.md in a minimal Debian
+# container. A network namespace simulates the internet, with test clients and with Pebble in place
+# of Let's Encrypt.
 . "$root/scripts/check/package/machine.sh"
 . "$root/scripts/check/package/visitors.sh"
 
@@ -39,7 +39,7 @@ TEXT
     "https://$ca_address:15000/roots/0"
 }
 
-# Wraps the guide's Caddyfile, so that its commands stay as they are.
+# Wraps the guide's Caddyfile to use Pebble, so that the guide's commands run unmodified.
 point_caddy_to_pebble() {
   cp "$work/pebble.pem" "$machine/opt/"
   cat >"$machine/opt/Caddyfile" <<TEXT
@@ -61,7 +61,7 @@ add_operator() {
   in_machine useradd --create-home anna
   printf '%s\n' 'anna ALL=NOPASSWD: ALL' 'Defaults !fqdn' >"$machine/etc/sudoers.d/anna"
   cp "$deb" "$machine/home/anna/"
-  # `apt update` finds no mirror here, and keeps the lists that it has.
+  # The container is offline, so let `apt update` fail fast and keep its existing lists.
   echo 'Acquire::Retries "0";' >"$machine/etc/apt/apt.conf.d/99no-retries"
 }
 

@@ -1,13 +1,12 @@
 # shellcheck shell=bash
-# ./dev check package image: Docker Compose runs both compose files, with podman in
-# place of Docker's daemon.
+# ./dev check package image: tests both Compose files, with Podman in place of the Docker daemon.
 . "$root/scripts/check/package/visitors.sh"
 
-# podman gets namespaces of its own. So it touches neither the ports, the firewall nor
-# the images of this machine, and all containers end with it.
+# Runs Podman in private namespaces. It then cannot affect the host's ports, firewall or images, and
+# all containers exit with it.
 start_podman() {
   mkdir "$work/containers"
-  # podman's default limits are higher than some machines allow.
+  # Podman's default ulimits are higher than some machines allow.
   printf '%s\n' '[containers]' 'default_ulimits = ["nofile=4096:4096", "nproc=4096:4096"]' \
     '[engine]' 'runtime = "runc"' 'cgroup_manager = "cgroupfs"' 'events_logger = "file"' \
     'lock_type = "file"' '[network]' "network_config_dir = \"$work/networks\"" >"$work/containers.conf"
@@ -33,12 +32,12 @@ stop_podman() {
 
 on_host() { nsenter --target "$podman_init" --net --pid --mount "$@"; }
 
-# Shows the progress of Compose only if it fails.
+# Runs Docker Compose, and shows its stderr only on failure.
 compose() {
   docker-compose "$@" </dev/null 2>"$work/compose.log" || ! cat "$work/compose.log" >&2
 }
 
-# These take the name of a service.
+# These helpers take a Compose service name.
 container_of() { on_host podman ps -aq --filter "label=com.docker.compose.service=$1"; }
 admin_at() { on_host podman exec "$(container_of "$1")" caucus admin "${@:2}"; }
 is_healthy() { on_host podman healthcheck run "$(container_of "$1")"; }
@@ -116,7 +115,8 @@ run_test one_node_is_healthy_and_not_root
 run_test a_node_that_hangs_is_unhealthy
 run_test the_data_outlives_the_container
 run_test a_backup_is_restored
-cp "$packages/compose.cluster.yaml" "$work/" # its secret lies beside it
+# The Compose file expects cluster.secret in its own directory.
+cp "$packages/compose.cluster.yaml" "$work/"
 COMPOSE_FILE="$work/compose.cluster.yaml"
 run_test three_nodes_survive_the_death_of_one
 run_test three_new_containers_find_each_other_again

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# Tests `cmake --install`, and the manual pages and completion that it makes.
+# Tests `cmake --install`, including the man pages and shell completion.
 
 prefix="$work/prefix"
 
-# Prints what Tab offers for the last word. Usage: press_tab PROGRAM WORD...
+# Prints the completions for the last word. Usage: press_tab PROGRAM WORD...
 press_tab() {
   # shellcheck source=/dev/null
   . "$prefix/share/bash-completion/completions/$1"
@@ -28,7 +28,7 @@ tab_completes_subcommands_options_and_choices() {
   expect_output '^remove revoke rotate retire$' press_tab caucus admin key r
   expect_output '^--role$' press_tab caucus admin key add shop --ro
   expect_output '^open invite closed$' press_tab caucusd --registration ''
-  expect_output '^$' press_tab caucus admin backup --dir '' # bash offers files
+  expect_output '^$' press_tab caucus admin backup --dir '' # bash falls back to file names
 }
 
 the_configuration_file_names_only_real_options() {

@@ -3,7 +3,7 @@
 
 lintian --allow-root --fail-on error "$deb"
 
-# Only the release build is hardened, and CAUCUSD may name another one.
+# Skip the hardening check for a custom CAUCUSD, because only the release build is hardened.
 if [ -z "${CAUCUSD:-}" ]; then
   for symbol in __stack_chk_fail printf_chk; do
     grep -qa "$symbol" <(dpkg-deb --fsys-tarfile "$deb" | tar -xO --wildcards '*bin/caucusd') \

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# Boots a bare Debian with a real systemd, in a container without a network.
-# Source assert.sh first.
+# Boots a minimal Debian with systemd in an offline container. Source assert.sh first.
 . "$root/scripts/deps/apt_mirror.sh"
 
-# Prints where the .deb installs. One that is built on Debian 13 needs its C library.
+# Prints the Debian releases to test: the host's, and Debian 13. A .deb built on Debian 13 needs
+# that release's C library.
 list_suites() {
   (. /etc/os-release && printf '%s\n' "$VERSION_CODENAME" trixie | uniq)
 }
@@ -18,12 +18,12 @@ make_bare_root() {
   rm -rf --one-file-system "$2.new"
   unshare --mount mmdebstrap --quiet --variant=minbase --include=systemd-sysv,dbus \
     --aptopt="$work/apt.conf" --dpkgopt=force-unsafe-io "$1" "$2.new" "$mirror"
-  echo "127.0.0.1 localhost" >"$2.new/etc/hosts" # an installer would write it
+  echo "127.0.0.1 localhost" >"$2.new/etc/hosts" # normally written by the Debian installer
   mv "$2.new" "$2"
 }
 
-# Fills apt's cache in the root with this machine's apt, which knows the way to the
-# mirror. Usage: download_into FOLDER PACKAGE...
+# Downloads packages into a root file system's apt cache, using the host's apt and its mirror
+# configuration. Usage: download_into FOLDER PACKAGE...
 download_into() {
   local apt=(apt-get -qq -o "Dir=$1" -o "Dir::State::status=$1/var/lib/dpkg/status"
     -o APT::Sandbox::User=root -c "$work/no-hooks.conf")
@@ -34,7 +34,7 @@ download_into() {
   "${apt[@]}" "${download[@]}"
 }
 
-# Debian 13 needs version 2 of cgroups, which this machine may have mounted elsewhere.
+# Debian 13 needs cgroup v2 at /sys/fs/cgroup, but the host may mount it elsewhere.
 # shellcheck disable=SC2016 # the inner shell expands these
 start_container='
   echo $$ >"$1/cgroup.procs"
@@ -43,8 +43,8 @@ start_container='
   exec systemd-nspawn --quiet --boot --register=no --keep-unit --private-network \
     --link-journal=no --console=read-only --directory="$2"'
 
-# Boots a new copy of the root in the folder $machine. The .deb is in its /root. apt
-# can install it and the PACKAGEs, without what they only recommend.
+# Boots a fresh container in the directory $machine, with the .deb in /root. The .deb and the
+# PACKAGEs can be installed offline, without recommended packages.
 # Usage: boot_machine bookworm|trixie [PACKAGE]...
 boot_machine() {
   local bare="$caucus_cache/roots/$1"
@@ -68,13 +68,13 @@ boot_machine() {
   wait_until in_machine systemctl is-active multi-user.target
 }
 
-# Runs a command as the machine's root.
+# Runs a command as root in the container.
 in_machine() {
   nsenter --target "$machine_init" --all env -i -C /root HOME=/root LANG=C.UTF-8 \
     PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive "$@"
 }
 
-# Runs a program of the host in the machine's network, so that the root stays bare.
+# Runs a host command in the container's network namespace, so the container needs no test tools.
 in_machine_network() {
   nsenter --target "$machine_init" --net "$@"
 }

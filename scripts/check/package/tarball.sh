@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Runs the tarball as nobody in an otherwise empty root: no shell, /etc, /dev or /proc.
+# Runs the tarball as the user `nobody` in an empty chroot: no shell, /etc, /dev or /proc.
 
 empty="$work/empty"
 in_empty_root=(env -i TERM=xterm-256color "CAUCUS_PASSWORD=a long password" CAUCUS_DATA=/srv/data
@@ -38,7 +38,7 @@ the_authorities_of_the_system_replace_the_bundled_ones() {
 the_terminal_client_finds_a_host_and_draws_utf8() {
   local screen="$work/screen" chat=("${caucus[@]}" chat --url "$url" --user ann --register)
   echo '127.0.0.1 localhost' >"$empty/etc/hosts"
-  # shellcheck disable=SC2094 # the typist watches the screen
+  # shellcheck disable=SC2094 # the input side deliberately polls the output file
   {
     wait_until grep -q ann "$screen"
     printf '日本'

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs the npm package in the empty project $project. Then "${visit[@]}" runs
+# Installs the JavaScript SDK in the empty project $project, and defines "${visit[@]}", which runs
 # tests/package/visit.mjs there.
 . "$root/scripts/deps/node.sh"
 use_node
@@ -11,5 +11,5 @@ if [ ! -d "$project" ]; then
     "$packages/caucus-chat-$version.tgz" ws >/dev/null
   cp "$root/tests/package/visit.mjs" "$project/"
 fi
-# shellcheck disable=SC2034 # the steps read it
+# shellcheck disable=SC2034 # used by the scripts that source this file
 visit=(timeout 120 node "$project/visit.mjs")
