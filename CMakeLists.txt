@@ -12,17 +12,17 @@ set(CMAKE_C_STANDARD 11)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 
-option(CAUCUS_WERROR "Warnings are errors" OFF)
-option(CAUCUS_HARDEN "Use the hardening flags of Debian" OFF)
+option(CAUCUS_WERROR "Treat warnings as errors" OFF)
+option(CAUCUS_HARDEN "Use Debian's hardening flags" OFF)
 option(CAUCUS_TESTS "Build tests/ (needs doctest)" OFF)
 option(CAUCUS_BENCH "Build bench/ (needs Google Benchmark)" OFF)
 # Static RocksDB is faster, because the shared library makes a function call for each thread-local
 # access (docs/internals/decisions/0023). It is opt-in, because a static library does not record its
 # dependencies.
 option(CAUCUS_STATIC_ROCKSDB "Prefer a static RocksDB, built like Debian's" OFF)
-option(CAUCUS_CCACHE "Use the compiler cache, if there is one" ON)
-set(CAUCUS_SANITIZE "" CACHE STRING "Argument of -fsanitize=, or nothing")
-option(CMAKE_UNITY_BUILD "Compile several files as one" ON)
+option(CAUCUS_CCACHE "Use ccache if it is installed" ON)
+set(CAUCUS_SANITIZE "" CACHE STRING "Value for -fsanitize=; empty disables sanitizers")
+option(CMAKE_UNITY_BUILD "Use a unity build" ON)
 set(CMAKE_UNITY_BUILD_BATCH_SIZE 32) # source files per unity group
 
 include(compiler)

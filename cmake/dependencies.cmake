@@ -119,7 +119,7 @@ endif()
 
 if(missing)
   list(JOIN missing "\n  " lines)
-  message(FATAL_ERROR "Caucus needs these, but CMake cannot find them:\n  ${lines}\n"
+  message(FATAL_ERROR "Missing dependencies:\n  ${lines}\n"
     "Install them with their headers, or add their prefix to CMAKE_PREFIX_PATH. "
     "scripts/deps/packages.sh lists Debian's packages.")
 endif()

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Turns the files of a folder into a C++ source that holds them as a table.
+"""Embeds the files in a directory as a table in a C++ source file.
 
 Usage: embed.py FOLDER OUTPUT.cpp. The table implements web/web_assets.hpp.
 """
@@ -59,7 +59,7 @@ const asset* find(std::string_view path) noexcept {
 
 
 def literal(data):
-    """A C++ string literal of any bytes, one source line per line of text."""
+    """Encodes bytes as a C++ string literal, with one source line per line of text."""
     lines = []
     for line in data.splitlines(keepends=True) or [b""]:
         # Octal escapes end after three digits, hexadecimal ones do not.
@@ -68,7 +68,7 @@ def literal(data):
 
 
 def compress(data):
-    """The bytes in gzip, or none if that saves less than a tenth."""
+    """Returns the gzipped data, or empty bytes if compression saves less than 10%."""
     packed = gzip.compress(data, mtime=0)
     return packed if len(packed) < 0.9 * len(data) else b""
 
@@ -77,7 +77,7 @@ def entries(folder):
     for path in sorted(folder.iterdir()):
         content_type = CONTENT_TYPES.get(path.suffix)
         if content_type is None:
-            sys.exit(f"error: embed.py knows no content type for {path}")
+            sys.exit(f"error: embed.py has no content type for {path}")
         data = path.read_bytes()
         # The ETag is weak, because the plain and gzipped variants share it.
         tag = 'W/\\"' + hashlib.sha256(data).hexdigest()[:16] + '\\"'

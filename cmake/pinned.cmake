@@ -71,7 +71,7 @@ function(caucus_unpack out library archive folder)
   if(hash MATCHES "^${${library}_files_sha256} ")
     set(${out} TRUE PARENT_SCOPE)
   else()
-    message(STATUS "Ignoring ${archive}: it lacks the pinned files")
+    message(STATUS "Ignoring ${archive}: its contents do not match the pinned hash")
     file(REMOVE_RECURSE "${folder}")
   endif()
 endfunction()
@@ -100,7 +100,7 @@ function(caucus_fetch_source library folder)
   string(TOUPPER "${library}_ROOT" variable)
   message(FATAL_ERROR "Cannot get the source of ${name}. Check the network and run this "
     "again. Or save any archive of that release as ${archive}, or set ${variable} to "
-    "the prefix of an installed one.")
+    "the prefix of an existing installation.")
 endfunction()
 
 # Runs one step of a library's build, and shows its output only if it fails.
@@ -136,7 +136,7 @@ function(caucus_build_once library name recipe)
 
   file(REMOVE_RECURSE "${work}")
   caucus_fetch_source(${library} "${work}/source")
-  message(STATUS "Building ${name} into ${prefix}, once")
+  message(STATUS "Building ${name} into ${prefix} (first build only)")
   set(options ${ARGN} --no-warn-unused-cli "-DCMAKE_INSTALL_PREFIX=${prefix}")
   string(REPLACE " Multi-Config" "" CMAKE_GENERATOR "${CMAKE_GENERATOR}")
   foreach(tool GENERATOR MAKE_PROGRAM C_COMPILER CXX_COMPILER TOOLCHAIN_FILE)

@@ -20,7 +20,7 @@ if(CMAKE_CROSSCOMPILING)
   set(caucus_test_seconds 3600) # under qemu
   # Debian 12's qemu lacks the socket option IP_MULTICAST_IF.
   set(caucus_test_options --source-file-exclude=*/discovery_test.cpp)
-  message(STATUS "Leaving out discovery_test.cpp, which cannot run under qemu")
+  message(STATUS "Skipping discovery_test.cpp, which cannot run under qemu")
 endif()
 
 # Compiles tests/main.cpp once, for all test binaries to link.

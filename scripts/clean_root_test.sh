@@ -33,8 +33,8 @@ done
 make_root() {
   local mirror
   mirror=$(find_apt_mirror)
-  [ -n "$mirror" ] || fail "apt knows no Debian mirror on this machine"
-  say "making a bare $suite root"
+  [ -n "$mirror" ] || fail "apt has no Debian mirror configured"
+  say "creating a minimal Debian $suite chroot"
   debootstrap --variant=minbase --include=sudo "$suite" "$1" "$mirror" >"$1.log" 2>&1 \
     || { tail -n 20 "$1.log" >&2; fail "debootstrap failed"; }
   apt-config dump Acquire >"$1/etc/apt/apt.conf.d/90machine"
@@ -72,7 +72,7 @@ run_inside() {
 smoke='
   ./dev run --listen 127.0.0.1:18080 > /tmp/run.log 2>&1 &
   run=$!
-  until grep -q "Caucus is at" /tmp/run.log; do
+  until grep -q "Caucus is running at" /tmp/run.log; do
     kill -0 $run 2>/dev/null || { cat /tmp/run.log; exit 1; }
     sleep 1
   done
@@ -81,17 +81,17 @@ smoke='
     http://127.0.0.1:18080/api/v1/register
   kill -TERM $run
   wait $run
-  echo "the page answered, a user registered, the node ended cleanly"'
+  echo "smoke test passed: web client, registration and graceful shutdown"'
 
-[ "$(id -u)" = 0 ] || fail "clean_root_test.sh needs root rights"
+[ "$(id -u)" = 0 ] || fail "clean_root_test.sh requires root"
 command -v debootstrap >/dev/null || fail "debootstrap is missing; apt-get install debootstrap"
 work="$(mktemp -d)"
 dir="$work/root"
 [ -n "$keep" ] || trap 'rm -rf --one-file-system "$work"' EXIT
 make_root "$dir"
-say "running in the new Debian: $*"
+say "running in the chroot: $*"
 [ "$*" != smoke ] || set -- bash -ec "$smoke"
 code=0
 run_inside "$@" || code=$?
-[ -z "$keep" ] || say "the Debian folder is kept in $dir"
+[ -z "$keep" ] || say "the chroot is kept in $dir"
 exit "$code"

@@ -17,7 +17,7 @@ find_engine() {
       return
     fi
   done
-  fail "found no container engine that works. Install Podman or Docker and start it, so that '${DEV_ENGINE:-docker} info' succeeds without sudo"
+  fail "no working container engine found. Install Podman or Docker and start it, so that '${DEV_ENGINE:-docker} info' succeeds without sudo"
 }
 
 # Moves --listen and --data from `dev_arguments` to the variables `listen` and `data`.
@@ -28,7 +28,7 @@ take_node_options() {
     case "$1" in
       --listen=* | --data=*) set -- "${1%%=*}" "${1#*=}" "${@:2}" && continue ;;
       --listen) listen="${2:?--listen needs HOST:PORT}" && shift ;;
-      --data) data="${2:?--data needs a folder}" && shift ;;
+      --data) data="${2:?--data needs a directory}" && shift ;;
       *) dev_arguments+=("$1") ;;
     esac
     shift
@@ -52,7 +52,7 @@ add_node_options() {
     options+=(--volume "$data:$data")
   else
     data="$container_home/.local/share/caucus"
-    say "the node keeps its data in the volume $home_volume"
+    say "the node's data is stored in the volume $home_volume"
   fi
   options+=(--env "CAUCUS_DATA=$data") # also used by ./dev caucus
 }
@@ -74,7 +74,7 @@ container_start='
 join_node_container() {
   local container
   container=$("$engine" ps --quiet --filter "label=$node_label" | sed -n 1p)
-  [ -n "$container" ] || fail "on this system, ./dev caucus works in the container of ./dev run; start that first"
+  [ -n "$container" ] || fail "on this system, ./dev caucus runs inside the node's container; start ./dev run first"
   [ ! -t 3 ] || [ ! -t 4 ] || options+=(--tty)
   exec "$engine" exec --interactive "${options[@]}" "$container" \
     bash -ec "$container_start" bash "$root" "" "${dev_arguments[@]}" <&3 >&4
@@ -99,7 +99,7 @@ continue_in_container() {
     --volume "$home_volume:$container_home" --env "HOME=$container_home" --volume /tmp)
   [ ! -t 0 ] || [ ! -t 1 ] || options+=(--interactive --tty)
   [ "$command" != run ] || add_node_options
-  say "preparing a container with $engine; the first time takes some minutes"
+  say "preparing a container with $engine; the first run takes several minutes"
   with_progress "$build/image.log" "$engine" build --target tools --tag "$image" \
     ${DEV_BASE_IMAGE:+--build-arg "BASE_IMAGE=$DEV_BASE_IMAGE"} --build-arg "MORE_TOOLS=$*" "$root" \
     || fail "$engine cannot build the container's image; the errors are above"

@@ -43,7 +43,7 @@ as_root() {
   elif command -v sudo >/dev/null; then
     sudo "$@"
   else
-    fail "this command needs root rights, and sudo is not installed. Run as root: $*"
+    fail "this command requires root, and sudo is not installed. Run as root: $*"
   fi
 }
 
@@ -68,7 +68,7 @@ with_progress() {
     "$@"
     return
   fi
-  echo "    all output: $(path_on_host "$log")"
+  echo "    full log: $(path_on_host "$log")"
   if ! "$@" 2>&1 | tee "$log" | sample_lines; then
     tail -n 40 "$log" >&2
     return 1
@@ -118,11 +118,11 @@ announce() {
       *msg=listening*)
         url="${line#*url=}"
         url="${CAUCUS_CLIENT_URL:-$url}"
-        say "Caucus is at ${url%% *} (Ctrl-C stops it)"
+        say "Caucus is running at ${url%% *} (press Ctrl-C to stop)"
         ;;
       *" msg=setup link="*)
         url="${line#*link=}"
-        say "to become its operator, open ${url%% *}"
+        say "to create the operator account, open ${url%% *}"
         ;;
     esac
   done

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Runs a cluster on this machine, and shows how it is. This is ./dev cluster.
+"""Implements ./dev cluster: runs a local cluster and shows its status.
 
-Usage: local_cluster.py PROGRAMS [ARGS]. PROGRAMS is the folder of caucusd and
+Usage: local_cluster.py PROGRAMS [ARGS]. PROGRAMS is the directory with caucusd and
 caucus. The nodes find each other by multicast.
 
 `start` and `add` run in another terminal. They write the node's number to a
-named pipe in the cluster's folder, and the running cluster starts the node.
+named pipe in the cluster's directory, and the running cluster starts the node.
 """
 
 import argparse
@@ -32,8 +32,8 @@ START_TIMEOUT_S = 300
 ANSWER_TIMEOUT_S = 2
 START_POLL_S = 0.2
 TABLE_POLL_S = 1
-SAFE = "any one node may be killed"
-MOVING = "replicas or leaders are moving"
+SAFE = "healthy: the cluster tolerates the failure of any one node"
+MOVING = "the cluster is rebalancing"
 PROBLEM = re.compile(r"^caucusd:| (warning|error|critical) ")
 SETUP_LINK = re.compile(r" msg=setup link=(\S+)")
 
@@ -56,7 +56,7 @@ def pick_port(taken):
 
 
 class Node:
-    """One folder. Its ports never change, so that open pages reconnect."""
+    """A node and its directory. Its ports are persistent, so that web clients can reconnect."""
 
     def __init__(self, folder):
         self.folder = folder
@@ -102,8 +102,8 @@ class Node:
         news = [f"node {self.number}: {line.rstrip()}" for line in lines if PROBLEM.search(line)]
         self.setup_links += SETUP_LINK.findall("".join(lines))
         if code is not None:
-            how = f"signal {-code}" if code < 0 else f"exit code {code}"
-            news.append(f"==> node {self.number} ended with {how}; its log is {self.log.name}")
+            how = f"signal {-code}" if code < 0 else f"code {code}"
+            news.append(f"==> node {self.number} exited with {how}; its log is {self.log.name}")
             self.process = None
             self.log.close()
         return news
@@ -149,10 +149,10 @@ def find_nodes(data):
 
 
 def create_node(data):
-    """The folder of a removed node stays, because its number is never used again."""
+    """Creates the next node's directory. Removed nodes keep theirs, so numbers are never reused."""
     nodes = find_nodes(data)
     if len(nodes) >= NODES_MAX:
-        fail(f"the cluster has {NODES_MAX} nodes already")
+        fail(f"the cluster already has the maximum of {NODES_MAX} nodes")
     ports = [port for node in nodes for port in (node.port, node.link_port)]
     for _ in range(2):
         ports.append(pick_port(ports))
@@ -164,17 +164,17 @@ def create_node(data):
 
 
 def judge(nodes, status):
-    """Says in one line whether a node may be killed now."""
+    """Returns a one-line summary of the cluster's health."""
     dead = [node.number for node in nodes if not node.process]
     if dead:
-        return f"node {dead[0]} is dead; this starts it again: ./dev cluster start {dead[0]}"
+        return f"node {dead[0]} is down; restart it with: ./dev cluster start {dead[0]}"
     if not status:
-        return "no node knows the state of the cluster"
+        return "the cluster status is unavailable"
     rows = [row for row in status["nodes"] if row["state"] != "removed"]
     if len(rows) < len(nodes) or not all(row["up"] for row in rows):
         reached = {row["client_url"] for row in rows if row["up"]}
         missing = [str(node.number) for node in nodes if node.url not in reached]
-        return f"the others do not reach node {', '.join(missing)}"
+        return f"the cluster cannot reach node {', '.join(missing)}"
     if status["health"] == "critical":
         return "not all shards have a leader yet"
     # `unsettled` counts the Raft groups whose replicas are not all voters yet.
@@ -190,7 +190,7 @@ def judge(nodes, status):
 def format_table(nodes, status):
     rows = {row["client_url"]: row for row in status["nodes"]} if status else {}
     layout = "{:<6}{:<9}{:<24}{:<7}{:<10}{:<7}{}".format
-    lines = [layout("NODE", "PROCESS", "PAGE", "LEADS", "REPLICAS", "LAG", "CLIENTS")]
+    lines = [layout("NODE", "PID", "URL", "LEADS", "REPLICAS", "LAG", "CLIENTS")]
     for node in nodes:
         row = rows.get(node.url)
         figures = (
@@ -198,13 +198,13 @@ def format_table(nodes, status):
             if not (node.process and row and row["up"])
             else [row["leaders"], f"{row['replicas']}/{row['placed']}", row["lag"], row["connections"]]
         )
-        lines.append(layout(node.number, node.process.pid if node.process else "dead", node.url, *figures))
+        lines.append(layout(node.number, node.process.pid if node.process else "down", node.url, *figures))
     return lines
 
 
 class Screen:
-    """Keeps the table below all other lines of a terminal. A file or a pipe gets
-    the table again whenever it has changed."""
+    """Redraws the status table at the bottom of a terminal. If the output is a file
+    or a pipe, prints the table whenever it changes."""
 
     def __init__(self):
         self.is_terminal = sys.stdout.isatty() and os.environ.get("TERM") != "dumb"
@@ -247,7 +247,7 @@ class Cluster:
         try:
             for node in find_nodes(self.data):
                 if node.answers("/healthz"):
-                    fail(f"node {node.number} is left from an earlier start; stop the process at {node.url} first")
+                    fail(f"node {node.number} from an earlier run is still up at {node.url}; stop it first")
             for node in find_nodes(self.data):
                 self.start_node(node.number)
             self.await_safety()
@@ -286,7 +286,7 @@ class Cluster:
         while not self.must_stop:
             self.screen.show(self.read_news())
             if not all(node.process for node in self.nodes):
-                fail("the cluster has not started")
+                fail("the cluster failed to start")
             verdict = judge(self.nodes, self.ask_status())
             waited = time.monotonic() - began
             if verdict == SAFE:
@@ -298,11 +298,7 @@ class Cluster:
                         ),
                         f"==> ready after {waited:.1f} s; Ctrl-C stops all nodes",
                         "==> in another terminal, try: "
-                        + (
-                            "kill -9 PROCESS, ./dev cluster start NODE, "
-                            if len(self.nodes) >= NODES_FOR_A_FAULT
-                            else ""
-                        )
+                        + ("kill -9 PID, ./dev cluster start NODE, " if len(self.nodes) >= NODES_FOR_A_FAULT else "")
                         + "./dev cluster add",
                     ]
                 )
@@ -316,7 +312,7 @@ class Cluster:
         links = [link for node in self.nodes for link in node.setup_links]
         if links and not self.has_shown_setup:  # every node logs a setup link
             self.has_shown_setup = True
-            news.append(f"==> to become the cluster's operator, open {links[0]}")
+            news.append(f"==> to create the operator account, open {links[0]}")
         removed = [row["client_url"] for row in (status or {}).get("nodes", []) if row["state"] == "removed"]
         for node in [node for node in self.nodes if node.url in removed and not node.process]:
             (node.folder / "ports").unlink()  # a removed node cannot be restarted
@@ -328,7 +324,7 @@ class Cluster:
             verdict = SAFE
         self.was_safe = verdict == SAFE
         if verdict == SAFE and len(self.nodes) < NODES_FOR_A_FAULT:
-            verdict = f"the cluster needs {NODES_FOR_A_FAULT} nodes to survive the death of one"
+            verdict = f"the cluster needs {NODES_FOR_A_FAULT} nodes to tolerate a node failure"
         self.screen.show(news, ["", *format_table(self.nodes, status), verdict])
 
     def stop_nodes(self):
@@ -344,39 +340,39 @@ def run_cluster(programs, data, count):
         data.mkdir(parents=True, exist_ok=True)
         lock = open(data / "lock", "w")
     except OSError as error:
-        fail(f"cannot use {data} as a folder: {error.strerror}")
+        fail(f"cannot use {data} as a directory: {error.strerror}")
     with lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            fail(f"another cluster uses {data}; stop it, or choose another folder with --data")
+            fail(f"another cluster uses {data}; stop it, or choose another directory with --data")
         Cluster(programs, data).run(count)
 
 
 def request_start(data, number):
-    """Has the running cluster start this node. None: a new one."""
+    """Requests that the running cluster start a node, or add one if `number` is None."""
     try:
         requests = os.open(data / "requests", os.O_WRONLY | os.O_NONBLOCK)
     except OSError:
-        fail(f"no cluster runs in {data}; start ./dev cluster, or name its folder with --data")
+        fail(f"no cluster is running in {data}; start ./dev cluster, or specify its directory with --data")
     node = (
         create_node(data)
         if number is None
         else next((node for node in find_nodes(data) if node.number == number), None)
     )
     if not node:
-        fail(f"there is no node {number}; this makes a new one: ./dev cluster add")
+        fail(f"there is no node {number}; add a node with: ./dev cluster add")
     if node.answers("/healthz"):
-        fail(f"node {number} is running")
+        fail(f"node {number} is already running")
     log = open(node.folder / "log", "a+", errors="replace")  # read only new lines
     os.write(requests, f"{node.number}\n".encode())
     deadline = time.monotonic() + START_TIMEOUT_S
     while not node.answers("/healthz"):
         for line in log.readlines():
-            if re.match("caucusd: (?!ignored)", line):  # a fatal startup error
-                fail(f"node {node.number} has not started: {line.rstrip()}")
+            if re.match("caucusd: (?!ignoring)", line):  # a fatal startup error
+                fail(f"node {node.number} failed to start: {line.rstrip()}")
         if time.monotonic() > deadline:
-            fail(f"node {node.number} does not answer; its log is {node.folder}/log")
+            fail(f"node {node.number} is not responding; its log is {node.folder}/log")
         time.sleep(START_POLL_S)
     print(f"==> node {node.number} is at {node.url}")
 
@@ -392,26 +388,26 @@ def main():
         choices=range(1, NODES_MAX + 1),
         default=3,
         metavar="N",
-        help=f"at least so many nodes, 1 to {NODES_MAX} (default: 3)",
+        help=f"minimum number of nodes, 1 to {NODES_MAX} (default: 3)",
     )
     parser.add_argument(
         "--data",
         type=pathlib.Path,
         default=home / "caucus-cluster",
         metavar="DIR",
-        help="the cluster's folder (default: %(default)s)",
+        help="the cluster's directory (default: %(default)s)",
     )
     parser.add_argument(
         "action",
         nargs="?",
         choices=["start", "add"],
         metavar="start NODE | add",
-        help="in a running cluster: start a dead node again, or add a new one",
+        help="in a running cluster: restart a stopped node, or add a new one",
     )
     parser.add_argument("node", nargs="?", type=int, help=argparse.SUPPRESS)
     args = parser.parse_intermixed_args(sys.argv[2:])
     if (args.action == "start") != (args.node is not None):
-        parser.error("start needs the number of a node, and add takes none")
+        parser.error("start requires a node number, and add takes no argument")
     if args.action:
         request_start(args.data.resolve(), args.node)
     else:

@@ -79,7 +79,7 @@ if [ $# -gt 0 ] && [ -f "$1" ]; then
   CAUCUSD="$1"
   shift
 fi
-[ -x "${CAUCUSD:-}" ] || fail "CAUCUSD=${CAUCUSD:-}: there is no such program; run: ./dev build quick"
+[ -x "${CAUCUSD:-}" ] || fail "CAUCUSD=${CAUCUSD:-} is not an executable; run: ./dev build quick"
 CAUCUSD="$(realpath "$CAUCUSD")"
 export CAUCUSD
 PATH="$caucus_cache/haproxy/usr/sbin:$caucus_cache/prometheus-alertmanager/usr/bin:$PATH" # see deps/servers.sh
@@ -87,7 +87,7 @@ use_node
 [ $# -gt 0 ] || set -- process browser
 for choice in "$@"; do
   [[ "$choice" =~ ^(process|browser)(/|$) && -n "$(test_files "$choice")" ]] \
-    || fail "there are no tests '$choice'; use process, browser, a folder such as process/messages, or a file such as process/messages/talk"
+    || fail "no tests match '$choice'; use process, browser, a directory such as process/messages, or a file such as process/messages/talk"
   install_npm_packages "$root/tests/${choice%%/*}"
 done
 install_npm_packages "$root/tests/process" # browser tests also use tests/process/lib
@@ -118,7 +118,7 @@ fi
 # The failures come last, because CI shows only the end of the output.
 sed -E '/^ *✔ /d; /^ℹ [a-z_]+ [0-9.]+$/d' "$log.failed"
 awk '/^ℹ skipped / { n += $3 } END { if (n) print "skipped tests: " n }' "$log"
-echo "all output: $(path_on_host "$log")"
+echo "full log: $(path_on_host "$log")"
 read -r passed failed < <(python3 "$root/scripts/count_tests.py" node "$log")
 [ "$code" = 0 ] || [ "$failed" != 0 ] || failed=1
 echo "$* tests: $passed passed, $failed failed"

@@ -75,7 +75,7 @@ sys.exit(all["unsettled"] != 0 or len(nodes) != count
          or min(n["leaders"] for n in nodes) < 45 // count)' "$answer" "$1"; do
     [ "$SECONDS" -lt "$end" ] || {
       cat "$work"/*.log >&2
-      fail "the cluster did not place its replicas within 180 s; the logs are above, the last status is: $answer"
+      fail "the cluster did not finish rebalancing within 180 s; the logs are above, the last status is: $answer"
     }
     sleep 0.5
   done
@@ -101,7 +101,7 @@ kill_one() {
   # Wait for the second progress line, which falls inside the measurement. The preceding user
   # registration takes a variable time.
   until [[ "$(grep -cs acknowledged "$work/kill.log")" -ge 2 ]]; do
-    kill -0 "$talk" 2>/dev/null || fail "the load ended before the kill: $(cat "$work/kill.log")"
+    kill -0 "$talk" 2>/dev/null || fail "the load generator exited before the node was killed: $(cat "$work/kill.log")"
     sleep 0.1
   done
   kill -KILL "$victim"
@@ -113,7 +113,7 @@ kill_one() {
 # generator per node.
 crowd() {
   local i talks=() each=19000
-  say "sessions: $((each * ${#nodes[@]}))"
+  say "connections: $((each * ${#nodes[@]}))"
   for i in "${!nodes[@]}"; do
     generate "$caucus" load --url "ws://127.0.0.1:${ports[i]}" --scenario idle \
       --connections "$each" --users 50 --seconds 2 --server-pid "${nodes[i]}" \

@@ -42,7 +42,7 @@ generate() {
     line+=("$word")
     cap="${caps[$word]:-}"
   done
-  "${line[@]}" || fail "this failed: ${line[*]}"
+  "${line[@]}" || fail "command failed: ${line[*]}"
 }
 
 # Waits until a node is ready. Fails after 60 s, or if the node exits.
@@ -52,7 +52,7 @@ await_ready() {
   until curl -fs -o /dev/null "http://127.0.0.1:$1/readyz"; do
     kill -0 "$2" 2>/dev/null && [ "$SECONDS" -lt "$end" ] || {
       cat "$3" >&2
-      fail "the node ended or was not ready within 60 s; its log is above"
+      fail "the node exited or was not ready within 60 s; its log is above"
     }
     sleep 0.05
   done

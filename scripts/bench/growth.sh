@@ -51,9 +51,9 @@ measure() {
   start_node
   stop_node
   fill "$1" --json "$results/fill-$1.json"
-  say "pages of 50 from a conversation of $(($1 / 10))"
+  say "reading 50-message history pages from a conversation of $(($1 / 10)) messages"
   fill "$1" --pages "$(sized 20000 10)" --json "$results/pages-$1.json"
-  say "three starts on that folder, and load"
+  say "measuring startup time and throughput"
   for _ in 1 2 3; do
     stop_node
     bytes="$(du -sb "$work/data" | cut -f1)"

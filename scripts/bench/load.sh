@@ -32,7 +32,7 @@ probe() {
   local name="$1"
   shift
   "$caucus" probe "$@" >"$results/$name.json" \
-    || echo "    $name: caucus probe failed, so this limit is missing"
+    || echo "    $name: caucus probe failed, so this baseline is missing"
 }
 
 # The scenarios that have no performance target, and the data points for the charts.
@@ -57,7 +57,7 @@ scenarios() {
   done
 }
 
-say "what the machine allows"
+say "measuring hardware baselines"
 for way in send uring; do
   probe "sockets-$way" sockets --by "$way" --connections 1000 --rate 20 \
     --bytes 204 --seconds "$(sized 3 1)"

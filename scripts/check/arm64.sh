@@ -11,7 +11,7 @@ targets=(caucusd caucus unit_tests)
 build_preset arm64 node
 [ -n "${CAUCUSD:-}" ] || "$root/dev" build quick caucusd
 
-say "an arm64 node beside x86-64 nodes"
+say "testing a mixed arm64 and x86-64 cluster"
 use_node
 install_npm_packages "$root/tests/process"
 CAUCUSD="${CAUCUSD:-$root/build/quick/caucusd}" CAUCUSD_ARM64="$root/build/arm64/caucusd" \

@@ -1,13 +1,13 @@
 #!/usr/bin/python3
-"""Fails when something that nodes store or send differs from tests/formats.txt.
+"""Fails if a storage or wire format differs from tests/formats.txt.
 
 Usage: formats.py [--update | --stored]
 
---update   writes the file, unless something in tests/releases/ has changed
---stored   prints what nodes store: a release candidate binds nothing else
+--update   rewrites tests/formats.txt, unless a released format has changed
+--stored   prints only the storage formats, which are all that a release candidate freezes
 
-Clang parses the headers, so it needs no build. It begins at the messages of
-links, the rows, and the commands of the log, and follows the types of their
+The script parses the headers with libclang, so it needs no build. It starts from the
+cluster link messages, table rows and Raft commands, and follows the types of their
 fields. `scripts/deps/install.sh format` installs Clang for Debian's Python.
 """
 
@@ -79,8 +79,8 @@ TYPES = {
 SOURCES = {}  # cache of file contents, by path
 
 ADVICE = """
-Nodes of two versions must understand each other. So what is new needs a mark
-with a version that is not released yet, and the rest must stay as it is: see
+Nodes of different versions must stay compatible. Annotate each addition with an
+unreleased cluster version, and leave existing formats unchanged: see
 "How to change a format" in CONTRIBUTING.md. Then run
 scripts/check/formats.py --update."""
 
@@ -90,8 +90,8 @@ def files(patterns):
 
 
 def parse_headers():
-    """Returns the declarations in the namespace caucus. Each type at which a
-    format begins gets an alias: roots::stored_N, sent_N or link_ID."""
+    """Returns the declarations in the namespace caucus. The root type of each
+    format gets an alias: roots::stored_N, sent_N or link_ID."""
 
     def arguments(macro, path):
         return [
@@ -143,7 +143,7 @@ def name_of(cursor):
 
 
 def spell(declaration):
-    """Its text before and after its name: the type, and the value."""
+    """Returns a declaration's type and value: the source text before and after its name."""
     path, at = declaration.location.file.name, declaration.location.offset
     if path not in SOURCES:
         SOURCES[path] = pathlib.Path(path).read_bytes()
@@ -155,7 +155,7 @@ def spell(declaration):
 
 
 def references(cursor, *kinds):
-    """The definitions of these kinds in our sources that `cursor` names."""
+    """Returns the project's definitions of the given kinds that `cursor` refers to."""
     found = (
         one.get_definition()
         for one in cursor.walk_preorder()
@@ -167,7 +167,7 @@ def references(cursor, *kinds):
 
 
 def number_in(cursor):
-    """The value of a literal, or of a constant that names one."""
+    """Evaluates an integer literal, or a constant that is defined as a literal."""
     for constant in references(cursor, CursorKind.VAR_DECL):
         return number_in(constant)
     (literal,) = (one for one in cursor.walk_preorder() if one.kind == CursorKind.INTEGER_LITERAL)
@@ -193,7 +193,7 @@ def marks_in(cursor):
 
 
 def alternatives_in(kind):
-    """The structs of the variants in a type."""
+    """Returns the alternatives of all variants nested in a type."""
     kind = kind.get_canonical()
     arguments = [kind.get_template_argument_type(i) for i in range(kind.get_num_template_arguments())]
     if kind.get_declaration().spelling in ("variant", "type_list"):
@@ -230,11 +230,11 @@ class Formats:
                     self.add(version, f"{alias.spelling.replace('_', ' #')} {message}")
 
     def follow(self, cursor, version):
-        """Describes each type that `cursor` names. Returns their highest mark."""
+        """Describes each type that `cursor` refers to. Returns the newest of their versions."""
         return max((self.describe(one, version) for one in references(cursor, *TYPES)), default=version)
 
     def describe(self, definition, version):
-        """Describes a type that is used from `version` on. Returns its mark."""
+        """Describes a type that is used from `version` on. Returns the version that introduced it."""
         name, statics = name_of(definition), statics_of(definition)
         if "added_in" in statics:
             version = max(version, number_in(statics["added_in"]))
@@ -280,7 +280,7 @@ class Formats:
             if value.spelling in ("first", "last"):
                 continue
             if not list(value.get_children()) or value.enum_value in numbers:
-                sys.exit(f"{name_of(value)} needs a number of its own")
+                sys.exit(f"{name_of(value)} needs an explicit, unique value")
             numbers.add(value.enum_value)
             self.add(max(version, self.marks.get(name_of(value), 0)), f"{name} ={value.enum_value:02} {value.spelling}")
 
@@ -370,7 +370,7 @@ def main():
     formats.describe_roots("link")
     check_releases(formats, candidates=False)
     if max(formats.lines)[0] > formats.newest:
-        sys.exit("a mark is above newest_version: raise it in model/version.hpp")
+        sys.exit("a version annotation exceeds newest_version: raise it in model/version.hpp")
     if "--update" in sys.argv:
         PINNED.write_text(formats.text(formats.newest))
     expect_text(PINNED, formats.text(formats.newest))

@@ -24,4 +24,4 @@ say "fuzzing each parser for ${seconds}s"
 export root seconds
 export -f fuzz
 printf '%s\0' "$root"/build/dev/*_fuzz | xargs -0 -n 1 -P "$(nproc)" bash -c 'fuzz "$1"' bash \
-  || fail "a parser failed; the number of the input and the error are above"
+  || fail "a fuzzer failed; see the input number and the error above"

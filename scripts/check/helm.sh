@@ -3,7 +3,7 @@
 # CAUCUSD to use a prebuilt binary. Source lib.sh first.
 
 [ $# = 0 ] || fail "usage: ./dev check helm"
-[ "$(id -u)" = 0 ] || fail "./dev check helm needs root rights"
+[ "$(id -u)" = 0 ] || fail "./dev check helm requires root"
 . "$root/scripts/deps/conda.sh"
 . "$root/scripts/deps/node.sh"
 "$root/scripts/deps/install.sh" node

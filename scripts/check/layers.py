@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Fails when a file includes something that its folder may not know about.
+"""Fails if an #include violates the layering rules.
 
 Usage: layers.py ROOT. Prints one line per forbidden include.
 """
@@ -129,7 +129,7 @@ def includes(path):
 
 
 def heavy_below(root, target, seen):
-    """The heavy library that the header TARGET includes in the end, or None."""
+    """The heavy library that the header TARGET includes transitively, or None."""
     path = root / target
     if target in seen or not path.is_file():
         return None
@@ -143,7 +143,7 @@ def heavy_below(root, target, seen):
 
 
 def library_of(path):
-    """The innermost folder of MAY_INCLUDE that has PATH, or None."""
+    """The innermost directory in MAY_INCLUDE that contains PATH, or None."""
     folders = map(str, pathlib.PurePath(path).parents)
     return next((folder for folder in folders if folder in MAY_INCLUDE), None)
 
@@ -157,7 +157,7 @@ def may_include_within(home, path, target):
 
 
 def problem(root, path, target):
-    """Says what is wrong with one include, or None."""
+    """Returns the error message for a forbidden include, or None."""
     if target == "net/if.h":  # a system header, unrelated to our net/
         return None
     home, other = library_of(path.relative_to(root)), library_of(target)
@@ -171,7 +171,7 @@ def problem(root, path, target):
     if home == "actors" and top in OUTER:
         heavy = heavy_below(root, target, set())
         if heavy:
-            return f"actors/ may not include {target}: it includes {heavy}, maybe through another header"
+            return f"actors/ may not include {target}: it includes {heavy}, directly or transitively"
     library = target if target in LIBRARIES else top
     if library in LIBRARIES:
         homes, kinds = LIBRARIES[library]

@@ -5,7 +5,7 @@
 
 . "$root/scripts/package/common.sh"
 choose_steps "install tarball lint deb image clients guide" "$@"
-[ "$(id -u)" = 0 ] || fail "./dev check package needs root rights, because it starts containers"
+[ "$(id -u)" = 0 ] || fail "./dev check package requires root, because it starts containers"
 "$root/scripts/deps/install.sh" package-check
 [ $# != 0 ] || "$root/dev" package
 prepare_packaging
@@ -18,4 +18,4 @@ for step in "${steps[@]}"; do
   # shellcheck source=/dev/null
   (. "$root/scripts/check/package/$step.sh")
 done
-say "the packages work"
+say "all package checks passed"

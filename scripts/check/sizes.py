@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks the sizes of files and C++ functions.
 
-Usage: sizes.py ROOT. A hint only informs, an error fails the check.
+Usage: sizes.py ROOT. Hints are informational; errors fail the check.
 
                hint above   error above
     file       600 lines
@@ -33,7 +33,7 @@ TEMPLATE = re.compile(r"^template\s*<[^{]*?>\s*(?=\w|\[)")
 
 
 def is_function(head, before):
-    """Whether the text before a brace is the head of a function.
+    """Whether the text before a brace is a function header.
 
     Our format has a space before the brace of a function's body and none
     before the brace of an initialiser: `f() {`, but `a_{1}`.

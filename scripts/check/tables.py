@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Checks that storage_format.md shows the tables as table_list.hpp declares them.
 
-With --update, writes all columns except the notes, which people write.
+With --update, regenerates all columns except the hand-written notes.
 """
 
 import re

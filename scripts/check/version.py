@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Fails when a client package or the chart has another version than CMakeLists.txt.
+"""Fails if the version of an SDK or the Helm chart differs from CMakeLists.txt.
 
 Usage: version.py [--update]
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Checks that each wait of a coroutine is a whole statement. Usage: waits.py ROOT
+"""Checks that each coroutine AWAIT is a standalone statement. Usage: waits.py ROOT
 
-GCC 12 miscompiles a wait inside a condition, or next to a temporary.
+GCC 12 miscompiles co_await inside a condition, or next to a temporary.
 """
 
 import pathlib
@@ -29,7 +29,7 @@ def find_faults(root):
             for wait in WAIT.finditer(code):
                 if not is_statement(code, wait):
                     line = code.count("\n", 0, wait.start()) + 1
-                    yield f"{path}:{line}: give this wait a statement of its own"
+                    yield f"{path}:{line}: move this AWAIT into its own statement"
 
 
 sys.exit("\n".join(find_faults(pathlib.Path(sys.argv[1]))) or 0)

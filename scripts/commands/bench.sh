@@ -35,7 +35,7 @@ fi
 
 # Runs one benchmark. If it fails, the others still run, and the report has partial results.
 part() {
-  say "$1, $((SECONDS / 60)) min since the start"
+  say "$1, $((SECONDS / 60)) min elapsed"
   "${@:2}" || parts_failed+=("$1")
 }
 
@@ -49,23 +49,23 @@ if [ "${1:-}" = --full ]; then
   python3 "$root/bench/report" begin "$CAUCUS_BENCH_RESULTS"
   part "actors" "$bench" --benchmark_min_time=0.2 --benchmark_out_format=json \
     --benchmark_out="$CAUCUS_BENCH_RESULTS/actors.json"
-  part "the day" "$root/scripts/bench/day.sh"
-  part "marks, reconnects and logins" "$root/scripts/bench/attention.sh"
+  part "concurrent users per core" "$root/scripts/bench/day.sh"
+  part "receipts, reconnects and logins" "$root/scripts/bench/attention.sh"
   part "one node" "$root/scripts/bench/load.sh" "$root/build/release" full
   part "clusters" "$root/scripts/bench/cluster.sh" "$root/build/release" full
-  part "people on all nodes" "$root/scripts/bench/spread.sh" "$root/build/release" full
-  part "many quiet conversations" "$root/scripts/bench/pairs.sh"
+  part "inter-node traffic" "$root/scripts/bench/spread.sh" "$root/build/release" full
+  part "many low-traffic conversations" "$root/scripts/bench/pairs.sh"
   part "large groups" "$root/scripts/bench/large_group.sh"
   part "overload" "$root/scripts/bench/overload.sh"
-  part "peers" "$root/scripts/bench/peers.sh"
-  part "a node that is full" "$root/scripts/bench/growth.sh"
+  part "other chat servers" "$root/scripts/bench/peers.sh"
+  part "large database" "$root/scripts/bench/growth.sh"
   part "search" "$root/scripts/bench/search.sh"
   part "retention" "$root/scripts/bench/retention.sh"
   python3 "$root/bench/report" write "$CAUCUS_BENCH_RESULTS" \
     "$root/bench/report.html" "$root/bench/report.json" \
     || parts_failed+=("the report (it lists problems above)")
-  say "bench/report.html and bench/report.json are written, after $((SECONDS / 60)) min"
-  [ "${#parts_failed[@]}" = 0 ] || fail "these parts failed, see above: ${parts_failed[*]}"
+  say "wrote bench/report.html and bench/report.json after $((SECONDS / 60)) min"
+  [ "${#parts_failed[@]}" = 0 ] || fail "these benchmarks failed, see above: ${parts_failed[*]}"
   exit 0
 fi
 

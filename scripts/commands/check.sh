@@ -60,17 +60,17 @@ check_shell() {
 
 . "$root/scripts/lint/tools.sh"
 check layers python3 "$root/scripts/check/layers.py" "$root"
-check "stored and sent formats" "$root/scripts/check/formats.py"
-check "the page of the tables" python3 "$root/scripts/check/tables.py"
+check "storage and wire formats" "$root/scripts/check/formats.py"
+check "storage format reference" python3 "$root/scripts/check/tables.py"
 check "generated files" "$root/dev" generate --check
-check "one version" python3 "$root/scripts/check/version.py"
+check "version numbers" python3 "$root/scripts/check/version.py"
 check sizes python3 "$root/scripts/check/sizes.py" "$root"
-check "waits of coroutines" python3 "$root/scripts/check/waits.py" "$root"
+check "coroutine awaits" python3 "$root/scripts/check/waits.py" "$root"
 check "C++ formatting" check_format
 check "JavaScript formatting and lint" biome check --error-on-warnings
 check "Python formatting" ruff format --check
 check "Python lint" ruff check
-check "names of this machine" check_machine_names
+check "no local paths or registry hosts" check_machine_names
 check "shell scripts" check_shell
 [ "${#failed[@]}" = 0 ] || fail "checks failed: ${failed[*]}"
 say "all checks passed"

@@ -5,7 +5,7 @@
 [ $# = 0 ] || fail "usage: ./dev freeze"
 . "$root/scripts/deps/node.sh"
 release="tests/releases/$(caucus_version)"
-[ ! -e "$root/$release" ] || fail "$release exists. Raise the version in CMakeLists.txt, or remove the folder if this version is not released yet"
+[ ! -e "$root/$release" ] || fail "$release exists. Raise the version in CMakeLists.txt, or remove the directory if this version is not released yet"
 "$root/scripts/deps/install.sh" format node
 "$root/scripts/check/formats.py"
 [ -n "${CAUCUSD:-}" ] || "$root/dev" build

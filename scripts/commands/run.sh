@@ -19,7 +19,7 @@ run_node() {
     signalled=
     { wait "$node" && code=0 || code=$?; } 2>/dev/null
   done
-  [ "$code" -le 128 ] || say "signal $((code - 128)) ended the node"
+  [ "$code" -le 128 ] || say "the node was killed by signal $((code - 128))"
   return "$code"
 }
 
@@ -30,5 +30,5 @@ esac
 # shellcheck disable=SC2034 # build_preset reads it
 targets=(caucusd)
 build_preset "$preset"
-[ "$preset" = release ] || say "this is the quick build; for many users, start with: ./dev run --release"
+[ "$preset" = release ] || say "this is a development build; for full performance, use: ./dev run --release"
 run_node "$@"

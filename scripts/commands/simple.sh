@@ -37,7 +37,7 @@ run_simple() {
   trap 'signalled=1' INT TERM
   start redis_server --port "$port" --bind 127.0.0.1 --dir "$data" --appendonly yes --logfile "$data/redis.log"
   if await_redis "$port"; then
-    say "Redis has port $port: redis-cli -p $port; its data is in $data"
+    say "Redis is running (connect with: redis-cli -p $port); its data is in $data"
     start "$root/build/$preset/caucus-redis" --redis "127.0.0.1:$port" "$@" 2> >(announce)
     # When either process exits, stop the other.
     [ -n "$signalled" ] || { wait -n "${pids[@]}" || code=$?; } 2>/dev/null

@@ -29,7 +29,7 @@ if [ -z "${CAUCUSD:-}" ]; then
   build_preset release node
   CAUCUSD="$root/build/release/caucusd"
 fi
-[ -x "$CAUCUSD" ] || fail "CAUCUSD=$CAUCUSD: there is no such program; set CAUCUSD to the path of a caucusd"
+[ -x "$CAUCUSD" ] || fail "CAUCUSD=$CAUCUSD is not an executable; set CAUCUSD to the path of a caucusd"
 CAUCUSD="$(realpath "$CAUCUSD")"
 CAUCUS_TEST_LOGS="$(mktemp -d "${TMPDIR:-/tmp}/caucus-soak-XXXXXX")"
 export CAUCUSD CAUCUS_TEST_LOGS
@@ -42,8 +42,8 @@ code=0
 if [ "$code" = 0 ]; then
   rm -rf "$CAUCUS_TEST_LOGS"
 elif [ "$code" = 130 ]; then
-  echo "interrupted; the logs of the nodes are in $CAUCUS_TEST_LOGS"
+  echo "interrupted; the node logs are in $CAUCUS_TEST_LOGS"
 else
-  echo "the test failed; the logs of the nodes are in $CAUCUS_TEST_LOGS"
+  echo "the test failed; the node logs are in $CAUCUS_TEST_LOGS"
 fi
 exit "$code"

@@ -22,7 +22,7 @@ run_unit() {
   ctest --test-dir "$root/build/$preset" -L unit --progress \
     --output-on-failure --no-tests=error --parallel "$(nproc)" || code=$?
   add_counts "$code" ctest "$log"
-  echo "all output: $(path_on_host "$log")"
+  echo "full log: $(path_on_host "$log")"
   echo "unit tests: $passed passed, $failed failed"
 }
 

@@ -22,8 +22,8 @@ install_npm_packages() {
   local dir="$1" want
   want="$(sha256sum <"$dir/package-lock.json")"
   [ "$(cat "$dir/node_modules/.installed" 2>/dev/null)" != "$want" ] || return 0
-  say "installing the packages of ${dir#"$root"/}"
+  say "installing npm packages for ${dir#"$root"/}"
   (cd "$dir" && npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error) \
-    || fail "npm cannot install the packages of ${dir#"$root"/}; its error is above"
+    || fail "cannot install npm packages for ${dir#"$root"/}; its error is above"
   printf '%s' "$want" >"$dir/node_modules/.installed"
 }

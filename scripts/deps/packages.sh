@@ -141,7 +141,7 @@ resolve_packages() {
   for package in "$@"; do
     choose_package "$package" "$versions" || lacking+=("$package")
   done
-  [ ${#lacking[@]} = 0 ] || refuse_system "its apt does not offer ${lacking[*]}"
+  [ ${#lacking[@]} = 0 ] || refuse_system "apt does not provide ${lacking[*]}"
 }
 
 apt_get() {
@@ -164,7 +164,7 @@ missing_in_groups() {
 }
 
 refuse_system() {
-  say "this system is not suitable for this command: $1. Only ./dev run, test and caucus can use a container instead" >&2
+  say "this command cannot run natively on this system: $1. Only ./dev run, test and caucus can use a container instead" >&2
   exit "$unsuitable_system"
 }
 
@@ -172,7 +172,7 @@ refuse_system() {
 # unsupported system is left unchanged.
 check_system() {
   local missing
-  command -v apt-get >/dev/null && command -v dpkg-query >/dev/null || refuse_system "it has no apt"
+  command -v apt-get >/dev/null && command -v dpkg-query >/dev/null || refuse_system "apt is not installed"
   missing=$(missing_in_groups "$@")
   [ -n "$missing" ] || return 0
   need_package_lists

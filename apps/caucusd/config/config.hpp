@@ -81,10 +81,9 @@ struct config {
   resources allowed{}; // detected by `parse`; not an option
   sizing sizes{};
   std::string min_free{}; // see `min_free_of`
-  std::string
-    // The file store (storage/files/store_url.hpp). Defaults to the data
-    // directory.
-    files{};
+  /// The file store (storage/files/store_url.hpp). Defaults to the data
+  /// directory.
+  std::string files{};
   bool check_config = false;
   bool repair = false;
   bool trusts_clock = false;

@@ -30,7 +30,7 @@ make_next_package() {
   dpkg-deb -Znone --build "$work/next" "$work/next.deb" >/dev/null
 }
 
-installing_starts_a_node_that_only_its_operator_can_enter() {
+installing_starts_a_node_that_requires_the_setup_link() {
   local code account='"user":"ann","password":"a long password"'
   expect_output 'Setting up caucus' in_machine apt-get install -y "./${deb##*/}"
   expect_error '^$' in_machine sh -c 'command -v cc'
@@ -83,7 +83,7 @@ a_backup_is_restored_as_the_guide_says() {
   expect_old_message
 }
 
-the_service_takes_over_files_of_root_but_follows_no_link() {
+the_service_chowns_its_files_without_following_symlinks() {
   in_machine systemctl stop caucus
   in_machine ln -s /etc /etc/passwd /var/lib/caucus/
   in_machine chown -R root: /var/lib/caucus/data
@@ -92,7 +92,7 @@ the_service_takes_over_files_of_root_but_follows_no_link() {
   expect_output '^root.root$' in_machine stat -c %U /etc /etc/passwd
 }
 
-backups_go_to_another_folder_as_the_guide_says() {
+backups_go_to_another_directory_as_the_guide_says() {
   in_machine install -d -o caucus -m 700 /srv/caucus
   sed -n '/^\[Unit\]/,/^ReadWritePaths/p' "$root/docs/guides/packages.md" | add_drop_in caucus.service
   sed -i 's|^backup-to.*|backup-to = /srv/caucus/backups|' "$machine/etc/caucus/caucus.conf"
@@ -146,7 +146,7 @@ print_cluster_block() {
 }
 
 # Complements cluster/guide_test, which simulates three machines but uses neither apt nor systemd.
-a_new_installation_founds_a_cluster_as_the_guide_says() {
+a_new_installation_bootstraps_a_cluster_as_the_guide_says() {
   local i
   in_machine sh -ec "$(print_cluster_block 1)"
   print_cluster_block 2 >"$machine/root/caucus.conf"
@@ -167,18 +167,18 @@ for suite in $(list_suites); do
   boot_machine "$suite"
   # The tests restart the node more often than systemd allows.
   printf '[Unit]\nStartLimitIntervalSec=0\n' | add_drop_in caucus.service
-  run_test installing_starts_a_node_that_only_its_operator_can_enter
+  run_test installing_starts_a_node_that_requires_the_setup_link
   run_test admin_commands_need_root_and_no_options
   run_test the_service_is_confined
   run_test the_service_survives_a_reload_and_returns_after_a_crash
   run_test the_node_backs_itself_up
   run_test a_backup_is_restored_as_the_guide_says
-  run_test the_service_takes_over_files_of_root_but_follows_no_link
-  run_test backups_go_to_another_folder_as_the_guide_says
+  run_test the_service_chowns_its_files_without_following_symlinks
+  run_test backups_go_to_another_directory_as_the_guide_says
   run_test a_wrong_option_fails_the_restart
   run_test an_upgrade_restarts_the_node_and_keeps_all_settings
   run_test removing_stops_the_node_and_keeps_the_data
   run_test purging_leaves_only_the_data
-  run_test a_new_installation_founds_a_cluster_as_the_guide_says
+  run_test a_new_installation_bootstraps_a_cluster_as_the_guide_says
   stop_machine
 done

@@ -84,7 +84,7 @@ five_commands_print_the_setup_link() {
   [[ "$link" == "$site/#setup="* ]] || fail "the last command printed: $link"
 }
 
-people_chat_over_https() {
+users_chat_over_https() {
   wait_until "${in_internet[@]}" curl -fsS "$site/readyz"
   expect_output "^$site/\$" "${in_internet[@]}" curl -sS -w '%{redirect_url}' http://chat.example
   "${in_internet[@]}" "${visit[@]}" first "$link"
@@ -96,16 +96,16 @@ the_metrics_are_not_public() {
   expect_error 401 "${in_internet[@]}" curl -fsS "$site/metrics"
 }
 
-limits_count_each_visitor_by_their_own_address() {
+rate_limits_apply_per_client_ip() {
   local guess=("${in_internet[@]}" curl -sS -w ' status=%{http_code}\n')
   expect_output status=429 "${guess[@]}" --interface "$guesser_address" \
     -H 'X-Forwarded-For: 127.0.0.1' "$site/api/v1/invites/guess[1-150]"
   [[ "$("${guess[@]}" "$site/api/v1/invites/guess[1-20]")" != *status=429* ]] \
-    || fail "one visitor has used up the limit of another"
+    || fail "one client exhausted another client's rate limit"
 }
 
 for suite in $(list_suites); do
-  say "the guide in $suite"
+  say "testing the installation guide on $suite"
   boot_machine "$suite" caddy sudo
   trap 'show_machine_logs; stop_all' EXIT
   connect_machine
@@ -113,8 +113,8 @@ for suite in $(list_suites); do
   point_caddy_to_pebble
   add_operator
   run_test five_commands_print_the_setup_link
-  run_test people_chat_over_https
+  run_test users_chat_over_https
   run_test the_metrics_are_not_public
-  run_test limits_count_each_visitor_by_their_own_address
+  run_test rate_limits_apply_per_client_ip
   stop_all
 done

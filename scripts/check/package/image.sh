@@ -91,7 +91,7 @@ a_backup_is_restored() {
 
 is_cluster_whole() { [[ "$(admin_at n1 status)" = *"survives the failure of 1 node"* ]]; }
 
-three_nodes_survive_the_death_of_one() {
+three_nodes_survive_one_node_failure() {
   on_host podman run --rm --entrypoint caucus localhost/caucus admin secret >"$work/cluster.secret"
   compose up -d
   wait_until is_cluster_whole
@@ -118,5 +118,5 @@ run_test a_backup_is_restored
 # The Compose file expects cluster.secret in its own directory.
 cp "$packages/compose.cluster.yaml" "$work/"
 COMPOSE_FILE="$work/compose.cluster.yaml"
-run_test three_nodes_survive_the_death_of_one
+run_test three_nodes_survive_one_node_failure
 run_test three_new_containers_find_each_other_again

@@ -12,8 +12,8 @@ list_suites() {
 make_bare_root() {
   local mirror
   mirror=$(find_apt_mirror)
-  [ -n "$mirror" ] || fail "apt knows no Debian mirror on this machine"
-  say "making a bare $1 root, once"
+  [ -n "$mirror" ] || fail "apt has no Debian mirror configured"
+  say "creating a minimal Debian $1 root file system (first run only)"
   apt-config dump Acquire >"$work/apt.conf"
   rm -rf --one-file-system "$2.new"
   unshare --mount mmdebstrap --quiet --variant=minbase --include=systemd-sysv,dbus \

@@ -7,7 +7,7 @@ in_empty_root=(env -i TERM=xterm-256color "CAUCUS_PASSWORD=a long password" CAUC
 caucus=("${in_empty_root[@]}" "/any folder/bin/caucus")
 url="https://localhost:$(free_ports 1)"
 
-a_node_starts_through_a_link_and_has_its_own_name() {
+a_node_starts_through_a_symlink_and_keeps_its_process_name() {
   mkdir -p "$empty/any folder"
   tar -xf "$tarball" -C "$empty/any folder" --strip-components=1
   install -d -o 65534 "$empty/srv"
@@ -29,7 +29,7 @@ a_backup_can_be_made_and_restored() {
   expect_output 'is ready' "${caucus[@]}" admin restore --from /srv/backup --data /srv/restored
 }
 
-the_authorities_of_the_system_replace_the_bundled_ones() {
+system_ca_certificates_replace_the_bundled_ones() {
   expect_error 'certificate problem' "${caucus[@]}" admin key list --url "$url"
   install -D "$empty/srv/cert.pem" "$empty/etc/ssl/ca-bundle.pem"
   expect_output 'keys' "${caucus[@]}" admin key list --json --url "$url"
@@ -48,15 +48,15 @@ the_terminal_client_finds_a_host_and_draws_utf8() {
   grep -qF $'\e[?1049h' "$screen" || fail "caucus chat did not use the full screen: $(cat "$screen")"
 }
 
-the_node_stops_in_order() {
+the_node_shuts_down_gracefully() {
   kill "$node"
   wait "$node"
   trap - EXIT
   expect_output 'msg=stopped' cat "$empty.log"
 }
 
-run_test a_node_starts_through_a_link_and_has_its_own_name
+run_test a_node_starts_through_a_symlink_and_keeps_its_process_name
 run_test a_backup_can_be_made_and_restored
-run_test the_authorities_of_the_system_replace_the_bundled_ones
+run_test system_ca_certificates_replace_the_bundled_ones
 run_test the_terminal_client_finds_a_host_and_draws_utf8
-run_test the_node_stops_in_order
+run_test the_node_shuts_down_gracefully

@@ -25,7 +25,8 @@ class DevCluster {
   launch(args, wrap = []) {
     this.output = "";
     this.#child = spawn("python3", [...wrap, ...script, "--data", this.data, ...args], {
-      env: { ...process.env, TERM: "xterm" },
+      // The warning about an unknown variable must not count as a failed start.
+      env: { ...process.env, TERM: "xterm", CAUCUS_UNKNOWN: "1" },
     });
     this.#gone = once(this.#child, "close");
     for (const stream of [this.#child.stdout, this.#child.stderr]) stream.on("data", bytes => (this.output += bytes));
@@ -87,17 +88,17 @@ test("the first node is killed at once, starts again, and a fourth one joins", a
     [...table.matchAll(/^[23] +\d+ +http\S+ +(\d+) +65\/65 +\d+/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
   await until(
     () => `65 new leaders in:\n${cluster.output}`,
-    () => cluster.output.split("\nNODE").some(table => /^1 +dead /m.test(table) && leads(table) === 65),
+    () => cluster.output.split("\nNODE").some(table => /^1 +down /m.test(table) && leads(table) === 65),
   );
-  await cluster.says(/node 1 ended with signal 9/);
+  await cluster.says(/node 1 exited with signal 9/);
   await others[0].node.register("ann");
 
-  assert.match((await cluster.run("start", "2")).text, /node 2 is running/);
+  assert.match((await cluster.run("start", "2")).text, /node 2 is already running/);
   assert.match((await cluster.run("start", "7")).text, /there is no node 7/);
   assert.match((await cluster.run()).text, /another cluster uses/);
   const squatter = createServer(socket => socket.destroy()).listen(first.node.port, "127.0.0.1");
   await once(squatter, "listening");
-  assert.match((await cluster.run("start", "1")).text, /node 1 has not started: .*listen/);
+  assert.match((await cluster.run("start", "1")).text, /node 1 failed to start: .*listen/);
   await once(squatter.close(), "close");
   assert.deepEqual(await cluster.run("start", "1"), { code: 0, text: `==> node 1 is at ${first.node.http}\n` });
   await first.node.login("ann");
@@ -106,11 +107,11 @@ test("the first node is killed at once, starts again, and a fourth one joins", a
   const [, port] = /^==> node 4 is at http:\S+:(\d+)$/m.exec(added.text) ?? assert.fail(added.text);
   await new Node({ port: Number(port) }).login("ann");
   await cluster.says(/^4 +\d+ +http\S+ +\d+ +[1-9]\d*\/\d+ /m);
-  assert.doesNotMatch(cluster.output, /node [234] ended|\x1b/);
+  assert.doesNotMatch(cluster.output, /node [234] exited|\x1b/);
 
   assert.equal(await cluster.stop(), 0);
   for (const { pid } of others) assert.throws(() => process.kill(pid, 0), { code: "ESRCH" });
-  assert.match((await cluster.run("add")).text, /no cluster runs/);
+  assert.match((await cluster.run("add")).text, /no cluster is running/);
 });
 
 test("on a terminal, one status table is redrawn in place", async () => {
