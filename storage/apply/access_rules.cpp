@@ -1,5 +1,5 @@
-// Decides who may reset a password, who may be promoted or demoted, and which
-// one-time code is accepted.
+// Authorisation rules for password resets and role changes, and validation of
+// 2FA codes.
 #include "storage/apply/access_rules.hpp"
 
 namespace caucus::storage {
@@ -7,12 +7,13 @@ namespace caucus::storage {
 std::string_view refusal_of_reset(const user_row& row,
                                   const credentials_row& credentials,
                                   bool by_operator) {
-  // Nobody has a way into such an account, so nobody would notice a thief.
+  // The owner cannot log in to such an account, so a takeover would go
+  // unnoticed.
   const bool awaits_owner = row.unclaimed || credentials.reset_ms != 0;
   if (awaits_owner && !by_operator)
     return "only operators may grant access to an account that has no login "
            "method";
-  // Keys, identity providers and back ends have accounts without a password.
+  // API key users, SSO users and backend-managed users have no password.
   if (!awaits_owner && credentials.password_hash.empty())
     return "this user does not log in with a password";
   if (row.disabled)
@@ -55,7 +56,8 @@ std::string_view refusal_of_put(const user_row& row,
     return {};
   if (command.role.value_or(user_role::admin) != user_role::admin)
     return "an operator is always an admin";
-  // Otherwise a back end or an identity provider could log in as an operator.
+  // Require a password login, or a backend or identity provider could log in as
+  // an operator.
   if (credentials.password_hash.empty())
     return "only a user who logs in with a password can be an operator";
   if (!keys_behind_login(row.grants, command.now_ms).empty())
@@ -67,8 +69,8 @@ std::string_view refusal_of_put(const user_row& row,
 otp_result use_code(second_factor_row& factor, const try_code& command) {
   if (command.attempt == factor.last_attempt)
     return {.is_accepted = true};
-  // Nobody can guess a recovery code, so it needs no pause. That also keeps a
-  // thief of the password from locking the owner out.
+  // Recovery codes cannot be guessed, so they are not throttled. This also
+  // stops an attacker who has the password from locking the owner out.
   if (!command.recovery_hash.empty()) {
     if (std::erase(factor.recovery_hashes, command.recovery_hash) == 0)
       return {};
@@ -90,7 +92,8 @@ otp_result use_code(second_factor_row& factor, const try_code& command) {
 
 bool needs_second_factor(second_factor_rule rule, const user_row& row,
                          const credentials_row& credentials) {
-  // Whoever vouches for an account without a password must ask for the code.
+  // For accounts without a password, 2FA is the responsibility of the identity
+  // provider or backend.
   return !credentials.password_hash.empty()
          && (rule == second_factor_rule::all
              || (rule == second_factor_rule::admins

@@ -1,6 +1,6 @@
-// Decides who may reset a password, and who may be promoted or demoted
-// (docs/internals/decisions/0054-operators-who-are-people.md). Also decides
-// about one-time codes.
+// Authorisation rules for password resets and role changes
+// (docs/internals/decisions/0054-operators-who-are-people.md), and validation
+// of 2FA codes.
 #pragma once
 
 #include "model/log/command.hpp"
@@ -13,9 +13,10 @@ namespace caucus::storage {
 inline constexpr std::string_view reset_link_is_gone
   = "This link has been used, or is no longer valid. Ask for a new one.";
 
-// Each function returns the reason for `forbidden`. Empty: it is allowed.
+// Each `refusal_of_*` function returns the message for a `forbidden` error, or
+// an empty string if the action is allowed.
 
-/// Holds when a link is made, and again when it is used.
+/// Checked when a password reset link is created, and again when it is used.
 [[nodiscard]] std::string_view
 refusal_of_reset(const user_row& row, const credentials_row& credentials,
                  bool by_operator);
@@ -24,12 +25,12 @@ refusal_of_reset(const user_row& row, const credentials_row& credentials,
 refusal_of_logout(const user_row& row, const credentials_row& credentials,
                   bool by_operator);
 
-/// Looks only at promotions, and at what the command does to an operator.
+/// Checks only promotions, and changes to an operator's account.
 [[nodiscard]] std::string_view
 refusal_of_put(const user_row& row, const credentials_row& credentials,
                const put_user& command, bool sets_password);
 
-// -- the second factor --------------------------------------------------------
+// -- two-factor authentication (2FA) ------------------------------------------
 
 inline constexpr std::string_view second_factor_has_changed
   = "The account was changed by another request. Try again.";
@@ -37,11 +38,12 @@ inline constexpr std::string_view token_lacks_second_factor
   = "This server requires two-factor authentication (2FA). Log in again to set "
     "it up.";
 
-/// Uses up the code, or counts it as wrong.
+/// Consumes a valid one-time code, or records a failed attempt.
 [[nodiscard]] otp_result use_code(second_factor_row& factor,
                                   const try_code& command);
 
-/// Whether the user must have a second factor. Without one, no token is valid.
+/// Whether 2FA is mandatory for the user. If so, the user's tokens are rejected
+/// until 2FA is set up.
 [[nodiscard]] bool needs_second_factor(second_factor_rule rule,
                                        const user_row& row,
                                        const credentials_row& credentials);

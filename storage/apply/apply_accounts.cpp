@@ -1,5 +1,6 @@
-// Applies the commands that open an account or close it: who claims it, its
-// password, role, tokens and push devices. Each records the keys behind it.
+// Applies the Raft commands that control access to an account: registration,
+// password, role, tokens and push devices. Access that is given through an API
+// key is recorded as a "grant", so that revoking the key can undo it.
 #include "model/accounts/key_grant.hpp"
 #include "model/accounts/token_rule.hpp"
 #include "model/integrations/hook.hpp"
@@ -16,23 +17,24 @@ namespace caucus::storage {
 
 namespace {
 
-/// The rows of a user that say who can log in, and with which rights.
+/// A user's profile and credentials rows, loaded for one command.
 struct account_rows {
   user_row row;
   credentials_row credentials;
-  /// Set by `end_all_tokens`. The devices go too, because an intruder may have
-  /// registered one.
+  /// Set by `end_all_tokens`. Push devices are removed along with the tokens,
+  /// because an attacker may have registered one.
   bool loses_devices = false;
-  /// Set by `end_all_tokens`, if the list of logins has a row to erase.
+  /// Set by `end_all_tokens` if the user's session list must be deleted.
   bool had_logins = false;
-  /// No token has its epoch yet: it is new, or has ended all tokens.
+  /// True if no token has been issued in the current epoch, because the account
+  /// is new or all its tokens were just revoked.
   bool has_new_epoch = true;
-  /// Somebody could log in before this command.
+  /// True if the account had already been activated before this command.
   bool was_claimed = false;
 
-  /// Revokes all tokens issued until now. With an external issuer, the list of
-  /// single revoked tokens stays: clocks differ, so one of them may have a
-  /// later time than `now_ms`.
+  /// Revokes all tokens issued so far. With an external issuer, individually
+  /// revoked tokens stay on the deny list, because clock skew can give a token
+  /// an issue time after `now_ms`.
   void end_all_tokens(unix_ms now_ms) {
     auto& tokens = credentials.tokens;
     ++tokens.epoch;
@@ -42,7 +44,7 @@ struct account_rows {
     has_new_epoch = true;
     tokens.since_ms = std::max(tokens.since_ms, now_ms);
     if (tokens.issuer == 0)
-      tokens.ended.clear(); // the epoch has ended them too
+      tokens.ended.clear(); // the new epoch already revokes these tokens
     erase_grants(row.grants, grant_kind::tokens);
     erase_grants(row.grants, grant_kind::device);
     loses_devices = true;
@@ -54,14 +56,16 @@ struct account_rows {
     erase_grants(row.grants, grant_kind::reset);
   }
 
-  /// A back end that sends the imported hash again must not end all tokens.
+  /// Also matches an imported hash that has since been rehashed, so that a
+  /// backend that sends the same hash again does not revoke all tokens.
   [[nodiscard]] bool has_password(const std::string& hash) const {
     return hash == credentials.password_hash
            || (credentials.rehash_mark != 0
                && credentials.rehash_mark == mark_of(hash));
   }
 
-  /// Helps nobody to guess, because the salt of `old_hash` is not kept.
+  /// Fingerprints a replaced hash. The result is useless for password cracking,
+  /// because the salt of `old_hash` is not stored.
   [[nodiscard]] std::uint64_t mark_of(const std::string& old_hash) const {
     return stable_hash(old_hash + credentials.password_hash);
   }
@@ -80,7 +84,8 @@ struct account_rows {
     erase_grants(row.grants, grant_kind::role);
   }
 
-  /// An operator owes nothing to a key, so revoking one never locks them out.
+  /// Also drops the API key grants for the role and the enabled state, so that
+  /// revoking a key never locks out an operator.
   void make_operator() {
     set_role(user_role::admin);
     row.is_operator = true;
@@ -108,8 +113,8 @@ struct account_rows {
     });
   }
 
-  /// Records that these keys have made a login: `tokens` or a `password`.
-  /// False: there are too many records.
+  /// Records that these API keys gave the user a way to log in; `kind` is
+  /// `tokens` or `password`. Returns false if the account has too many grants.
   [[nodiscard]] bool grant_login(const key_list& provenance, grant_kind kind,
                                  unix_ms now_ms) {
     credentials.reset_ms = 0;
@@ -119,14 +124,15 @@ struct account_rows {
     return add_grants(row.grants, provenance, kind, now_ms);
   }
 
-  /// An account is claimed once. After the loss of its password, only a newer
-  /// activation opens it: an old one may have been used, or have leaked.
+  /// Whether a registration may claim this existing account. An account can be
+  /// claimed once. If its password is removed, only a newer activation link
+  /// reopens it, because an older link may have been used or leaked.
   [[nodiscard]] bool is_open_to(const create_user& command) const {
     const bool is_invited_again
       = credentials.reset_ms != 0
         && command.invited_ms
              > std::max(credentials.reset_ms, credentials.invited_ms);
-    // A provider would log in without a code.
+    // Claiming the account through an identity provider would bypass its 2FA.
     if (credentials.second_factor && command.password_hash.empty())
       return false;
     return command.claims && !row.disabled
@@ -146,8 +152,8 @@ apply_result too_many_grants() {
 }
 
 struct account_commands : state_machine {
-  /// Returns false if either row is missing, so the name of a damaged account
-  /// counts as free. Only `reserve_lost_names` prevents its registration.
+  /// Returns false if either row is missing, so a corrupt account's username
+  /// appears to be free. Only `reserve_lost_names` prevents its registration.
   bool load(const user_id& user, account_rows& account) {
     const bool exists
       = view_.read(keys_.user(user), account.row)
@@ -157,7 +163,7 @@ struct account_commands : state_machine {
     return exists;
   }
 
-  /// Returns the number of outbox rows.
+  /// Writes the account's rows. Returns the number of outbox rows added.
   std::uint32_t store(const user_id& user, account_rows& account) {
     auto& epoch = account.credentials.tokens.epoch;
     if (setting_record first;
@@ -178,7 +184,8 @@ struct account_commands : state_machine {
     return rows + (account.loses_devices ? store_devices(user, {}) : 0);
   }
 
-  /// Every way to an account passes here. Returns the number of outbox rows.
+  /// Queues a newly activated user for the server's default groups, however the
+  /// account was created. Returns the number of outbox rows added.
   std::uint32_t note_newcomer(const user_id& user,
                               const account_rows& account) {
     const auto& row = account.row;
@@ -189,7 +196,8 @@ struct account_commands : state_machine {
     return put_outbox({{.user = user, .work = newcomer{}}});
   }
 
-  /// Returns the number of outbox rows: 1 for the first device and the last.
+  /// Writes the user's push devices. Returns the number of outbox rows added: 1
+  /// if the first device was added or the last was removed, and otherwise 0.
   std::uint32_t store_devices(const user_id& user, const devices_row& row) {
     const auto key = keys_.devices(user);
     const bool had_some = view_.exists(key);
@@ -208,7 +216,8 @@ struct account_commands : state_machine {
     return {.fresh = true};
   }
 
-  /// Whether the account would own messages that somebody else has written.
+  /// Whether the username is reserved because the new account would otherwise
+  /// inherit another author's messages.
   bool takes_reserved_name(const create_user& command) {
     if (version_ < version_1_0)
       return false;
@@ -233,7 +242,7 @@ struct account_commands : state_machine {
                      .restricted = command.restricted};
     else if (!account.is_open_to(command))
       return {.error = errc::user_exists};
-    else if (command.name != user.value()) // else the user has chosen no name
+    else if (command.name != user.value()) // the user chose a display name
       account.row.name = command.name;
     account.row.unclaimed = false;
     account.drop_reset_link();
@@ -267,7 +276,8 @@ struct account_commands : state_machine {
     else if (!command.origin.empty() && command.origin != account.row.origin)
       return refused(errc::conflict,
                      "this user has a different `origin`, or none");
-    // An import sets a password only for an unclaimed member.
+    // An import sets the password of an existing account only if the account
+    // has never been activated and has the role `member`.
     const bool keeps_login
       = !created && !command.origin.empty()
         && (!account.row.unclaimed || account.row.role != user_role::member);
@@ -300,7 +310,7 @@ struct account_commands : state_machine {
     if (command.role == user_role::service) {
       account.row.role = user_role::service;
       account.credentials.tokens.issuer
-        = key_issuer(); // its key can come later
+        = key_issuer(); // the service's API key may be created later
     } else {
       account.row.unclaimed = true;
       account.row.restricted = command.by_service && command.origin.empty();
@@ -322,7 +332,7 @@ struct account_commands : state_machine {
         = refusal_of_put(row, account.credentials, command, sets_password);
         !why.empty())
       return refused(errc::forbidden, std::string{why});
-    // The name of a program's key must not become the name of a person.
+    // A bot account must not become a human's account, or vice versa.
     if (is_service != (row.role == user_role::service))
       return refused(
         errc::conflict,
@@ -330,7 +340,8 @@ struct account_commands : state_machine {
     if (sets_password
         && (issuer != 0 || is_service || !account.credentials.identity.empty()))
       return no_password_here();
-    // Only the key decides what its user may do. To stop it, remove the key.
+    // An API key's user gets its permissions from the key alone. To disable
+    // such a user, remove the key.
     const bool other_rights
       = command.disabled.value_or(false) || role != row.role;
     if (other_rights && issuer == key_issuer())
@@ -339,7 +350,8 @@ struct account_commands : state_machine {
     return {};
   }
 
-  /// False: there are too many records of what keys have made.
+  /// Applies the requested changes. Returns false if the account would have too
+  /// many API key grants.
   static bool change_account(const put_user& command,
                              const std::optional<std::string>& hash,
                              account_rows& account) {
@@ -388,10 +400,11 @@ struct account_commands : state_machine {
       return refused(
         errc::forbidden,
         "this user is a service, and must authenticate with an API key");
-    // Somebody may have taken the name before the back end did.
+    // A user may have registered this name before the backend started to use
+    // it.
     if (!account.credentials.password_hash.empty())
       return refused(errc::forbidden, "this user logs in with a password");
-    // Otherwise removing the password would be a way around the code.
+    // Without this check, a backend could bypass 2FA by removing the password.
     if (account.credentials.second_factor)
       return refused(errc::forbidden,
                      "this user has 2FA enabled; an operator can remove it");
@@ -424,9 +437,9 @@ struct account_commands : state_machine {
     std::erase_if(tokens.ended, [&](const ended_token& one) {
       return one.hash == command.hash;
     });
-    // Forget expired tokens only when the list is full. If a leader's clock
-    // were days ahead, forgetting them early would let logged-out users in
-    // again.
+    // Drop expired tokens from the deny list only when it is full. If a
+    // leader's clock is days ahead, dropping them early would revive revoked
+    // tokens.
     if (tokens.ended.size() >= limits::ended_tokens_max)
       std::erase_if(tokens.ended, [&](const ended_token& one) {
         return one.expires_ms <= command.now_ms;
@@ -438,7 +451,8 @@ struct account_commands : state_machine {
     return {.fresh = true, .outbox_rows = store(command.user, account)};
   }
 
-  /// A key that set the old password stays on record: its thief knew that one.
+  /// Keeps the grant of an API key that set the old password. An attacker with
+  /// that key knew the old password, and could have made this change.
   apply_result on(const set_password& command) {
     account_rows account;
     if (!load(command.user, account))
@@ -465,7 +479,7 @@ struct account_commands : state_machine {
     return {.fresh = true};
   }
 
-  // -- the second factor ------------------------------------------------------
+  // -- two-factor authentication (2FA) ----------------------------------------
 
   apply_result on(const try_code& command) {
     account_rows account;
@@ -489,7 +503,7 @@ struct account_commands : state_machine {
     auto next = factor.value_or(second_factor_row{});
     if (next.secret == command.after
         && next.recovery_hashes == command.recovery_hashes)
-      return {}; // a retry, because the codes are random
+      return {}; // recovery codes are random, so this must be a retry
     if (account.credentials.tokens.epoch != command.epoch
         || next.secret != command.before)
       return refused(errc::conflict, std::string{second_factor_has_changed});
@@ -501,7 +515,7 @@ struct account_commands : state_machine {
     next.secret = command.after;
     next.recovery_hashes = command.recovery_hashes;
     if (command.step != 0) {
-      // Another app has codes of its own, which nobody has used.
+      // A new secret resets replay protection: none of its codes has been used.
       next.last_step = command.after == command.before
                          ? std::max(next.last_step, command.step)
                          : command.step;
@@ -511,7 +525,7 @@ struct account_commands : state_machine {
     return {.fresh = true, .outbox_rows = store(command.user, account)};
   }
 
-  /// The lost phone may have a token.
+  /// Also revokes all tokens, because a lost 2FA phone may still be logged in.
   apply_result on(const remove_second_factor& command) {
     account_rows account;
     if (!load(command.user, account))
@@ -523,7 +537,7 @@ struct account_commands : state_machine {
     return {.fresh = true, .outbox_rows = store(command.user, account)};
   }
 
-  // -- an admin helps somebody ------------------------------------------------
+  // -- forced logout and password reset by an admin ---------------------------
 
   apply_result on(const log_out_user& command) {
     account_rows account;
@@ -563,19 +577,20 @@ struct account_commands : state_machine {
     if (!load(link.user, account))
       return {.error = errc::user_not_found};
     if (account.credentials.password_hash == command.password_hash)
-      return {}; // a retry, because each hash has a salt of its own
+      return {}; // hashes are salted, so an equal hash means a retry
     const auto reset = account.credentials.reset;
     if (!reset || reset->link != link || is_fenced(reset->provenance)
         || !refusal_of_reset(account.row, account.credentials,
                              command.by_operator)
               .empty())
       return refused(errc::forbidden, std::string{reset_link_is_gone});
-    if (!account.row.unclaimed) // a first password replaces none
+    if (!account.row.unclaimed) // setting the first password is not a reset
       account.row.last_reset = password_reset{link.by, command.now_ms,
                                               account.credentials.tokens.epoch};
     account.end_all_tokens(command.now_ms);
     account.replace_password(command.password_hash, command.now_ms);
-    // Whoever made the link may have used it.
+    // The admin who created the link may have used it, and so know the
+    // password.
     account.credentials.reset_by_admin = !command.by_operator;
     if (!account.grant_login(reset->provenance, grant_kind::password,
                              command.now_ms))
@@ -585,7 +600,7 @@ struct account_commands : state_machine {
 
   // -- single sign-on ---------------------------------------------------------
 
-  /// Never reaches an operator: only an account with a password can be one.
+  /// SSO never modifies an operator, because operators must have a password.
   apply_result on(const sign_on& command) {
     if (command.identity.empty())
       return {.error = errc::bad_request};
@@ -616,7 +631,8 @@ struct account_commands : state_machine {
     row.provenance = command.provenance;
     auto result = on(row);
     if (account_rows account; result.fresh && load(user, account)) {
-      // This login needs no password, so revoking the key must disable it.
+      // An SSO account has no password to remove, so revoking the API key that
+      // created it must disable the account instead.
       if (!add_grants(account.row.grants, command.provenance,
                       grant_kind::enabled, command.now_ms))
         account.set_disabled(true);
@@ -660,7 +676,8 @@ struct account_commands : state_machine {
     });
   }
 
-  /// Stores what `change` makes of the user's devices, unless it refuses.
+  /// Applies `change` to the user's push devices, and stores the result unless
+  /// `change` returns an error.
   template <class Change>
   apply_result change_devices(const user_id& user, Change change) {
     if (shard_of(user) != shard_)
@@ -677,8 +694,8 @@ struct account_commands : state_machine {
       return {};
     store(user, account);
     const auto outbox_rows = store_devices(user, devices);
-    // The outbox worker tells each conversation of the first device and of the
-    // last.
+    // Adding the first device or removing the last notifies each of the user's
+    // conversations, so the rate-limit cost grows with their number.
     return {.fresh = true,
             .outbox_rows = outbox_rows,
             .units = outbox_rows * account.row.conversations.all};
@@ -700,7 +717,8 @@ struct account_commands : state_machine {
     const auto limit = limits::push_devices_max;
     if (devices.all.size() >= limit)
       return too_many(limit, "push devices per user");
-    // The user's own session may belong to whoever made the user's login.
+    // If the user's credentials came from an API key, the key's holder may be
+    // behind this session. Attribute the device to that key.
     const auto provenance
       = command.provenance.empty()
           ? keys_behind_login(account.row.grants, command.now_ms)
@@ -718,13 +736,13 @@ struct account_commands : state_machine {
     return {};
   }
 
-  // -- after the theft of a key -----------------------------------------------
+  // -- revoking a compromised API key -----------------------------------------
 
   apply_result on(const fence_key& command) {
     if (!valid_own_name(command.key))
       return {.error = errc::bad_request};
     fence_row fence;
-    view_.read(keys_.fence(command.key), fence); // no row: from zero
+    view_.read(keys_.fence(command.key), fence); // a missing row means 0
     view_.put(keys_.fence(command.key),
               fence_row{std::max(fence.until_ms, command.until_ms)});
     return {.fresh = true};
@@ -774,8 +792,8 @@ struct account_commands : state_machine {
     std::erase_if(account.row.grants, [&](const key_grant& grant) {
       return grant.key.name == command.key;
     });
-    // Unless another key looks after the user, the rightful owner gets a way
-    // in.
+    // Let the rightful owner reactivate the account, unless it still has a
+    // password or another API key issues its tokens.
     const auto is_of_other_key = [&](const key_grant& grant) {
       return grant.kind == grant_kind::tokens && grant.key.name != command.key;
     };

@@ -1,5 +1,5 @@
-// Applies clicks. The order of the log alone decides which click wins, so every
-// replica finds the same winner, and so does a new leader.
+// Applies button clicks. Raft log order alone decides which click wins an
+// approval, so all replicas agree on the winner, even after a failover.
 #include "model/frames/cost.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/content_hash.hpp"
@@ -10,7 +10,7 @@ namespace caucus::storage {
 
 namespace {
 
-/// The result has no error if the message may take the click.
+/// Validates a click against the message. The result has no error if it passes.
 apply_result check_click(const click_button& command,
                          const message_entry& message) {
   const auto& buttons = *message.buttons;
@@ -23,7 +23,8 @@ apply_result check_click(const click_button& command,
   if (buttons.decision)
     return refused(errc::conflict,
                    buttons.decision->by.value() + " has already decided");
-  // An import brings the counts, but not who has voted.
+  // An import includes the vote counts but not the voters, so users could vote
+  // twice.
   if (message.imported)
     return refused(errc::conflict,
                    "buttons on an imported message cannot be clicked");
@@ -62,7 +63,7 @@ struct button_commands : state_machine {
     if (!message.buttons)
       return refused(errc::bad_request, "the message has no buttons");
     auto& buttons = *message.buttons;
-    // As with a reaction, people can always take their vote back.
+    // Retracting a vote, like removing a reaction, is always allowed.
     if (buttons.is_once || !command.action.empty()) {
       if (auto refusal = refusal_to_click(at, time_of_entry(command)))
         return std::move(*refusal);
@@ -72,7 +73,8 @@ struct button_commands : state_machine {
     }
     auto entry = entry_of(
       command, click_entry{command.target, command.action, buttons.is_once});
-    // Otherwise a slow clock would make the last edit look like a later one.
+    // Never date a click before the last edit. With clock skew, the message
+    // would otherwise appear to have been edited after the click.
     if (time_of_entry(entry) < message.edited_ms)
       entry.ts = *message.edited_ms;
     if (buttons.is_once)
@@ -86,7 +88,8 @@ struct button_commands : state_machine {
     return result;
   }
 
-  /// Completes the entry of the winning click, and returns its decision.
+  /// Adds audit details to the click that decides an approval, and returns the
+  /// decision to store in the message.
   button_decision record_decision(const click_button& command,
                                   conv_entry& entry) const {
     auto& winner = *entry.as<click_entry>();
@@ -97,7 +100,8 @@ struct button_commands : state_machine {
             winner.credential, winner.key,     winner.edited_ms};
   }
 
-  /// A click has no text. So the readers of an announcement channel may vote.
+  /// A click posts no text, so members who can only read an announcement
+  /// channel may still vote.
   static std::optional<apply_result> refusal_to_click(const context& at,
                                                       unix_ms now_ms) {
     if (at.is_blocked())
@@ -110,15 +114,15 @@ struct button_commands : state_machine {
     return std::nullopt;
   }
 
-  /// False: the vote is there already.
+  /// Sets or retracts the user's vote. Returns false if it is unchanged.
   bool move_vote(const click_button& command, button_set& buttons) {
     auto key = keys_.vote(command.conv, command.target, command.from);
     vote_row vote;
-    view_.read(key, vote); // no row: no vote
+    view_.read(key, vote); // a missing row means no vote
     if (vote.action == command.action)
       return false;
     buttons.counts.resize(buttons.actions.size());
-    // After a repair, the counts may lack a vote.
+    // Guard against underflow: after a database repair, a count may be too low.
     if (const auto old = buttons.find(vote.action);
         old && buttons.counts[*old] > 0)
       --buttons.counts[*old];

@@ -81,7 +81,9 @@ struct control_commands : state_machine {
                               .since_ms = command.now_ms,
                               .zone = command.zone},
                       .attempt = command.attempt};
-    if (known.contains(*number)) // links refuse the earlier owner by this time
+    // A reused node id needs a later `since_ms`, which cluster links use to
+    // reject the id's previous owner.
+    if (known.contains(*number))
       fresh.row.since_ms
         = std::max(command.now_ms, known.at(*number).row.since_ms + 1);
     if (version_ >= version_1_0)
@@ -186,7 +188,8 @@ struct control_commands : state_machine {
     const bool is_key = command.name.starts_with(setting_key_prefix);
     if (before.value == command.value && (exists || is_key))
       return {};
-    // A new id would make all nodes refuse each other.
+    // The cluster id is immutable: changing it would make all nodes reject each
+    // other.
     if ((exists && command.name == setting_cluster_id)
         || (command.before && *command.before != before.value))
       return {.error = errc::conflict};
@@ -198,7 +201,7 @@ struct control_commands : state_machine {
       view_.put(key, setting_record{command.value});
     if (command.name == setting_cluster_id || command.name == setting_setup
         || command.name == setting_files || command.name == setting_server)
-      map_changed(); // the cluster map contains these
+      map_changed(); // these settings are part of the cluster map
     return {.fresh = true};
   }
 
@@ -218,7 +221,7 @@ struct control_commands : state_machine {
     return {.fresh = true};
   }
 
-  /// 0: there is no such setting.
+  /// Returns 0 if the setting does not exist.
   std::uint64_t read_number(std::string_view name) {
     setting_record row;
     view_.read(keys_.setting(name), row);
@@ -229,8 +232,8 @@ struct control_commands : state_machine {
     view_.put(keys_.setting(name), setting_record{std::to_string(value)});
   }
 
-  /// The cluster map contains the service keys, too. An empty value removes
-  /// one.
+  /// Stores an API key, or removes it if `value` is empty. API keys are part of
+  /// the cluster map, so this also advances the map's version.
   apply_result put_key(row_key<setting_record> key, bool exists,
                        const std::string& value) {
     if (const auto setup = keys_.setting(setting_setup);

@@ -1,6 +1,6 @@
-// Applies the commands that create conversations, or change their members,
-// roles and titles. Outbox rows update the conversation lists of the users.
-// Also deletes finished rows of the outbox, and old rows of the event feed.
+// Applies the Raft commands that create conversations or change their members,
+// roles and settings. Users' conversation lists are updated through the outbox.
+// Also deletes completed outbox rows and old event feed rows.
 #include "model/conversations/conv_rules.hpp"
 #include "model/conversations/large_groups.hpp"
 #include "model/ids.hpp"
@@ -23,7 +23,7 @@ bool well_formed(const std::vector<user_id>& users) {
               == users.end();
 }
 
-/// Checks the users of a command that adds or removes people, or sets roles.
+/// Validates the user list of a command that changes members or roles.
 bool well_formed_change(const std::vector<user_id>& users) {
   return users.size() <= limits::people_change_max && well_formed(users);
 }
@@ -43,7 +43,8 @@ bool well_formed(const create_conversation& command) {
          && std::binary_search(members.begin(), members.end(), command.creator);
 }
 
-/// A direct conversation has no settings except a back end's policy.
+/// Whether the update is valid for a direct conversation, whose only setting is
+/// the policy that a backend sets.
 bool fits_direct(const update_conversation& command) {
   return command.privileged && command.policy && !command.title
          && !command.topic && !command.open && !command.data
@@ -57,8 +58,8 @@ std::vector<user_id> users_in(const std::vector<member_row>& members) {
   return users;
 }
 
-/// Whether `user` cannot write as a plain member. Only the rights of the
-/// command's sender are known here.
+/// Whether `user` would have read-only access as a regular member. Per-user
+/// permissions are available only for the command's sender.
 bool is_silenced(const conversation_row& group, const add_people& command,
                  const user_id& user) {
   return is_read_only_for(group, member_role::member)
@@ -117,7 +118,7 @@ struct conversation_commands : state_machine {
     continue_former(command.conv);
     if (auto* group = view_.conversation(keys_, row.conv);
         group != nullptr && lacks_channel(row))
-      open_channel(*group, command.now_ms); // it has no members yet
+      open_channel(*group, command.now_ms); // no member rows exist yet
     index_group(command.conv);
     auto result = put_members(command);
     if (auto* changes = get_if<written_rows>(&result.content))
@@ -125,8 +126,9 @@ struct conversation_commands : state_machine {
     return result;
   }
 
-  /// If a deleted conversation had this id, the new one continues its numbers.
-  /// So late commands and list rows of the old one cannot affect the new one.
+  /// If a deleted conversation had the same id, continues from its seq and
+  /// message id. Delayed commands and memberships of the old conversation then
+  /// cannot affect the new one.
   void continue_former(const conv_id& conv) {
     const auto key = keys_.former(conv);
     former_row before;
@@ -142,11 +144,11 @@ struct conversation_commands : state_machine {
     }
   }
 
-  /// Makes `command.members` members and adds the conversation to their lists.
+  /// Adds the initial members, and queues updates of their conversation lists.
   apply_result put_members(const create_conversation& command) {
     const auto* conv = view_.conversation(keys_, command.conv);
     if (conv == nullptr)
-      return {.error = errc::internal}; // cannot be read
+      return {.error = errc::internal}; // the row could not be read
     written_rows changes;
     std::vector<outbox_row> memberships;
     for (const auto& user : command.members) {
@@ -166,8 +168,8 @@ struct conversation_commands : state_machine {
             .content = std::move(changes)};
   }
 
-  /// The second user opens a direct conversation without messages. Each of them
-  /// sees it, but not that the other one did.
+  /// Handles the second user opening a direct conversation that has no messages
+  /// yet. Neither user can see that the other has opened it.
   apply_result join_unannounced(const create_conversation& command) {
     if (peer_in(command.conv, command.creator).value().empty()
         || view_.member(keys_, command.conv, command.creator) != nullptr)
@@ -192,7 +194,8 @@ struct conversation_commands : state_machine {
   apply_result on(const trim_feed& command) {
     const auto bounds = view_.feed(shard_, keys_);
     const auto here = position_of(index_, number_);
-    // While the feed was off, events went missing: no reader may pass them.
+    // No events were recorded while the feed was off. Restart it here, so that
+    // no reader can silently skip the gap.
     if (bounds.off)
       return bound_feed({.begin = here});
     const auto begin = std::min(std::max(command.begin, bounds.begin), here);
@@ -251,7 +254,7 @@ struct conversation_commands : state_machine {
     auto verdict = has_link ? apply_result{} : check_add(command, at);
     if (verdict.error == errc::none && has_sanctions())
       verdict = check_newcomers(command, at);
-    // The link comes last, because this counts a use.
+    // Check the invite link last, because doing so consumes one of its uses.
     if (verdict.error == errc::none && has_link)
       verdict = use_invite(command, time_of_entry(command));
     if (verdict.error != errc::none)
@@ -277,11 +280,12 @@ struct conversation_commands : state_machine {
     return result;
   }
 
-  /// Only back ends hear who has come into a large group.
+  /// Joining a large group adds no system message. Only backends are notified,
+  /// through the event feed.
   apply_result note_joins(const add_people& command,
                           apply_view::cached_conversation& group,
                           std::vector<member_row> members) {
-    group.row.changed_at = stamp(); // `sync` brings the number of members
+    group.row.changed_at = stamp(); // so that `sync` reports the member count
     view_.changed(group);
     const auto now_ms = time_of_entry(command);
     put_event({.kind = feed_kind::conv_joined,
@@ -350,11 +354,12 @@ struct conversation_commands : state_machine {
     return {};
   }
 
-  /// Every way into a group passes here: joining, a link, and being added.
+  /// Enforces bans and timeouts for every way of entering a group: joining,
+  /// using an invite link, and being added.
   apply_result check_newcomers(const add_people& command, const context& at) {
     if (at.privileged)
       return {};
-    if (is_abandoned(at.conv->row)) // an earlier version has left it open
+    if (is_abandoned(at.conv->row)) // older versions left such groups public
       return {.error = errc::conv_not_found};
     const auto now_ms = time_of_entry(command);
     for (const auto& user : command.users) {
@@ -376,8 +381,9 @@ struct conversation_commands : state_machine {
     return {};
   }
 
-  /// Why only an admin may add the user, as the end of a sentence. Empty: no
-  /// sanction keeps the user out.
+  /// Returns why only an admin may add the user, as the end of an error
+  /// message. Returns an empty string if no ban, timeout or rejoin limit
+  /// applies.
   std::string explain_exclusion(const conversation_row& group,
                                 const add_people& command,
                                 const user_id& user) {
@@ -396,9 +402,10 @@ struct conversation_commands : state_machine {
     return {};
   }
 
-  /// A group with members keeps an owner, unless a back end removes the last
-  /// one. A removed person always leaves: the sweep has looked for an heir. So
-  /// does a muted owner, who cannot name one.
+  /// A non-empty group must keep an owner, with three exceptions. A backend may
+  /// remove the last owner. A deleted account always leaves, because the
+  /// cleanup has already tried to appoint a successor. A timed-out owner may
+  /// leave, being unable to appoint one.
   apply_result check_remove(const remove_people& command, const context& at) {
     if (at.error != errc::none)
       return {.error = at.error};
@@ -440,7 +447,7 @@ struct conversation_commands : state_machine {
                    "the last owner must first make another member an owner");
   }
 
-  /// New members have nothing unread.
+  /// New members start with no unread messages.
   std::vector<member_row> add_members(const add_people& command,
                                       const context& at, bool has_notice) {
     auto& row = at.conv->row;
@@ -488,7 +495,8 @@ struct conversation_commands : state_machine {
     return gone;
   }
 
-  /// Call it when a user leaves. A late `note_reach` then finds no member.
+  /// Deletes a departing member's push device flag. A delayed `note_reach`
+  /// cannot recreate it, because that command ignores non-members.
   void forget_reach(conversation_row& conv, const user_id& user) {
     const auto key = keys_.reach(conv.conv, user);
     reach_row row;
@@ -498,7 +506,7 @@ struct conversation_commands : state_machine {
     conv.reachable -= row.on ? 1 : 0;
   }
 
-  // -- mutes -----------------------------------------------------------------
+  // -- timeouts ---------------------------------------------------------------
 
   apply_result on(const mute_member& command) {
     const auto at
@@ -530,11 +538,12 @@ struct conversation_commands : state_machine {
       {.members = {member->row}});
   }
 
-  /// Otherwise one could join, write and leave, and never be muted.
+  /// Non-members can be timed out too. Otherwise a user could evade a timeout
+  /// by joining, posting and leaving immediately.
   apply_result mute_outsider(const context& at, const mute_member& command) {
     const auto key = keys_.mute(command.conv, command.user);
     mute_row former;
-    view_.read(key, former); // no row: not muted
+    view_.read(key, former); // a missing row means no timeout
     if (std::exchange(former.until_ms, command.until_ms) == command.until_ms)
       return {};
     if (command.until_ms == 0 && !has_sanctions())
@@ -547,7 +556,8 @@ struct conversation_commands : state_machine {
 
   // -- former members --------------------------------------------------------
 
-  /// Imported authors are strangers too, and so is whoever left in version 2.
+  /// Whether the group has no record of any of the users. Authors of imported
+  /// messages have no record, nor do members who left under cluster version 2.
   bool names_only_strangers(const remove_people& command) {
     return std::ranges::none_of(command.users, [&](const user_id& user) {
       return user == command.from
@@ -556,8 +566,9 @@ struct conversation_commands : state_machine {
     });
   }
 
-  /// Leaving must neither end a mute nor avoid a removal. `member` is null if
-  /// the user has left before. Strangers get no row, because removing is free.
+  /// Records a departure, so that leaving neither ends a timeout nor evades a
+  /// ban. `member` is null if the user has already left. Users unknown to the
+  /// group get no row, because a removal has no rate-limit cost.
   void note_departure(const remove_people& command, const user_id& user,
                       const apply_view::cached_member* member, bool by_admin) {
     const auto key = keys_.mute(command.conv, user);
@@ -565,7 +576,7 @@ struct conversation_commands : state_machine {
     if (!view_.read(key, former) && member == nullptr)
       return;
     if (user == command.from && view_.exists(keys_.sweep(user)))
-      return view_.erase(key); // the account is closed for good
+      return view_.erase(key); // the account has been deleted
     if (member != nullptr
         && member->row.muted_until_ms > time_of_entry(command))
       former.until_ms = member->row.muted_until_ms;
@@ -575,7 +586,7 @@ struct conversation_commands : state_machine {
       view_.put(key, former);
   }
 
-  /// Ends the removal of a new member. Returns the end of their mute, or 0.
+  /// Lifts any ban on a new member. Returns the end of their timeout, or 0.
   unix_ms note_arrival(const conversation_row& group, const add_people& command,
                        const user_id& user) {
     const auto key = keys_.mute(group.conv, user);
@@ -643,10 +654,11 @@ struct conversation_commands : state_machine {
     if (!at.is_admin())
       return refused(errc::forbidden,
                      "only owners and admins may change the group");
-    // Every member sees a new title, so it would do for a message.
+    // A timed-out admin could otherwise use the title to message all members.
     if (at.is_muted(time_of_entry(command)))
       return refused_by_mute();
-    // Otherwise this admin could leave, join again, and read everything.
+    // An admin with hidden history must not make history shared. They could
+    // then leave, rejoin and read everything.
     if (version_ >= version_1_1 && command.policy
         && command.policy->history == history_mode::shared
         && policy_of(at.conv->row).history == history_mode::joined

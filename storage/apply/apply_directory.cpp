@@ -1,4 +1,4 @@
-// Applies changes of profiles, and keeps the index of the directory equal to
+// Applies profile changes, and keeps the directory's search index in sync with
 // the shard's users and groups.
 #include "model/limits/directory.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -42,7 +42,7 @@ struct directory_commands : state_machine {
     return view_.exists(keys_.directory(inner_terms_mark));
   }
 
-  /// Starts the index if the shard has none.
+  /// Starts building the directory index if the shard has none.
   void ensure_index() {
     if (!keeps_inner_terms() && !view_.exists(keys_.directory("")))
       start_index();

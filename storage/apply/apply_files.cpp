@@ -1,5 +1,5 @@
-// Applies the life of a file, from the start of its upload until the collector
-// has removed it, and keeps the users' quotas.
+// Applies the Raft commands of a file's lifecycle, from upload to garbage
+// collection, and tracks users' storage quotas.
 #include "model/conversations/conv_rules.hpp"
 #include "model/limits/files.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -41,7 +41,7 @@ struct file_commands : state_machine {
     return keys;
   }
 
-  /// The row of an earlier `begin_file` with the same id or `cid`.
+  /// Finds an earlier upload with the same file id or idempotency key (`cid`).
   std::optional<file_row> find_first_attempt(const file_row& file) {
     if (auto same = find_file(file.id); same || file.cid.empty())
       return same;
@@ -68,7 +68,8 @@ struct file_commands : state_machine {
     return {.fresh = true};
   }
 
-  /// The name goes at once, so that a purge of text never waits for the store.
+  /// Marks a file for garbage collection. Its name is cleared immediately, so
+  /// that purging deleted text never has to wait for the file store.
   apply_result release(file_row file, log_index cause) {
     if (const auto id = std::exchange(file.thumbnail, {}); id != file_id{})
       if (const auto small = find_file(id); small && !small->is_released())
@@ -81,12 +82,13 @@ struct file_commands : state_machine {
     return put_file(file);
   }
 
-  /// Releases the first files of an index. Returns how many there were.
+  /// Marks one batch of the files in an index range for garbage collection.
+  /// Returns the batch size.
   std::size_t release_range(const std::string& begin, const std::string& end,
                             log_index cause, unix_ms now_ms) {
     const auto keys = view_.keys_in(begin, end, limits::file_step_max);
     for (const auto& key : keys) {
-      view_.erase(key); // a repair may have removed the row
+      view_.erase(key); // explicitly, as a repair may have lost the file row
       if (auto file = find_file(last_file_of(key))) {
         if (file->state == file_state::collected)
           file->put_until_ms = 0;
@@ -162,7 +164,8 @@ struct file_commands : state_machine {
       return no_such_file();
     file->put_until_ms = 0;
     if (file->is_released()) {
-      // The object may have arrived after the collector looked for it.
+      // Queue the file for garbage collection again: its object may have been
+      // stored after the last collection.
       release(*file, index_);
       return no_such_file();
     }
@@ -173,15 +176,16 @@ struct file_commands : state_machine {
     return put_file(*file);
   }
 
-  /// Whether the owner may free a file whose message is out of their reach. The
-  /// quota stays charged until the file goes, or leaving would make room for
-  /// free.
+  /// Whether the uploader may delete an attachment whose message they can no
+  /// longer access. The file counts against their quota until it is deleted;
+  /// otherwise leaving a group would bypass the quota.
   bool may_detach(const file_row& file,
                   const std::optional<user_rights>& rights) {
     const auto at = find_context(file.conv, file.owner);
     if (!rights || at.conv == nullptr)
       return false;
-    // A service is no member either, and its aborted retry must delete nothing.
+    // Require a record that the uploader left. A service is not a member
+    // either, and its aborted retry must not delete an attachment.
     const bool has_left = at.self == nullptr
                             ? view_.exists(keys_.mute(file.conv, file.owner))
                             : at.hides(file.seq);
@@ -203,7 +207,7 @@ struct file_commands : state_machine {
     return release(*file, index_);
   }
 
-  // -- the collector ---------------------------------------------------------
+  // -- garbage collection -----------------------------------------------------
 
   apply_result on(const expire_files& command) {
     const auto count = release_range(keys_.expiring_file(0),
@@ -213,7 +217,7 @@ struct file_commands : state_machine {
   }
 
   apply_result on(const forget_file& command) {
-    // A repair may have removed the row.
+    // Delete the index key even if a database repair has lost the file row.
     view_.erase(keys_.released_file(command.released_by, command.id));
     auto file = find_file(command.id);
     if (!file || file->state != file_state::released
@@ -232,7 +236,7 @@ struct file_commands : state_machine {
 
   std::uint64_t read_usage(const user_id& user) {
     file_usage_row total;
-    view_.read(keys_.file_usage(user, file_id{}), total); // no row: 0
+    view_.read(keys_.file_usage(user, file_id{}), total); // defaults to 0
     return total.bytes;
   }
 

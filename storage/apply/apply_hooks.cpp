@@ -1,4 +1,4 @@
-// Applies the commands that create and revoke incoming hooks.
+// Applies the Raft commands that create and revoke incoming webhooks.
 #include "model/frames/cost.hpp"
 #include "model/limits/back_ends.hpp"
 #include "storage/apply/state_machine.hpp"

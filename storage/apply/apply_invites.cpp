@@ -21,8 +21,8 @@ struct invite_commands : state_machine {
     return state_of(invite, facts, now_ms);
   }
 
-  /// Reads the link, and counts a use unless one is reserved for the user.
-  /// Stores nothing.
+  /// Loads and validates the invite link, and counts one use unless a use is
+  /// already reserved for the user. The caller must store `invite`.
   apply_result take_use(const std::string& code, const user_id& user,
                         unix_ms now_ms, invite_row& invite) {
     if (!view_.read(keys_.invite(invite_id(code)), invite)
@@ -97,7 +97,7 @@ struct invite_commands : state_machine {
     return keys;
   }
 
-  /// The oldest comes first.
+  /// Returns the creator's invite links, oldest first.
   std::vector<invite_row> read_invites_of(const user_id& creator) {
     std::vector<invite_row> invites;
     const auto begin = keys_.invite_index(creator.value());
@@ -115,7 +115,8 @@ struct invite_commands : state_machine {
       view_.erase(std::move(key));
   }
 
-  /// Deletes old links that no longer work. False: no further one fits.
+  /// Deletes old inactive invite links. Returns false if the creator is still
+  /// at the limit.
   bool make_room(const std::vector<invite_row>& invites, unix_ms now_ms) {
     auto count = invites.size();
     for (const auto& invite : invites) {
@@ -156,7 +157,7 @@ struct invite_commands : state_machine {
     return store(invite);
   }
 
-  // -- registering ------------------------------------------------------------
+  // -- registration with an invite link ---------------------------------------
 
   apply_result on(const reserve_invite& command) {
     const auto& wanted = command.reservation;
@@ -171,7 +172,9 @@ struct invite_commands : state_machine {
     if (same == all.end())
       all.push_back(wanted);
     else if (same->attempt != wanted.attempt)
-      same->attempt = 0; // the loser must not free the winner's use
+      // Concurrent registrations of one name share the reservation, so the
+      // attempt that fails must not release it.
+      same->attempt = 0;
     if (all.size() > limits::invite_reservations_max)
       all.erase(all.begin());
     return store(invite);

@@ -1,5 +1,5 @@
-// Applies the steps of long jobs (model/log/job.hpp). A new kind of job needs
-// only a function `step` here. The command that causes the job calls
+// Applies the steps of background jobs (model/log/job.hpp). A new job type
+// needs only a `step` overload here. The command that triggers the job calls
 // `start_job`.
 #include "model/limits/jobs.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -12,9 +12,9 @@ namespace caucus::storage {
 namespace {
 
 struct job_commands : state_machine {
-  // -- the kinds of jobs -----------------------------------------------------
-  // A step does a bounded amount of work, and adds it to `job.done`. It may
-  // keep its position in `work`. `is_first`: no older job is left.
+  // -- job types --------------------------------------------------------------
+  // A step does a bounded amount of work and adds it to `job.done`. It may save
+  // its position in `work`. `is_first` is true if no older job is queued.
 
   void step(delete_entries_job& work, job_row& job, bool /*is_first*/) {
     const auto key_after = [&](data_table table, std::uint64_t count) {
@@ -104,12 +104,12 @@ struct job_commands : state_machine {
     const auto key = keys_.job(read_jobs().finished + 1);
     const auto outbox_before = newest_outbox_row();
     job_row job;
-    // A repair may have removed the row.
+    // Skip a job whose row was lost in a database repair.
     if (view_.read(key, job) && !take_step(job, true)) {
       view_.put(key, job);
     } else {
       view_.erase(key);
-      auto queue = read_jobs(); // the step may have changed it
+      auto queue = read_jobs(); // reread: the step may have changed the queue
       ++queue.finished;
       view_.put(keys_.job_queue(), queue);
     }
@@ -131,7 +131,7 @@ struct job_commands : state_machine {
 
 job_queue state_machine::read_jobs() {
   job_queue queue;
-  view_.read(keys_.job_queue(), queue); // no row: no job so far
+  view_.read(keys_.job_queue(), queue); // a missing row means no jobs yet
   check_invariant(queue.finished <= queue.last, "only started jobs finish");
   check_invariant(queue.last_purge <= queue.last,
                   "the last purge is a started job");

@@ -1,5 +1,6 @@
-// Applies the commands that keep the list of a user's logins. The token rule
-// gets a copy of their ids, so that `hello` reads no further row.
+// Applies the Raft commands that maintain a user's session list. The session
+// ids are also copied into the credentials row, so that authenticating a
+// connection (`hello`) needs no extra read.
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/records.hpp"
@@ -20,7 +21,7 @@ struct login_rows {
   logins_row logins{};
   devices_row devices{};
 
-  /// Takes the matching logins off the list, and returns them.
+  /// Removes the matching sessions from the list, and returns them.
   std::vector<login_info> take_if(auto matches) {
     std::vector<login_info> taken;
     std::ranges::copy_if(logins.all, std::back_inserter(taken), matches);
@@ -28,8 +29,9 @@ struct login_rows {
     return taken;
   }
 
-  /// The login that makes room for the last one. A program that logs in for
-  /// each run must push out its own logins, and not its owner's phone.
+  /// Picks the session to evict in favour of the newest. A script that logs in
+  /// on every run must evict its own sessions, not the one on its owner's
+  /// phone.
   [[nodiscard]] std::uint64_t find_least_needed() const {
     const auto& newest = logins.all.back();
     const auto need = [&](const login_info& login) {
@@ -58,7 +60,8 @@ struct login_commands : state_machine {
       return {.error = errc::bad_token};
     auto& all = rows.logins.all;
     auto login = command.login;
-    // Every unlisted token is older than this command, so it expires in time.
+    // Add one placeholder session for all tokens that predate the session list.
+    // They all expire within one token lifetime from now.
     if (!std::exchange(rows.credentials.lists_all_logins, true))
       all.push_back(
         {.id = earlier_logins_id,
@@ -128,18 +131,19 @@ struct login_commands : state_machine {
       view_.put(keys_.logins(rows.user), rows.logins);
   }
 
-  /// Returns the number of outbox rows.
+  /// Applies a nested command. Returns the number of outbox rows added.
   std::uint32_t run(const command& part) {
     return apply(part, index_, version_).outbox_rows;
   }
 
-  /// `ended`: the logins that were taken off the list.
+  /// Stores the session list, and revokes the tokens and push devices of the
+  /// `ended` sessions.
   apply_result store_and_end(login_rows& rows,
                              const std::vector<login_info>& ended,
                              unix_ms now_ms) {
     if (std::ranges::any_of(ended, has_id(earlier_logins_id)))
       rows.credentials.tokens.only_listed = true;
-    store(rows); // first, because the commands below read these rows again
+    store(rows); // store first: the nested commands below reread these rows
     std::uint32_t outbox_rows = 0;
     for (const auto& login : ended) {
       for (const auto& device : rows.devices.all)

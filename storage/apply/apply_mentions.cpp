@@ -1,5 +1,5 @@
-// Keeps the unread mentions in `mentioned_by`, and all of them in the table
-// `mention`. A mention of all members writes no member's row (decision 0113).
+// Tracks unread mentions in `mentioned_by`, and all mentions in the `mention`
+// table. `@everyone` and `@here` write no per-member rows (decision 0113).
 #include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
 #include "model/limits/commands.hpp"
@@ -16,7 +16,7 @@ namespace caucus::storage {
 
 namespace {
 
-/// May include `all_members`.
+/// Returns the users that a message mentions, possibly with `all_members`.
 std::set<user_id> find_mentioned(const conv_entry& entry) {
   const auto* message = entry.as<message_entry>();
   if (message == nullptr)
@@ -36,7 +36,8 @@ typed_mentions find_in_body(std::string_view body) {
   return find_mentions(json_view::parse(body)["text"].text());
 }
 
-/// The message as of the entry `cause`: itself, an edit or its close.
+/// Builds an unread marker for the message at the seq `cause`, which is the
+/// message itself, an edit, or the end of its stream.
 authored_seq news_of(const conv_entry& message, message_seq cause) {
   auto news = message.author();
   if (cause != message.seq)
@@ -61,11 +62,12 @@ struct message_mentions : state_machine {
     if (message.is_thread_only() && user != all_members) {
       if (mention.seq != message.seq)
         add_edited_reply(user, mention);
-      mention = {}; // `unread_replies` has it, so it never joins `mentioned_by`
+      mention = {}; // tracked in `unread_replies` instead of `mentioned_by`
     } else if (user == all_members) {
       mention.is_here
         = message.as<message_entry>()->mentions_all == mention_scope::here;
-      // Otherwise a few `@here` would displace every `@everyone`.
+      // If the list is full, evict an `@here` first, so that a few of them
+      // cannot displace every `@everyone`.
       if (auto& all = conv.mentioned_by;
           all.size() >= limits::listed_wide_mentions_max.in(version_))
         if (const auto here = std::ranges::find_if(all, &authored_seq::is_here);
@@ -97,7 +99,8 @@ struct message_mentions : state_machine {
     }
   }
 
-  /// The reply stays unread for a participant.
+  /// Removes the user's mention from a thread reply. The reply itself stays
+  /// unread if the user participates in the thread.
   void forget_in_thread(const user_id& user) {
     auto* member = view_.member(keys_, conv.conv, user);
     if (member == nullptr)
@@ -128,7 +131,8 @@ struct message_mentions : state_machine {
     }
   }
 
-  /// The mention that this one had replaced returns. False: nothing changes.
+  /// Removes this message from `mentions`, and restores the earlier mention
+  /// that it had superseded, if any. Returns false if the list is unchanged.
   bool take_out(author_list& mentions, const user_id& user) {
     const auto gone
       = std::ranges::find(mentions, message.seq, &authored_seq::message);
@@ -143,8 +147,9 @@ struct message_mentions : state_machine {
     return true;
   }
 
-  /// The table is in the order of messages. An edit may have replaced the edit
-  /// of a newer message, so that search begins at the newest one.
+  /// Finds the mention that `gone` superseded. The table is ordered by message,
+  /// newest first. An edit may have superseded a mention in a newer message, so
+  /// for edits the search starts at the newest message.
   std::optional<authored_seq> find_replaced(const authored_seq& gone,
                                             const user_id& user) {
     const std::string all = keys_.mention(conv.conv, user);

@@ -1,8 +1,8 @@
-// Applies the commands for messages, edits, reactions, pins and read marks. A
-// new message gets its seq here. An edit or reaction is an entry of its own in
-// the conversation's log, so clients that were away see it later. It also
-// changes the row of the message, so history pages show the current state.
-// Sending a message passes here, so this code must be fast.
+// Applies the Raft commands for messages, edits, reactions, pins and receipts.
+// A new message gets its seq here. An edit or reaction is appended to the
+// conversation's log, so that offline clients receive it later. It also updates
+// the message row, so that history pages show the current state. This is the
+// hot path for sending messages.
 #include "model/conversations/conv_rules.hpp"
 #include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
@@ -28,7 +28,8 @@ std::size_t users_of(const std::vector<reaction_row>& reactions) {
   return count;
 }
 
-/// Adds the reaction. The result is `fresh` if it is new, an error at a limit.
+/// Adds a reaction. The result is `fresh` if the reaction is new, and an error
+/// if a limit is reached.
 apply_result put_on(message_entry& target, const react_message& command) {
   auto& all = target.reactions;
   auto i = std::ranges::find(all, command.text, &reaction_row::text);
@@ -56,8 +57,9 @@ apply_result take_off(message_entry& target, const react_message& command) {
   return {.fresh = was_there};
 }
 
-/// Makes `change` later than the message's last edit and its decision, and
-/// returns its time. Clients compare these times, and the nodes' clocks differ.
+/// Ensures that `change` is timestamped after the message's last edit and its
+/// approval decision, despite clock skew between nodes, because clients compare
+/// these times. Returns the timestamp.
 unix_ms date_after_edits(conv_entry& change, const message_entry& message) {
   auto latest = message.edited_ms;
   if (message.buttons && message.buttons->decision)
@@ -67,8 +69,9 @@ unix_ms date_after_edits(conv_entry& change, const message_entry& message) {
   return snowflake::display_time(change.id, change.ts);
 }
 
-/// The first edit after a decision moves the approved body into the decision.
-/// It stays in the message's row, so whatever removes the message removes it.
+/// On the first edit after an approval, saves the approved body in the
+/// decision. The copy is part of the message row, so it is deleted with the
+/// message.
 void keep_approved_body(message_entry& message, const std::string& old_body) {
   if (!message.buttons || !message.buttons->decision)
     return;
@@ -76,7 +79,7 @@ void keep_approved_body(message_entry& message, const std::string& old_body) {
   if (const auto edited_ms = message.edited_ms.value_or(0);
       edited_ms <= decision.at_ms) {
     decision.body = old_body;
-    decision.edited_ms = edited_ms; // decisions of 1.0.0 lack it
+    decision.edited_ms = edited_ms; // 1.0.0 did not record this field
   }
 }
 
@@ -138,8 +141,9 @@ struct message_commands : state_machine {
     auto dedupe_key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto at_ms = snowflake::display_time(command.id, command.ts);
     const auto now = log_seconds(at_ms);
-    // Check the `cid` before `reply_to`. No command looks up a `cid`, so the
-    // SDKs rely on this order when they resume a streamed message.
+    // Check the idempotency key (`cid`) before `reply_to`. The API has no
+    // lookup by `cid`, so the SDKs rely on this order to resume a streamed
+    // message.
     if (auto first = first_result(dedupe_key, hash, now)) {
       note_retry(command.conv, *first, at_ms);
       return std::move(*first);
@@ -226,11 +230,11 @@ struct message_commands : state_machine {
     if (entry.is_thread_only())
       target_bytes += note_reply(command.conv, entry, entry.seq)
                       * bytes_per_unit / rows_per_unit;
-    if (lacks_channel(conv.row)) { // a large group of rc.1
+    if (lacks_channel(conv.row)) { // migrate a large group created by rc.1
       outbox_rows += open_channel(conv, time_of_entry(command));
       changes.row = conv.row;
     }
-    // The pusher tells the shard of each member who can be reached.
+    // The push worker notifies the shard of each member who has a push device.
     const bool wakes_pusher
       = conv.row.reachable > 0 && !command.stream
         && put_unpushed(conv, entry, previous_seq(entry.seq)) > 0;
@@ -240,9 +244,9 @@ struct message_commands : state_machine {
             .content = entry_result{std::move(entry), std::move(changes)}};
   }
 
-  /// Messages of the past get new ids and seqs, but keep their times, which
-  /// must not move the log's clock. Nobody has to read them, so they are not
-  /// counted, and there is nothing to push.
+  /// Imported messages get new ids and seqs but keep their timestamps, which
+  /// must not affect the shard's `log_clock`. They do not count as unread, and
+  /// trigger no push notifications.
   apply_result on(const import_messages& command) {
     if (!command.privileged)
       return {.error = errc::forbidden};
@@ -259,11 +263,11 @@ struct message_commands : state_machine {
     for (const auto& message : command.messages) {
       auto dedupe_key = keys_.dedupe(command.conv, message.from, message.cid);
       const auto hash = message_hash(message.body, message.mentions);
-      // The time of the import, so that the times of the feed rise.
+      // Use the import time, so that event feed timestamps keep increasing.
       const auto at_ms = snowflake::time_of(message.id);
       if (const auto first = first_result(dedupe_key, hash, now)) {
         note_retry(command.conv, *first, at_ms);
-        continue; // even if the content differs
+        continue; // skip a known `cid`, even if the content differs
       }
       const auto entry = append_imported(*conv, message);
       view_.put(std::move(dedupe_key),
@@ -283,7 +287,7 @@ struct message_commands : state_machine {
   apply_result check_import(const import_messages& command,
                             const conversation_row& conv) {
     const auto now = view_.clock(shard_, keys_).seconds;
-    std::vector<file_ref> files; // of the messages that are new
+    std::vector<file_ref> files; // attachments of messages not yet imported
     for (const auto& message : command.messages) {
       if (message.reply_to != message_seq{}
           && !find_original(conv, message.reply_to))
@@ -301,7 +305,8 @@ struct message_commands : state_machine {
     auto content = content_of(message);
     content.files = attach_files(message.files, next_seq(conv.row.head));
     auto entry = entry_of(message, std::move(content));
-    // Read again: an earlier reply in this import may have changed its count.
+    // Reread the parent message: an earlier reply in this import may have
+    // changed its reply count.
     if (auto original = find_original(conv.row, message.reply_to))
       join_thread(conv.row, entry, std::move(*original),
                   message.is_thread_only);
@@ -316,8 +321,8 @@ struct message_commands : state_machine {
     return entry;
   }
 
-  /// The message that a reply names, even a deleted one. Empty if there is
-  /// none, or if `seq` is 0.
+  /// Returns the message being replied to, even if it was deleted. Returns
+  /// nullopt if it does not exist or `seq` is 0.
   std::optional<conv_entry> find_original(const conversation_row& conv,
                                           message_seq seq) {
     if (conv_entry original; find_target(conv, seq, original))
@@ -325,8 +330,8 @@ struct message_commands : state_machine {
     return std::nullopt;
   }
 
-  /// Makes `entry`, the conversation's next one, a reply to `original`, and
-  /// counts it in the first message of its thread.
+  /// Makes `entry`, the conversation's next entry, a reply to `original`, and
+  /// updates the reply count in the thread's root message.
   void join_thread(const conversation_row& conv, conv_entry& entry,
                    conv_entry original, bool is_thread_only) {
     if (version_ >= version_1_0 && original.from != entry.from)
@@ -359,7 +364,8 @@ struct message_commands : state_machine {
     thread_of(entry) = std::move(place);
   }
 
-  /// The people of the first message always take part.
+  /// A thread's participants always include the root message's author and the
+  /// users that it mentions.
   std::vector<user_id> find_participants(const conversation_row& conv,
                                          const conv_entry& root) {
     std::vector<user_id> participants;
@@ -371,8 +377,8 @@ struct message_commands : state_machine {
     return participants;
   }
 
-  /// A late retry has put a message's text into the log again. If the message
-  /// was edited, deleted or removed since, that copy must go too.
+  /// A retry writes the message text to the Raft log again. If the message has
+  /// since been edited, deleted or expired, that copy needs a purge too.
   void note_retry(const conv_id& conv, const apply_result& retry,
                   unix_ms at_ms) {
     const auto* first = retry.as<duplicate_result>();
@@ -386,8 +392,9 @@ struct message_commands : state_machine {
       note_removed_text(at_ms);
   }
 
-  /// The writer may not have seen what came before, so the marks pass only the
-  /// message itself. In rc.1, they pass everything.
+  /// Updates the sender's read position for their own message. It advances only
+  /// if no earlier entry is unread, because the sender may not have seen those
+  /// entries. In rc.1, sending marks everything as read.
   void mark_own(const conversation_row& conv, apply_view::cached_member& sender,
                 const conv_entry& entry, written_rows& changes) {
     check_invariant(sender.row.user == entry.from && entry.seq == conv.head,
@@ -405,7 +412,7 @@ struct message_commands : state_machine {
     if (version_ >= version_1_0)
       sender.row.last_sent = entry.seq;
     view_.changed(sender);
-    // After `announce`, the list may have the sender already.
+    // `announce` may already have added the sender to the changed members.
     auto& members = changes.members;
     const auto i = std::ranges::lower_bound(members, sender.row.user, {},
                                             &member_row::user);
@@ -415,8 +422,9 @@ struct message_commands : state_machine {
       members.insert(i, sender.row);
   }
 
-  /// Somebody writes the first message. Makes both users members, and adds the
-  /// conversation to their lists. Returns the number of outbox rows.
+  /// Handles the first message of a direct conversation: makes both users
+  /// members, and adds it to their conversation lists. Returns the number of
+  /// outbox rows added.
   std::uint32_t announce(apply_view::cached_conversation& conv,
                          written_rows& changes) {
     auto& row = conv.row;
@@ -498,7 +506,8 @@ struct message_commands : state_machine {
       return {.error = at.error};
     auto result = apply_once(command, content_hash(command),
                              [&] { return charge_target(edit(at, command)); });
-    // A late edit changes nothing, but may have put old text into the log.
+    // Schedule a purge even if the edit had no effect: a delayed edit may have
+    // written already deleted text to the Raft log.
     if (without_reason(result.error) != errc::forbidden
         && result.error != errc::refused)
       note_removed_text(snowflake::display_time(command.id, command.ts));
@@ -524,7 +533,8 @@ struct message_commands : state_machine {
     if (message->is_open())
       return refused(errc::conflict,
                      "close the streamed message before editing it");
-    // Also if nothing changes: this edit's `cid` stores a hash of the text too.
+    // Clear the content hashes of earlier versions. Do so even for a no-op
+    // edit, because its idempotency record also stores a hash of the text.
     if (version_ >= version_1_0) {
       forget_hash(command.conv, target.from, message->cid, target.id);
       forget_last_edit(command.conv, target);
@@ -579,8 +589,8 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    // Only those who may close reports can delete the copies in them.
-    // A sweep decides about the reports itself.
+    // Reports hold a copy of the message, which only callers who may close
+    // reports can delete. Account deletion handles reports separately.
     const bool had_reports = command.privileged
                              && !view_.exists(keys_.sweep(command.from))
                              && erase_reports(command.conv, command.target);
@@ -607,7 +617,7 @@ struct message_commands : state_machine {
     target.content
       = tombstone_entry{message->cid, message->imported,
                         date_after_edits(entry, *message), message->thread};
-    if (target.is_thread_only()) // they would tell whom it has mentioned
+    if (target.is_thread_only()) // the participants would reveal the mentions
       thread_of(target)->participants.clear();
     view_.put(keys_.message(command.conv, target.seq), target);
     if (target.is_counted())
@@ -619,7 +629,7 @@ struct message_commands : state_machine {
   void note_deleted(const conv_id& conv, std::uint64_t ordinal) {
     const auto key = keys_.deleted(conv, deleted_row::run_of(ordinal));
     deleted_row row;
-    view_.read(key, row); // no row: nothing deleted yet
+    view_.read(key, row); // a missing row means no deletions yet
     row.add(ordinal);
     view_.put(key, row);
   }
@@ -704,13 +714,15 @@ struct message_commands : state_machine {
     return !at.hides(seq) && find_target(at.conv->row, seq, out);
   }
 
-  /// Points into `out`. Null: there is no such message, or it was deleted.
+  /// Reads a message into `out`, and returns a pointer to its content. Returns
+  /// null if the message does not exist or was deleted.
   message_entry* find_message(const context& at, message_seq seq,
                               conv_entry& out) {
     return find_target(at, seq, out) ? out.as<message_entry>() : nullptr;
   }
 
-  /// A small command rewrites the whole message with all its reactions.
+  /// Adds the target message's size to the rate-limit cost, because even a
+  /// small command rewrites the whole message with its reactions.
   [[nodiscard]] apply_result charge_target(apply_result result) const {
     result.units += static_cast<std::uint32_t>(target_bytes / bytes_per_unit);
     return result;

@@ -50,14 +50,16 @@ struct preference_commands : state_machine {
       result.outbox_rows = put_outbox(
         {{.user = user, .work = block_change{blocked, is_wanted}}});
     }
-    // A later change gets a higher outbox row, so this also suits a retry.
+    // Use the latest outbox row number as the block's version. Any later change
+    // gets a higher number, so this is also correct for a retry.
     shard_counters counters;
     view_.read(keys_.counters(), counters);
     result.content = block_result{counters.outbox_last};
     return result;
   }
 
-  /// One shard may have both the blocked user and the conversation.
+  /// Copies a block to the shard of the blocked user or of the direct
+  /// conversation. One shard may hold both.
   apply_result on(const note_block& command) {
     if (!are_two_users(command.user, command.blocked))
       return {.error = errc::bad_request};
@@ -121,7 +123,8 @@ struct preference_commands : state_machine {
     return put_member(*at.self);
   }
 
-  /// Remembers what the rule that ends has silenced, before and after its time.
+  /// Records the seqs that the outgoing notification rule has muted. A timed
+  /// rule has one level before its expiry and another after it.
   void note_silence(const context& at, const notify_rule& rule) {
     const auto& conv = at.conv->row;
     auto& silenced = at.self->row.silenced;
@@ -137,7 +140,7 @@ struct preference_commands : state_machine {
       silence(level_at(rule, conv.last_message_ms), conv.head);
   }
 
-  /// A binary search. Entries that have expired count as earlier.
+  /// Binary search by timestamp. Expired entries count as earlier than `time`.
   message_seq find_last_entry_before(const conversation_row& conv,
                                      unix_ms time) {
     message_seq last{};

@@ -1,5 +1,6 @@
-// Applies the commands that remove a person. Memberships and messages go by
-// ordinary commands, which actors/maintenance/removal/shard_sweep.cpp chooses.
+// Applies the Raft commands for account deletion. Memberships and messages are
+// deleted by ordinary commands, which
+// actors/maintenance/removal/shard_sweep.cpp proposes.
 #include "model/frames/removal_ops.hpp"
 #include "storage/apply/state_machine.hpp"
 
@@ -28,7 +29,8 @@ struct removal_commands : state_machine {
       return {.error = errc::user_not_found};
     if (row.removal && row.removal->mode >= command.mode)
       return {};
-    // No operator can demote themselves, so this also keeps the last one.
+    // Operators cannot demote themselves, so this check also ensures that at
+    // least one operator remains.
     if (row.is_operator)
       return refused(errc::forbidden,
                      "an operator's account cannot be deleted: another "
@@ -40,13 +42,14 @@ struct removal_commands : state_machine {
     return close_account(command, row, login);
   }
 
-  /// Builds new rows, so that a field that is added later is forgotten too.
+  /// Replaces the account's rows with blank ones instead of clearing fields, so
+  /// that fields added in the future are erased by default.
   apply_result close_account(const remove_user& command, const user_row& before,
                              const credentials_row& login) {
     const auto& user = command.user;
     const auto earlier = before.removal.value_or(user_removal{command.now_ms});
     const auto mode = std::max(earlier.mode, command.mode);
-    // These three describe other rows, which go later.
+    // Keep these three fields: they track other rows, which are deleted later.
     user_row row{.status = before.status,
                  .contacts = before.contacts,
                  .conversations = before.conversations};
@@ -73,21 +76,23 @@ struct removal_commands : state_machine {
   apply_result on(const start_sweep& command) {
     const auto& user = command.user;
     sweep_row row{.identity = command.identity};
-    // The row exists if `erase` follows `keep`.
+    // The row may already exist if a `keep` deletion is upgraded to `erase`.
     view_.read(keys_.sweep(user), row);
     if (command.mode >= row.mode) {
       row.mode = command.mode;
       row.by_self = command.by_self;
     }
     view_.put(keys_.sweep(user), row);
-    // The link stays, because a new account would be free of all sanctions.
-    // Older entries erase it, unless it leads to a new account by now.
+    // Keep the SSO identity mapping, or the user could evade bans with a new
+    // account. Log entries from before 1.0.0 delete the mapping, unless it
+    // already points to another account.
     if (identity_row link; !has_sanctions()
                            && view_.read(keys_.identity(command.identity), link)
                            && link.user == user)
       view_.erase(keys_.identity(command.identity));
     cascade(command);
-    // In every shard, because refused commands leave text only in the log.
+    // Purge every shard, even one without rows of this user: rejected commands
+    // leave their text in the Raft log.
     if (command.mode == removal_mode::erase)
       note_removed_text(command.now_ms);
     return {.fresh = true};
@@ -98,8 +103,8 @@ struct removal_commands : state_machine {
     if (!blank_entry(command.conv, command.seq, command.now_ms)
         || !view_.read(keys_.change(command.conv, command.seq), entry))
       return {};
-    // Older versions of the message have the reaction too, and a purge looks
-    // only at rows that were written together with the removal.
+    // Rewrite the message row unchanged. Its old versions contain the reaction
+    // too, and a purge covers only rows written in the same batch as a removal.
     const auto key = keys_.message(command.conv, *entry.target());
     if (conv_entry target; view_.read(key, target))
       view_.put(key, target);

@@ -1,5 +1,5 @@
-// Applies the commands that report a message, or close its reports. A report
-// has a copy of the message, so that its author cannot hide it from the admins.
+// Applies the Raft commands that report a message or close its reports. A
+// report holds a copy of the message, so the author cannot hide it from admins.
 #include "model/frames/cost.hpp"
 #include "model/limits/reports.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -37,12 +37,13 @@ struct report_commands : state_machine {
             = static_cast<std::uint32_t>(message.body.size() / bytes_per_unit)};
   }
 
-  /// Forgets closed reports only here, so that deleting a conversation need not
-  /// find its reporters. False: the reporter has too many open ones.
+  /// Counts a report against the reporter's limit of open reports, and returns
+  /// false at the limit. Closed reports are pruned lazily here, so that
+  /// deleting a conversation need not update its reporters.
   bool count_report(const report_message& command) {
     const auto key = keys_.reporter(command.from);
     reporter_row row;
-    view_.read(key, row); // no row: none so far
+    view_.read(key, row); // a missing row means no reports yet
     std::erase_if(row.messages, [&](const auto& message) {
       return !view_.exists(
         keys_.report(message.first, message.second, command.from));
@@ -59,7 +60,8 @@ struct report_commands : state_machine {
     return view_.keys_in(begin, end_of(begin));
   }
 
-  /// Releases the report's files, if its message has gone.
+  /// Deletes the attachments that were kept for a report, if the message itself
+  /// has been deleted.
   void release_evidence(const std::string& key) {
     report_row report;
     if (!view_.read(row_key<report_row>{key}, report))
@@ -86,7 +88,8 @@ bool state_machine::erase_reports(const conv_id& conv, message_seq seq) {
   report_commands reports{*this};
   const auto keys = reports.find_reports(conv, seq);
   if (!keys.empty() && has_sanctions())
-    reports.release_evidence(keys.front()); // an edit never changes the files
+    // All reports have the same attachments, because edits cannot change them.
+    reports.release_evidence(keys.front());
   for (const auto& key : keys)
     view_.erase(key);
   return !keys.empty();

@@ -1,5 +1,5 @@
-// Applies the command that removes the oldest entries of a conversation, with
-// all rows that belong to them.
+// Applies message retention: deletes a conversation's oldest entries, and all
+// rows that depend on them.
 #include "storage/apply/state_machine.hpp"
 
 namespace caucus::storage {
@@ -25,7 +25,8 @@ struct retention_commands : state_machine {
     return {.fresh = true};
   }
 
-  /// Leaves out bodies, decisions and reactions, which may be large.
+  /// Reads the expiring messages without their bodies, approval decisions and
+  /// reactions, which may be large.
   std::vector<conv_entry> read_messages(const conversation_row& conv,
                                         message_seq end) {
     std::vector<conv_entry> messages;
@@ -40,7 +41,7 @@ struct retention_commands : state_machine {
         if (message->buttons)
           message->buttons->decision.reset();
       }
-      messages.push_back(entry); // a move would keep their memory
+      messages.push_back(entry); // copy: a move would keep the cleared buffers
     }
     return messages;
   }

@@ -1,5 +1,5 @@
-// Applies the commands that add to a streamed message, and that close it. Until
-// the close, the message's own row has an empty text.
+// Applies the Raft commands that append to a streamed message or close it. The
+// text is kept in separate rows until the message is closed.
 #include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
 #include "model/limits.hpp"
@@ -58,12 +58,13 @@ struct stream_commands : state_machine {
             .added = static_cast<std::uint32_t>(fresh.size())};
   }
 
-  /// The append names no open message of its sender.
+  /// Determines the error for an append whose target is not one of the sender's
+  /// open streamed messages.
   stream_outcome explain_refusal(const context& at, const text_append& append,
                                  unix_ms now_ms) {
     conv_entry target;
     const auto* message = find_message(at, append.target, target);
-    // A late append may have put removed text into the log again.
+    // A delayed append may have written deleted text to the Raft log again.
     if (message == nullptr || message->edited_ms)
       note_removed_text(now_ms);
     if (message == nullptr)
@@ -94,7 +95,7 @@ struct stream_commands : state_machine {
     return {};
   }
 
-  /// False: the body would be too large. The caller must store `stream`.
+  /// Returns false if the body would be too large. The caller stores `stream`.
   bool add_text(const conv_id& conv, message_seq seq, std::string_view text,
                 stream_row& stream) {
     std::string escaped;
@@ -185,8 +186,9 @@ struct stream_commands : state_machine {
     view_.changed(conv);
   }
 
-  /// Never all members: anybody can make an assistant write `@everyone`.
-  /// Returns the units.
+  /// Records the user mentions in a completed stream, and returns the
+  /// rate-limit cost. `@everyone` is ignored, because any user can prompt an AI
+  /// assistant to write it.
   std::uint32_t note_streamed_mentions(conversation_row& conv,
                                        conv_entry& target, edit_entry& change) {
     stream_row stream;
@@ -200,13 +202,13 @@ struct stream_commands : state_machine {
     return units;
   }
 
-  /// The caller stores `conv`.
+  /// Deletes the rows of an open stream. The caller must store `conv`.
   void erase_stream(conversation_row& conv, message_seq seq) {
     if (std::erase(conv.streams, seq) == 0)
       return;
     auto key = keys_.stream(conv.conv, seq);
     stream_row stream;
-    // If a repair has removed the row, any of the chunks may exist.
+    // If a repair has lost the stream row, delete every possible chunk.
     const std::uint64_t chunks
       = view_.read(key, stream)
           ? stream.chunks
@@ -216,7 +218,8 @@ struct stream_commands : state_machine {
     view_.erase(std::move(key));
   }
 
-  /// Points into `out`. Null: there is no such message, or it was deleted.
+  /// Reads a message into `out`, and returns a pointer to its content. Returns
+  /// null if the message does not exist or was deleted.
   message_entry* find_message(const context& at, message_seq seq,
                               conv_entry& out) {
     if (at.hides(seq)

@@ -1,4 +1,5 @@
-// Applies the commands for one user: presence, contacts, lists and pushes.
+// Applies per-user Raft commands: presence, contacts, conversation lists and
+// push notifications.
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/records.hpp"
@@ -10,10 +11,10 @@ namespace caucus::storage {
 
 namespace {
 
-/// Returns the later time, because commands can overtake each other. If
-/// `before` is far ahead, it came from a wrong clock and does not count.
+/// Returns the later of two last-seen times, because commands can be reordered.
+/// If `before` is far in the future, it came from a wrong clock and is ignored.
 unix_ms seen_after(unix_ms before, unix_ms now) {
-  constexpr unix_ms late_max = 60'000; // how long a command may be under way
+  constexpr unix_ms late_max = 60'000; // longest expected command delay
   return before - now > late_max ? now : std::max(before, now);
 }
 
@@ -52,7 +53,8 @@ struct user_commands : state_machine {
             = was_active && !row.is_active ? release_pushes(command.user) : 0};
   }
 
-  /// rc.1 has not recorded its pushes, and they must not come again.
+  /// Sets `since_ms` for devices registered under rc.1. rc.1 did not record
+  /// which push notifications it had sent, and they must not be sent again.
   void date_devices(const user_id& user, unix_ms now) {
     devices_row devices;
     if (view_.read(keys_.devices(user), devices)
@@ -60,7 +62,7 @@ struct user_commands : state_machine {
       view_.put(keys_.devices(user), devices);
   }
 
-  /// A user who hides while online gets this moment as the time last seen.
+  /// If an online user becomes invisible, this moment is their last-seen time.
   apply_result on(const choose_status& command) {
     auto key = keys_.user(command.user);
     user_row row;
@@ -83,7 +85,7 @@ struct user_commands : state_machine {
             .outbox_rows = was_busy ? release_pushes(command.user) : 0};
   }
 
-  /// Late commands must not bring back the rows of a removed person.
+  /// Delayed commands must not recreate the rows of a deleted account.
   [[nodiscard]] bool takes_no_rows(const user_row& account) const {
     return account.removal && version_ >= version_1_0;
   }
@@ -96,10 +98,10 @@ struct user_commands : state_machine {
       return {};
     auto key = keys_.written(command.user);
     written_row row;
-    view_.read(key, row); // no row: start from zero
-    // A command for the day before counts for the stored day, because its
-    // node's clock is a little behind. An even older day means that the last
-    // leader's clock was days ahead, so start again.
+    view_.read(key, row); // a missing row counts as zero
+    // A command dated one day earlier comes from a slightly slow clock, and
+    // counts towards the stored day. An even earlier date means that the
+    // previous leader's clock was days ahead, so reset the counter.
     if (command.day > row.day || command.day + 1 < row.day)
       row = {.day = command.day};
     row.bytes += command.bytes;
@@ -140,14 +142,15 @@ struct user_commands : state_machine {
       = has_account
           ? count_membership(account, is_listed ? &before : nullptr, membership)
           : membership;
-    // `sync` takes a new stamp for a joining, but this group has only grown.
+    // Keep `changed_at` if the group has merely become a large group, because
+    // `sync` would report a new value as a join.
     counted.changed_at
       = is_listed && membership.has_channel && !before.has_channel
           ? before.changed_at
           : stamp();
     if (!membership.gone || !takes_no_rows(account))
       view_.put(membership.gone ? left_key : listed_key, counted);
-    // If the user has devices, tell the new conversation about them.
+    // If the user has push devices, notify the conversation's shard.
     const bool reached
       = !command.membership.gone && view_.exists(keys_.devices(command.user));
     return {.fresh = true,
@@ -157,8 +160,8 @@ struct user_commands : state_machine {
   }
 
   /// Updates the user's `conversation_counts` for a membership that replaces
-  /// `before`, which may be null. Returns the membership with the adder whose
-  /// share it takes.
+  /// `before`, which may be null. Returns the membership with `adder` set to
+  /// the user whose quota it counts against.
   membership_row count_membership(user_row& row, const membership_row* before,
                                   membership_row membership) {
     const auto& user = row.user;
@@ -169,7 +172,8 @@ struct user_commands : state_machine {
       = before != nullptr && membership.has_channel && !before->has_channel;
     if (has_grown)
       membership.since_ms = before->since_ms;
-    // The first message renews the membership of a direct one's creator.
+    // Keep the original adder when a membership is only refreshed, as by the
+    // first message of a direct conversation.
     if (has_grown
         || (before != nullptr && membership.kind == conv_kind::direct))
       membership.adder = before->adder;
@@ -184,7 +188,8 @@ struct user_commands : state_machine {
 
   void add_to_counts(const user_id& user, const membership_row& membership,
                      int change, conversation_counts& counts) {
-    const auto add = [change](std::uint32_t& count) { // a repair loses rows
+    // Clamp at 0, because counts may be wrong after a database repair.
+    const auto add = [change](std::uint32_t& count) {
       count = change > 0 ? count + 1 : std::max(count, 1U) - 1;
     };
     add(counts.all);
@@ -197,12 +202,12 @@ struct user_commands : state_machine {
     add(counts.added);
     const auto key = keys_.adder(user, membership.adder);
     adder_row share;
-    view_.read(key, share); // no row: none yet
+    view_.read(key, share); // a missing row counts as zero
     add(share.groups);
     share.groups == 0 ? view_.erase(key) : view_.put(key, share);
   }
 
-  // -- contacts, and who watches a user --------------------------------------
+  // -- contacts and presence watchers -----------------------------------------
 
   apply_result on(const add_contact& command) {
     return set_contact(command.user, command.contact, true);
@@ -272,7 +277,8 @@ struct user_commands : state_machine {
       command.on ? ++conv->row.reachable : --conv->row.reachable;
       view_.changed(*conv);
     }
-    // A new member's first message may have been applied before this command.
+    // Messages for a new member may have been applied before this command.
+    // Queue push notifications for those too.
     const auto known
       = version_ >= version_1_0 ? member->row.read : member->row.delivered;
     if (!command.on || known >= conv->row.last_message)
@@ -327,7 +333,8 @@ struct user_commands : state_machine {
       return;
     auto& kept = devices.given_up;
     for (const auto& failed : command.given_up) {
-      // The new one covers these, so a busy conversation displaces no other.
+      // Replace the failures that the new record covers, so that one busy
+      // conversation cannot evict the records of others.
       std::erase_if(kept, [&failed](const failed_push& old) {
         return old.conv == failed.conv && old.device == failed.device
                && old.after == failed.after;
@@ -376,7 +383,7 @@ std::uint32_t state_machine::release_pushes(const user_id& user) {
     return 0;
   const auto key = keys_.push(user, conv_id{});
   push_row before;
-  view_.read(key, before); // no row: round 0
+  view_.read(key, before); // a missing row means round 0
   view_.put(key, push_row{.round = before.round + 1});
   return 1;
 }

@@ -69,14 +69,14 @@ apply_view::cached_member* apply_view::member(const data_keys& keys,
 log_clock& apply_view::clock(shard_id shard, const data_keys& keys) {
   const auto [i, fresh] = clocks_.try_emplace(shard);
   if (fresh)
-    read(keys.log_clock(), i->second); // no row: start from zero
+    read(keys.log_clock(), i->second); // a missing row counts as zero
   return i->second;
 }
 
 feed_bounds& apply_view::feed(shard_id shard, const data_keys& keys) {
   const auto [i, fresh] = feeds_.try_emplace(shard);
   if (fresh)
-    read(keys.feed_bounds(), i->second); // no row: nothing was deleted
+    read(keys.feed_bounds(), i->second); // missing if never trimmed
   return i->second;
 }
 
@@ -101,7 +101,8 @@ std::vector<std::string> apply_view::keys_in(const std::string& begin,
                                              const std::string& end,
                                              std::size_t limit) {
   std::vector<std::string> keys;
-  // Each change may hide a key, and replicas have different batches.
+  // Read extra keys, because each pending write may delete one. The result must
+  // not depend on batch boundaries, which differ between replicas.
   if (error_.empty() && !finder_(begin, end, limit + changes_.size(), keys))
     error_ = "cannot read the keys of a table";
   if (!error_.empty())
@@ -132,7 +133,7 @@ void apply_view::erase_range(std::string begin, std::string end) {
       forget(members_, key);
     }
   changes_.erase(changes_.lower_bound(begin), changes_.lower_bound(end));
-  // Joins ranges that overlap, so that `is_erased` looks at only one.
+  // Merge overlapping ranges, so that `is_erased` needs only one lookup.
   auto next = erased_.upper_bound(begin);
   if (next != erased_.begin() && std::prev(next)->second >= begin)
     begin = (--next)->first;

@@ -17,35 +17,35 @@
 
 namespace caucus::storage {
 
-/// Reads a row as the last finished batch left it: from RocksDB in a node, from
-/// a map in tests.
+/// The result of a `row_reader`, which reads a row as of the last completed
+/// batch: from RocksDB in production, or from a map in tests.
 enum class row_found { yes, no, failed };
 using row_reader
   = std::function<row_found(const std::string& key, std::string& value)>;
 
-/// Appends the first `limit` keys in [begin, end) of the same rows. False: it
-/// failed.
+/// Appends the first `limit` stored keys in [begin, end) to `keys`. Returns
+/// false on a read error.
 using key_finder
   = std::function<bool(const std::string& begin, const std::string& end,
                        std::size_t limit, std::vector<std::string>& keys)>;
 
-/// The changes of a batch. No value: the row is deleted. They are sorted,
-/// because RocksDB inserts neighbours faster: that made sending a message an
-/// eighth cheaper.
+/// The writes of a batch; nullopt deletes the row. They are sorted because
+/// RocksDB inserts adjacent keys faster, which cut the cost of sending a
+/// message by an eighth.
 using row_changes = std::pmr::map<std::string, std::optional<std::string>>;
 
-/// Ranges of keys without overlap: begin -> end, which is not included.
+/// Non-overlapping key ranges, as a map from begin to exclusive end.
 using key_ranges = std::map<std::string, std::string, std::less<>>;
 
-/// Lives as long as the state store, because it caches rows. After a failed or
-/// damaged read it reports every row as absent, and the caller must discard the
-/// batch: see `error` and `forget`. For one thread only.
+/// Buffers the writes of a batch, and caches rows across batches. After a read
+/// error or a corrupt row, every row is reported as absent, and the caller must
+/// discard the batch (see `error` and `forget`). Not thread safe.
 class apply_view {
 public:
   using cached_conversation = row_cache<conversation_row>::entry;
   using cached_member = row_cache<member_row>::entry;
 
-  /// `cache_percent` scales the caches of rows.
+  /// `cache_percent` scales the row caches.
   apply_view(row_reader reader, key_finder finder,
              std::size_t cache_percent = 100);
 
@@ -55,7 +55,7 @@ public:
     return read_bytes(key, row) != 0;
   }
 
-  /// The same, but returns the size of the row's value. 0: there is none.
+  /// Like `read`, but returns the row's size in bytes, or 0 if it is absent.
   template <class Row>
   std::size_t read_bytes(const row_key<Row>& key, Row& row) {
     std::string value;
@@ -78,13 +78,13 @@ public:
     changes_.insert_or_assign(std::move(key), std::nullopt);
   }
 
-  /// Deletes all rows of one table with keys in [begin, end), at the same cost
-  /// for one or a million. Entries of cached rows in it are no longer valid.
+  /// Deletes one table's rows in [begin, end) with a single range deletion.
+  /// Invalidates pointers to cached rows in the range.
   void erase_range(std::string begin, std::string end);
 
-  /// The keys of one table's rows in [begin, end), in order. Empty if they
-  /// cannot be read. A range that may be large needs a `limit`, and that works
-  /// only if no `erase_range` covers just a part of the range.
+  /// Returns one table's keys in [begin, end), in order, or none after a read
+  /// error. Pass a `limit` if the range may be large. The limit works correctly
+  /// only if no `erase_range` in this batch covers just part of the range.
   [[nodiscard]] std::vector<std::string>
   keys_in(const std::string& begin, const std::string& end,
           std::size_t limit = UINT32_MAX);
@@ -100,16 +100,15 @@ public:
   void erase(cached_conversation& row);
   void erase(cached_member& row);
 
-  /// The time of the shard's log, cached. If you change it, also store it with
-  /// `put`.
+  /// The shard's cached `log_clock`. After changing it, store it with `put`.
   log_clock& clock(shard_id shard, const data_keys& keys);
 
-  /// Which part of its event feed the shard has, cached. If you change it, also
-  /// store it with `put`.
+  /// The cached bounds of the shard's event feed. After changing them, store
+  /// them with `put`.
   feed_bounds& feed(shard_id shard, const data_keys& keys);
 
-  /// The ranges that the batch deletes, and all its changes, also of cached
-  /// rows. Write them in this order, then call `done`.
+  /// The batch's range deletions and row writes, including changed cached rows.
+  /// Write them in that order, then call `done`.
   [[nodiscard]] const key_ranges& erased() const noexcept { return erased_; }
   const row_changes& changes();
 
@@ -132,7 +131,7 @@ private:
   /// Keeps the memory of `changes_` for the next batch.
   std::pmr::unsynchronized_pool_resource pool_;
   row_changes changes_{&pool_};
-  /// These are written before `changes_`, so rows in `changes_` survive them.
+  /// Range deletions. They are written first, so they do not affect `changes_`.
   key_ranges erased_;
   row_cache<conversation_row> conversations_;
   row_cache<member_row> members_;

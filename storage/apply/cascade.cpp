@@ -1,5 +1,5 @@
-// Follows the rules of storage/format/table_list.hpp when a conversation, a
-// message or a person goes.
+// Executes the cascading delete rules of storage/format/table_list.hpp when a
+// conversation, message or account is deleted.
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/ownership.hpp"
 #include "support/invariant.hpp"
@@ -33,7 +33,7 @@ struct owner_cascade : state_machine {
       on(rows_of<Table>{}, owner);
   }
 
-  // -- `erased`: does not compile if the key begins with another owner --------
+  // -- rule `erased`: compiles only if the key starts with the owner's id -----
 
   template <data_table Table>
   void erase_rows(const gone_conversation& gone) {
@@ -45,7 +45,7 @@ struct owner_cascade : state_machine {
     erase_all(keys_.of<Table>(gone.user));
   }
 
-  /// Row by row, because many deleted ranges would slow down every read.
+  /// Deletes row by row, because many range tombstones would slow down reads.
   template <data_table Table>
   void erase_rows(const gone_messages& gone) {
     for (auto& key : find_keys<Table>(gone))
@@ -69,10 +69,10 @@ struct owner_cascade : state_machine {
       view_.erase_range(prefix, end_of(prefix));
   }
 
-  // -- `by_handler`, for a conversation ---------------------------------------
-  // A new conversation with this id could meet the old one's rows. So only rows
-  // with a seq in their key may be left to a job, and the members, for whom a
-  // new conversation waits.
+  // -- rule `by_handler`: deleted conversation --------------------------------
+  // A new conversation with the same id must not see the old rows. So only two
+  // kinds of rows may be deleted by a background job: rows keyed by seq, which
+  // is never reused, and members, whose deletion a new conversation waits for.
 
   void on(rows_of<data_table::member>, const gone_conversation& gone) {
     start_job(
@@ -102,7 +102,7 @@ struct owner_cascade : state_machine {
     index_group(gone.row.conv);
   }
 
-  // -- `by_handler`, for messages ---------------------------------------------
+  // -- rule `by_handler`: deleted or expired messages -------------------------
 
   void on(rows_of<data_table::conversation>, const gone_messages& gone) {
     check_invariant(gone.row.first_seq <= gone.begin && gone.begin < gone.end,
@@ -160,7 +160,7 @@ struct owner_cascade : state_machine {
         view_.erase(keys_.reply(gone.row.conv, thread->root, entry.seq));
   }
 
-  /// One row covers a run of messages, so it goes with the last of them.
+  /// A bitmap row covers a run of messages, so delete it when the last expires.
   void on(rows_of<data_table::deleted>, const gone_messages& gone) {
     for (const auto& entry : gone.messages)
       if (const auto run = deleted_row::run_of(entry.ordinal);
@@ -179,10 +179,10 @@ struct owner_cascade : state_machine {
         forget_hash(gone.row.conv, entry.from, message->cid, entry.id);
   }
 
-  /// A `cid` stays while a retry may come, but without the hash. That of an
-  /// import goes, so that a second import can bring the message back.
-  /// This partly duplicates `forget_hash`, but matches the message by its seq
-  /// instead of its id.
+  /// Keeps an expired message's idempotency key, without the content hash, for
+  /// as long as a retry is possible. The keys of imported messages are deleted,
+  /// so that the messages can be imported again. This partly duplicates
+  /// `forget_hash`, but matches the message by seq instead of by id.
   void on(rows_of<data_table::dedupe>, const expired_messages& gone) {
     for (const auto& entry : gone.messages) {
       const auto* message = entry.as<message_entry>();
@@ -222,9 +222,10 @@ struct owner_cascade : state_machine {
           erase_reports(report.conv, report.seq);
   }
 
-  // -- `by_handler`, for a person ---------------------------------------------
+  // -- rule `by_handler`: deleted account -------------------------------------
 
-  /// A person holds files under seq 0, so the job ends before 1.
+  /// A user's unattached files and avatar are indexed under seq 0, so the job's
+  /// range ends before seq 1.
   void on(rows_of<data_table::held_file>, const start_sweep& gone) {
     start_job(
       {.work = release_files_job{gone.user.value(), message_seq{1}, index_},
@@ -241,7 +242,8 @@ struct owner_cascade : state_machine {
     erase_invites_of(gone.user);
   }
 
-  /// The person's reports stay open, because they are about somebody else.
+  /// Erases the reasons in the reports that the user filed. The reports stay
+  /// open, because they concern other users.
   void on(rows_of<data_table::reporter>, const start_sweep& gone) {
     reporter_row reporter;
     if (gone.mode != removal_mode::erase

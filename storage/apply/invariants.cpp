@@ -17,7 +17,7 @@ bool is_strictly_sorted(const auto& items, Key key = {}) {
          == items.end();
 }
 
-/// Returns a `check_invariant` that names `id` in the log.
+/// Returns a `check_invariant` wrapper that logs `id` on failure.
 auto invariants_of(const auto& id) {
   return [&id](bool holds, const char* rule) {
     check_invariant(holds, rule, id.value());

@@ -1,5 +1,6 @@
-// The invariants that hold after every command. They use only rows that are in
-// memory. None compares two stored rows, because a repair may have lost one.
+// The invariants that hold after every Raft command. The checks read only rows
+// in memory, and never compare two stored rows, because a database repair may
+// have lost one of them.
 #pragma once
 
 #include "model/log/apply_result.hpp"
@@ -39,7 +40,8 @@ struct high_water_marks<member_row> {
   message_seq last_sent;
 };
 
-/// Checks a changed row before it replaces the stored one, which had `before`.
+/// Checks a changed row before it is written. `before` holds the stored row's
+/// monotonic fields.
 template <class Row>
 void check_changed_row(const Row&, const high_water_marks<Row>&) {}
 void check_changed_row(const conversation_row& row,
@@ -47,7 +49,8 @@ void check_changed_row(const conversation_row& row,
 void check_changed_row(const member_row& row,
                        const high_water_marks<member_row>& before);
 
-/// Checks what actors rely on when they turn a result into events and caches.
+/// Checks the properties that actors rely on when they build events and update
+/// caches from a command's result.
 void check_apply_result(const apply_result& result);
 
 } // namespace caucus::storage

@@ -1,5 +1,4 @@
-// Caches decoded rows that commands need often. When the cache is full, it
-// drops the least recently used rows.
+// An LRU cache of the decoded rows that the state machine uses most.
 #pragma once
 
 #include "storage/apply/invariants.hpp"
@@ -59,7 +58,7 @@ public:
     std::erase(dirty_, &entry);
     const auto found = by_key_.find(entry.key);
     const auto position = found->second;
-    by_key_.erase(found); // first, because its key is a view into the entry
+    by_key_.erase(found); // erase first: the map's key points into the entry
     order_.erase(position);
   }
 
@@ -98,7 +97,7 @@ private:
   std::size_t rows_max_;
   std::list<entry> order_; // most recently used first
   std::unordered_map<std::string_view, typename std::list<entry>::iterator>
-    by_key_; // the views are into `order_`
+    by_key_; // the keys point into `order_`
   std::vector<entry*> dirty_;
 };
 

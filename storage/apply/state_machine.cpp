@@ -1,5 +1,4 @@
-// Finds the function that applies a command. Contains the steps that several of
-// these functions share.
+// Dispatches Raft commands to their handlers, and implements shared helpers.
 #include "storage/apply/state_machine.hpp"
 
 #include "model/conversations/conv_rules.hpp"
@@ -25,7 +24,8 @@ apply_result state_machine::apply(const command& command, log_index index,
       if (is_alternative<Command,
                          commands_of_control> != (shard_ == control_shard))
         return {.error = errc::internal};
-      // A command that gives access carries the service keys behind it.
+      // A command that grants access lists the API keys that authorised it.
+      // Reject the command if one of them has been revoked.
       const auto* keys = find_field<key_list>(chosen);
       if (keys && is_fenced(*keys))
         return refused(errc::forbidden, revoked_key_text);
@@ -175,7 +175,7 @@ void state_machine::put_event(const feed_row& row, std::uint64_t number) {
 
 std::uint32_t state_machine::put_outbox(std::vector<outbox_row> rows) {
   shard_counters counters;
-  view_.read(keys_.counters(), counters); // absent: from zero
+  view_.read(keys_.counters(), counters); // a missing row counts as zero
   for (auto& row : rows) {
     row.row = ++counters.outbox_last;
     view_.put(keys_.outbox(row.row), row);
@@ -186,7 +186,7 @@ std::uint32_t state_machine::put_outbox(std::vector<outbox_row> rows) {
 
 std::uint64_t state_machine::newest_outbox_row() {
   shard_counters counters;
-  view_.read(keys_.counters(), counters); // absent: zero
+  view_.read(keys_.counters(), counters); // a missing row counts as zero
   return counters.outbox_last;
 }
 
@@ -222,7 +222,9 @@ state_machine::open_channel(apply_view::cached_conversation& group,
   check_invariant(!row.has_channel,
                   "a group's broadcast channel is created once");
   row.has_channel = true;
-  row.last_removal = row.head; // a deleted group may have had this id
+  // Treat this as a member removal, because a deleted group with other members
+  // may have had the same id.
+  row.last_removal = row.head;
   view_.changed(group);
   auto users = list_members(row.conv, {}, row.member_count);
   std::erase_if(users, [&newcomers](const user_id& user) {
@@ -255,7 +257,7 @@ std::uint64_t state_machine::ordinal_at(const conversation_row& conv,
   conv_entry entry;
   if (seq >= conv.first_seq
       && !view_.read(keys_.message(conv.conv, seq), entry))
-    view_.read(keys_.change(conv.conv, seq), entry); // no row: 0
+    view_.read(keys_.change(conv.conv, seq), entry); // ordinal 0 if missing
   return entry.ordinal;
 }
 

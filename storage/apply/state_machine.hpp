@@ -1,6 +1,6 @@
-// Applies the commands of the log to the tables. It is deterministic: replicas
-// that apply the same log get the same rows and the same results. So it uses no
-// clock. It does not know RocksDB.
+// The Raft state machine, which applies commands to the tables. It is
+// deterministic: replicas that apply the same log get the same rows and
+// results. It therefore uses no clock. It does not depend on RocksDB.
 #pragma once
 
 #include "model/log/command.hpp"
@@ -17,13 +17,13 @@
 
 namespace caucus::storage {
 
-/// The result of a command that changed nothing, because it broke a rule.
+/// Builds the result of a rejected command, which has changed nothing.
 [[nodiscard]] inline apply_result refused(errc error, std::string reason) {
   return {.error = error, .reason = std::move(reason)};
 }
 
-/// The result of a command that would exceed a limit. Its reason reads "the
-/// limit is 50 pins in a conversation".
+/// Builds the result of a command that would exceed a limit, with a message
+/// such as "the limit is 50 pins per conversation".
 [[nodiscard]] inline apply_result too_many(std::size_t limit,
                                            const char* things) {
   return refused(errc::too_large,
@@ -38,12 +38,12 @@ namespace caucus::storage {
   return refused(errc::muted, std::string{caucus::describe(errc::muted)});
 }
 
-/// The time of a command that adds an entry.
+/// The timestamp of the conversation entry that a command adds.
 [[nodiscard]] unix_ms time_of_entry(const auto& command) {
   return snowflake::display_time(command.id, command.ts);
 }
 
-/// The entry that a command adds, still without its `seq`.
+/// Builds the conversation entry that a command adds, without its `seq`.
 template <class Command>
 [[nodiscard]] conv_entry entry_of(const Command& command,
                                   entry_content content) {
@@ -53,9 +53,9 @@ template <class Command>
           .ts = command.ts};
 }
 
-/// Points to a command of one subject, such as `commands_of_hooks`. A command
-/// converts only to the view of its own subject, so `handle(command)` finds the
-/// right apply_*.cpp without a copy.
+/// A reference to a command of one category, such as `commands_of_hooks`. A
+/// command converts only to its own category's view, so overload resolution on
+/// `handle(command)` selects the right apply_*.cpp without copying the command.
 template <class Subject>
 class command_view;
 
@@ -76,29 +76,30 @@ private:
   large_variant<type_list<const Commands*...>> command_;
 };
 
-/// Applies the commands of one shard. Cheap to create: one for each run of
-/// entries. If the proposer should have refused a command (an invalid name,
-/// another shard's conversation), returns an error and changes nothing.
+/// Applies the Raft commands of one shard. It is cheap to construct, once per
+/// batch of entries. A command that its proposer should have rejected (an
+/// invalid name, another shard's conversation) fails and changes nothing.
 ///
-/// Each command has a function `on` in one of the files apply_*.cpp. Without
-/// it, that file does not compile.
+/// Each command needs an `on` overload in one of the apply_*.cpp files, or that
+/// file does not compile.
 class state_machine {
 public:
   state_machine(apply_view& view, shard_id shard, data_generation generation)
     : view_(view), shard_(shard), keys_(shard, generation) {}
 
-  /// `index` and `version` are those of the log entry that has the command.
+  /// `index` and `version` are the index and cluster version of the Raft log
+  /// entry that contains the command.
   apply_result apply(const command& command, log_index index,
                      version_number version = newest_version);
 
 protected:
-  /// The conversation and user that a command names. Valid until the batch
-  /// ends. `self` ends earlier if that member is removed.
+  /// A command's conversation and its sender's member row. The pointers are
+  /// valid until the batch ends or, for `self`, until the member is removed.
   struct context {
     apply_view::cached_conversation* conv = nullptr;
     apply_view::cached_member* self = nullptr;
     errc error = errc::none;
-    /// A service or an admin acts here: `self` may be null.
+    /// The sender is a service or a server admin, so `self` may be null.
     bool privileged = false;
 
     [[nodiscard]] bool is_group() const noexcept {
@@ -117,13 +118,13 @@ protected:
     [[nodiscard]] bool is_admin() const noexcept {
       return privileged || self->row.role != member_role::member;
     }
-    /// The entry has expired, or is older than the user's membership allows.
+    /// Whether the entry has expired, or is in history hidden from this member.
     [[nodiscard]] bool hides(message_seq seq) const noexcept {
       return seq < conv->row.first_seq
              || (!privileged && self != nullptr && seq < self->row.first_seq);
     }
-    /// The error for a block, a timeout or a read-only conversation.
-    /// Empty: the user may write.
+    /// Returns the error for a block, a timeout or a read-only conversation, or
+    /// nullopt if the user may write.
     [[nodiscard]] std::optional<apply_result>
     refusal_to_write(right needed, unix_ms now_ms) const;
   };
@@ -144,7 +145,8 @@ protected:
            && stored.id != expected;
   }
 
-  /// Errors travel to the caller's node, and 1.0 nodes cannot decode `muted`.
+  /// Maps `muted` to `forbidden` before the upgrade to 1.1. Errors are sent to
+  /// the caller's node, and 1.0 nodes cannot decode `muted`.
   [[nodiscard]] errc compatible_error(errc error) const noexcept {
     return error == errc::muted && version_ < version_1_1 ? errc::forbidden
                                                           : error;
@@ -153,20 +155,22 @@ protected:
   [[nodiscard]] bool has_sanctions() const noexcept {
     return version_ >= version_1_0;
   }
-  /// `forbidden` if the user may bring in no people or hooks just now.
+  /// Returns an error if the user may not currently add members, or create
+  /// invite links or incoming webhooks.
   [[nodiscard]] std::optional<apply_result>
   refusal_to_invite(const context& at, unix_ms now_ms) const {
     return has_sanctions() ? at.refusal_to_write(right::invite, now_ms)
                            : std::nullopt;
   }
-  /// A muted admin has no power over others, or a friend could end the mute.
+  /// A timed-out admin loses moderation powers. Otherwise they could promote a
+  /// friend, who could lift the timeout.
   [[nodiscard]] bool is_powerless(const context& at,
                                   const auto& command) const {
     return has_sanctions() && at.is_muted(time_of_entry(command));
   }
 
-  /// For a row whose change `sync` must report. Never stamp a change that those
-  /// who read the row may not learn of.
+  /// Returns the Raft log index to store in a row whose change `sync` must
+  /// report. Never use it for a change that is hidden from the row's readers.
   [[nodiscard]] log_index stamp() const noexcept {
     return version_ >= version_1_0 ? index_ : log_index{};
   }
@@ -174,29 +178,30 @@ protected:
   /// Stores the conversation's next entry, and gives it its `seq` and
   /// `ordinal`.
   void append_entry(apply_view::cached_conversation& conv, conv_entry& entry);
-  /// Stores an entry that is no message, with its event in the feed. `changes`
-  /// has the members that the command has changed.
+  /// Stores an entry other than a user message, and its event feed row.
+  /// `changes` holds the member rows that the command has changed.
   apply_result put_entry(const context& at, conv_entry entry,
                          written_rows changes = {});
 
-  /// Advances the shard's log time to this entry's time, and returns it.
+  /// Advances the shard's `log_clock` to `at_ms`, and returns its value.
   std::uint32_t log_seconds(unix_ms at_ms);
 
-  /// The result of the first command with this `cid`, or the error `conflict`
-  /// if its content was different. Empty if the `cid` is new.
+  /// Returns the original result for a known idempotency key (`cid`), or
+  /// `conflict` if the content differs. Returns nullopt if the key is new.
   std::optional<apply_result>
   first_result(const row_key<dedupe_row>& dedupe_key, std::uint64_t hash,
                std::uint32_t now);
-  /// Clears the hash of a removed text, because a short one could be guessed
-  /// from it. Any command with this `cid` then counts as a retry. `id` names
-  /// the text's command: after limits::dedupe_age_max, another may have its
-  /// `cid`.
+  /// Clears the content hash of deleted text, because short text could be
+  /// brute-forced from it. Any command with this `cid` then counts as a retry.
+  /// `id` identifies the original command, because a `cid` can be reused after
+  /// limits::dedupe_age_max.
   void forget_hash(const conv_id& conv, const user_id& from,
                    const std::string& cid, message_id id);
-  /// The same for the message's last edit, if that had a `cid`.
+  /// Calls `forget_hash` for the message's last edit, if that edit had a `cid`.
   void forget_last_edit(const conv_id& conv, const conv_entry& message);
-  /// Calls `change` unless the same `cid` was applied before: a late retry must
-  /// not undo newer changes. Commands that changed nothing are remembered too.
+  /// Calls `change` unless the idempotency key (`cid`) was already applied, so
+  /// that a late retry cannot undo newer changes. No-op commands are recorded
+  /// too.
   apply_result apply_once(const auto& command, std::uint64_t hash,
                           auto change) {
     if (command.cid.empty())
@@ -216,131 +221,146 @@ protected:
   /// Adds a row to the shard's event feed. A command may do this once.
   void note_event(feed_kind kind, const std::string& name, message_seq seq,
                   unix_ms at_ms);
-  /// The same for one of a command's events, which have different numbers.
+  /// Adds an event feed row. Each event of one command needs its own `number`.
   void put_event(const feed_row& row, std::uint64_t number = 0);
 
-  /// `now_ms` comes from any node, whose clock may be wrong. So it does not
-  /// advance the shard's clock: only the leader's times do.
+  /// Adds a `user_changed` event without advancing the shard's `log_clock`.
+  /// Only the leader's timestamps may do that, and `now_ms` can come from any
+  /// node.
   void put_user_event(const user_id& user, unix_ms now_ms);
 
-  /// Numbers the rows and stores them. Returns how many there are.
+  /// Appends rows to the transactional outbox, and returns their count.
   std::uint32_t put_outbox(std::vector<outbox_row> rows);
   std::uint64_t newest_outbox_row();
   std::uint32_t outbox_rows_after(std::uint64_t row) {
     return static_cast<std::uint32_t>(newest_outbox_row() - row);
   }
-  /// Brings `membership` to these users' lists, through the outbox.
+  /// Queues outbox rows that write `membership` to these users' conversation
+  /// lists.
   std::uint32_t put_memberships(const std::vector<user_id>& users,
                                 const membership_row& membership);
-  /// Tells `conv`, or all of the user's conversations, whether pushes reach the
-  /// user.
+  /// Notifies `conv`, or all of the user's conversations if `conv` is empty,
+  /// whether the user has a push device.
   std::uint32_t put_reach(const user_id& user, const conv_id& conv, bool on) {
     return put_outbox({{.user = user, .work = push_reach{conv, on}}});
   }
-  /// Makes the pusher check all of the user's conversations. This and the next
-  /// return `outbox_rows`.
+  /// Makes the push worker recheck all of the user's conversations. Returns the
+  /// value for `apply_result::outbox_rows`.
   std::uint32_t release_pushes(const user_id& user);
-  /// The member has read something. The caller stores the row.
+  /// Call this when a member reads messages, so that a displayed push
+  /// notification is rechecked. The caller stores `member`. Returns the number
+  /// of outbox rows added.
   std::uint32_t check_notification(const conv_id& conv, member_row& member);
-  /// Stores one unpushed row for the conversation, however many messages wait.
-  /// Returns 1 if the row is new. Otherwise returns 0: the pusher notices by
-  /// itself that the row has changed. `message` is the newest one, and
-  /// those up to `after` need no push.
-  /// `close` is the entry that has closed a streamed message, if that is the
-  /// news.
+  /// Marks the conversation as needing push notifications, with one row however
+  /// many messages are pending. `message` is the newest message, and those up
+  /// to `after` need no notification. `close` is the seq of the stream close or
+  /// edit that triggers the notification, if any.
+  ///
+  /// Returns 1 if the row is new, and otherwise 0, because the push worker
+  /// detects changes to an existing row by itself.
   std::uint32_t put_unpushed(const apply_view::cached_conversation& conv,
                              const conv_entry& message, message_seq after,
                              message_seq close = {});
 
-  /// The names after `after`, in their order.
+  /// Returns up to `limit` member ids after `after`, sorted.
   std::vector<user_id> list_members(const conv_id& conv,
                                     const std::string& after,
                                     std::size_t limit);
   [[nodiscard]] bool lacks_channel(const conversation_row& conv) const;
-  /// Gives a group its channel, and notes that in the lists of its members,
-  /// except the sorted `newcomers`. Returns the number of outbox rows.
+  /// Switches a large group to its own broadcast channel, and updates its
+  /// members' conversation lists, except those of the sorted `newcomers`.
+  /// Returns the number of outbox rows added.
   std::uint32_t open_channel(apply_view::cached_conversation& group,
                              unix_ms now_ms,
                              const std::vector<user_id>& newcomers = {});
 
-  /// Whether `conv` is direct, and one of its people blocks the other.
+  /// Whether `conv` is a direct conversation in which one user blocks the
+  /// other.
   bool has_block(const conv_id& conv);
-  /// Counts the messages up to `seq`. At the head it needs no read from disk.
+  /// Counts the messages up to `seq`. For the latest seq, this needs no disk
+  /// read.
   std::uint64_t ordinal_at(const conversation_row& conv, message_seq seq);
 
-  // In apply_mentions.cpp. The caller stores `conv`.
-  /// Returns the members among `names`. `Ann` may stand for `ann`.
+  // Mentions (apply_mentions.cpp). The caller must store a modified `conv`.
+  /// Returns the members among `names`. Falls back to lower case, so `Ann`
+  /// matches `ann`.
   std::vector<user_id> resolve_mentions(const conv_id& conv,
                                         const std::vector<user_id>& names);
-  /// Gives the message the mentions that its text has gained since `old_body`,
-  /// and takes those that it has lost. Returns the units for the rows.
+  /// Updates the message's mentions according to the @names added to or removed
+  /// from its text since `old_body`. Returns the rate-limit cost.
   std::uint32_t take_text_mentions(const conv_id& conv, message_entry& message,
                                    text_mentions which,
                                    std::string_view old_body = {});
-  /// Notes the mentions of a new message.
+  /// Records the mentions of a new message.
   void note_mentions(conversation_row& conv, const conv_entry& message);
-  /// The conversation's next entry is `edit`, which turns `before` into
-  /// `after`. Returns whether it mentions somebody new.
+  /// Updates the mention rows for `edit`, the conversation's next entry, which
+  /// turns `before` into `after`. Returns whether the edit adds a mention.
   bool change_mentions(conversation_row& conv, const conv_entry& before,
                        const conv_entry& after, edit_entry& edit);
-  /// The entry `cause` makes a reply that stays in its thread unread for those
-  /// who take part. Returns the number of rows.
+  /// Marks a thread-only reply as unread for the thread's participants, as of
+  /// the seq `cause`. Returns the number of member rows changed.
   std::uint32_t note_reply(const conv_id& conv, const conv_entry& reply,
                            message_seq cause);
-  /// Takes a message out of every `mentioned_by`.
+  /// Removes a message from all unread mention lists (`mentioned_by`).
   void forget_mentions(conversation_row& conv, const conv_entry& message);
-  /// Takes it out of the table `mention`.
+  /// Removes a message from the `mention` table.
   void unlist_mentions(const conv_id& conv, const conv_entry& message);
 
-  /// Whether one of these service keys was revoked.
+  /// Whether any of these API keys has been revoked.
   bool is_fenced(const key_list& provenance);
   /// Checks the command's invite link, and counts the use. Unless this fails,
   /// the caller must add the user.
   apply_result use_invite(const add_people& command, unix_ms now_ms);
   void erase_invites_of(const user_id& creator);
-  /// Whether the hook that has posted this message still works.
+  /// Checks that the incoming webhook that posts this message is still active.
   apply_result check_hook(const append_message& command);
   user_id find_hook_creator(const append_message& command);
   void erase_hooks_of(const conv_id& conv);
-  /// Returns whether the message had reports. Releases the files that only they
-  /// have held.
+  /// Deletes a message's reports, and any attachments that were kept only for
+  /// them. Returns whether there were reports.
   bool erase_reports(const conv_id& conv, message_seq seq);
-  /// Whether a report holds the files of this message.
+  /// Whether the message has an open report, which preserves its attachments.
   bool is_evidence(const conv_id& conv, message_seq seq);
-  /// Takes the text out of the entry `seq`. False: it is no reaction or click.
+  /// Erases the emoji or button choice from the entry `seq`. Returns false if
+  /// the entry is not a reaction or button click.
   bool blank_entry(const conv_id& conv, message_seq seq, unix_ms now_ms);
 
   apply_result check_new_stream(const append_message& command,
                                 const conversation_row& conv);
-  /// Call it after `append_entry`. Gives `entry` the command's text.
+  /// Starts a streamed message, and fills `entry` with its initial text. Call
+  /// this after `append_entry`.
   void open_stream(const append_message& command, conversation_row& conv,
                    conv_entry& entry);
-  /// Gives an open message its text so far, and returns the length of that.
+  /// Fills in the current text of an open streamed message, and returns its
+  /// length.
   std::uint32_t fill_open_message(const conv_id& conv, conv_entry& entry);
 
-  /// Who wants to attach files, and where. Empty `conv`: to the own profile.
+  /// Who attaches files, and where. An empty `conv` means the user's own
+  /// profile.
   struct file_use {
     const conv_id& conv;
     const user_id& from;
-    bool privileged = false; // may use the uploads of others
+    bool privileged = false; // may attach other users' uploads
   };
-  /// `message_not_found`: a file is unknown, or was uploaded for another use.
-  /// `conflict`: it is unfinished, or in use already.
+  /// Fails with `message_not_found` if a file is unknown or was uploaded for
+  /// another use, and with `conflict` if it is incomplete or already attached.
   apply_result check_files(const std::vector<file_ref>& files,
                            const file_use& use);
-  /// Attaches checked files to the entry `seq`.
+  /// Attaches files that have passed `check_files` to the entry `seq`.
   std::vector<attachment> attach_files(const std::vector<file_ref>& files,
                                        message_seq seq);
-  /// Hands files to the collector. Call `note_removed_text` too.
+  /// Marks files for garbage collection. Call `note_removed_text` too.
   void release_files(const std::vector<attachment>& files);
   void release_held_files(const release_files_job& work, job_row& job);
-  /// The card of the new message `seq`, with its picture attached.
+  /// Returns the link preview for the new message `seq`, and attaches its
+  /// image.
   std::optional<link_card> attach_card(const append_message& command,
                                        message_seq seq);
-  /// Hands the card's picture to the collector, even if a report has a copy.
+  /// Marks the link preview's image for garbage collection, even if the message
+  /// has an open report.
   void release_card(const message_entry& message);
-  /// Attaches `wanted` in place of `avatar`. If the result is `fresh`, the
-  /// caller must store `avatar`. `seq` is 0 for a person.
+  /// Replaces `avatar` with `wanted`. If the result is `fresh`, the caller must
+  /// store `avatar`. `seq` is 0 for a user's avatar.
   apply_result set_avatar(file_id& avatar, const std::optional<file_id>& wanted,
                           const file_use& use, message_seq seq, unix_ms now_ms);
 
@@ -348,34 +368,34 @@ protected:
     const conversation_row& row;
     unix_ms now_ms = 0;
   };
-  /// The entries with a seq in [begin, end).
+  /// The entries being deleted: those with a seq in [begin, end).
   struct gone_messages {
     conversation_row& row; // the caller stores it
     message_seq begin;
     message_seq end;
-    std::span<const conv_entry> messages; // among them, also deleted ones
+    std::span<const conv_entry> messages; // the range's messages and tombstones
     unix_ms now_ms = 0;
   };
   struct expired_messages : gone_messages {
     bool keeps_reports = false;
   };
-  /// Do in this shard what table_list.hpp declares for an owner that goes.
+  /// Execute the cascading delete rules of table_list.hpp in this shard.
   void cascade(const gone_conversation& gone);
   void cascade(const gone_messages& deleted);
   void cascade(const expired_messages& expired);
   void cascade(const start_sweep& person);
 
-  /// Takes the first step of a job at once. If that does not end it, stores it
+  /// Runs a job's first step immediately. If work remains, queues the job
   /// behind the shard's other jobs.
   void start_job(job_row job);
   job_queue read_jobs();
-  /// Every command that removes people's text must call this. The next purge
-  /// then takes the text out of the log and the files.
+  /// Every command that removes user content must call this, so that the next
+  /// purge removes the content from the Raft log and the SST files.
   void note_removed_text(unix_ms at_ms);
   void erase_draft(const conv_id& conv, const user_id& user, unix_ms now_ms);
 
-  /// Update the directory. Call them after changing a field that `listing_of`
-  /// reads, and after deleting a group.
+  /// Update the user and group directory. Call these after changing a field
+  /// that `listing_of` reads, and after deleting a group.
   void index_user(const user_id& user, const user_row& row);
   void index_group(const conv_id& conv);
   void index_older_rows(directory_job& work, job_row& job);
@@ -384,10 +404,10 @@ protected:
   shard_id shard_;
   data_keys keys_;
   log_index index_;
-  /// The cluster version of the log entry. A changed rule or limit must ask
-  /// this, because other replicas may run an older program.
+  /// The cluster version of the current Raft log entry. Any change to a rule or
+  /// limit must be gated on it, because other replicas may run an older binary.
   version_number version_ = 0;
-  std::uint64_t number_ = 0; // of the command in its log entry
+  std::uint64_t number_ = 0; // the command's position in its Raft log entry
 
 private:
   // One function in each apply_*.cpp.

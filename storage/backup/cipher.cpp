@@ -1,5 +1,5 @@
-// A sealed object is the nonce and the cipher text, or the checksum and the
-// plain text. libsodium does the work.
+// A sealed object consists of nonce and ciphertext, or of checksum and
+// plaintext. Implemented with libsodium.
 #include "storage/backup/cipher.hpp"
 
 #include "support/file.hpp"
@@ -28,7 +28,7 @@ unsigned char* output_of(std::string& bytes) {
 
 std::string blake2b(std::string_view bytes, std::string_view key = {}) {
   if (sodium_init() < 0)
-    std::abort(); // the system has no random numbers
+    std::abort(); // the system's random number generator is unavailable
   std::string hash(hash_bytes, '\0');
   crypto_generichash(output_of(hash), hash.size(), input_of(bytes),
                      bytes.size(), input_of(key), key.size());

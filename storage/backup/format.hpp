@@ -1,10 +1,10 @@
-// What backups consist of. The structs are stored, so the rule of
-// support/codec.hpp holds.
+// The backup format. The structs are stored, so the compatibility rules of
+// support/codec.hpp apply.
 //
 //   cluster-ID/backups/NUMBER-TIME-NODE  a manifest, which is written last
-//   cluster-ID/shard-N/NUMBER-HASH       all that an object_ref names
-//   cluster-ID/erasures/RANDOM           an erasure_list
-//   cluster-ID/claim                     the only object that ever changes
+//   cluster-ID/shard-N/NUMBER-HASH       the target of an object_ref
+//   cluster-ID/erasures/RANDOM           an erasure_list (deleted accounts)
+//   cluster-ID/claim                     the only mutable object
 #pragma once
 
 #include "model/files/file.hpp"
@@ -19,15 +19,15 @@
 namespace caucus::backups {
 
 struct object_ref {
-  std::uint64_t number = 0; // of the backup that has sent it; 0: no object
-  std::string hash{};       // of its content
+  std::uint64_t number = 0; // the backup that uploaded it; 0 if no object
+  std::string hash{};       // content hash
 
   auto operator<=>(const object_ref&) const = default;
 };
 using object_list = std::vector<object_ref>;
 
 struct stored_file {
-  std::string name{}; // as in the file store
+  std::string name{}; // the object name in the file store
   object_list pieces{};
 };
 using file_list = std::vector<stored_file>;
@@ -40,54 +40,60 @@ struct log_segment {
 
 using erasure_list = std::vector<remove_user>;
 
-/// One shard in one backup: its rows at `base`, and the log from there on.
+/// One shard in one backup: a full copy of its rows at `base`, plus the Raft
+/// log entries since then.
 struct shard_index {
   static constexpr version_number added_in = 3;
 
   snapshot_meta base{};
   object_ref rows{}; // an object_list of chunks, as in `storage::chunk_rows`
-  log_index purge_through{}; // as in the `job_queue` of the base
+  log_index purge_through{}; // `job_queue::purge_through` at `base`
   object_list log{};         // each is a log_segment
   log_index applied{};
-  std::uint64_t applied_hash = 0; // of that entry; 0: it was cut off already
-  object_ref files{};             // a file_list
+  /// Hash of the entry at `applied`, or 0 if that entry had been compacted
+  /// away.
+  std::uint64_t applied_hash = 0;
+  object_ref files{}; // a file_list
   file_list new_files{};
-  std::vector<file_id> missing_files{}; // the next backup tries them again
-  std::uint64_t bytes = 0;              // of rows and entries
+  std::vector<file_id> missing_files{}; // retried by the next backup
+  std::uint64_t bytes = 0;              // total size of rows and log entries
 };
 
 struct kept_backup {
   std::string name{};
   unix_ms began_ms = 0;
-  bool is_behind = false; // in some shard
-  /// The cluster went back in time after it, so later ones lack some of it.
+  bool is_behind = false; // some shard may lack its newest entries
+  /// True if the cluster was rolled back after this backup, so that later
+  /// backups lack some of its data.
   bool precedes_rollback = false;
 };
 
 struct manifest {
   static constexpr version_number added_in = 3;
 
-  /// This backup, and then the earlier ones to keep, the newest first.
+  /// This backup, followed by the earlier backups to retain, newest first.
   std::vector<kept_backup> kept{};
   node_id writer{};
   cluster_format format{};
-  unix_ms horizon_ms = 0;         // the latest of the nodes' sequencers
+  /// The latest high-water mark among the nodes' message id generators.
+  unix_ms horizon_ms = 0;
   object_list shards{};           // a shard_index for each Raft group
-  std::vector<shard_id> behind{}; // no leader took part for these
+  std::vector<shard_id> behind{}; // shards backed up without their leader
   std::uint64_t missing_files = 0;
-  std::uint64_t lost_files = 0; // those of them that the file store has lost
-  std::uint64_t bytes = 0;      // of rows and entries
-  std::string token_key{};      // only in an encrypted backup
+  std::uint64_t lost_files = 0; // missing files that the file store has lost
+  std::uint64_t bytes = 0;      // total size of rows and log entries
+  std::string token_key{};      // the signing key; only in encrypted backups
 
   [[nodiscard]] const std::string& name() const { return kept.at(0).name; }
   [[nodiscard]] unix_ms began_ms() const { return kept.at(0).began_ms; }
-  /// Whether it has all that the cluster had.
+  /// Whether the backup contains all the data that the cluster had.
   [[nodiscard]] bool is_complete() const {
     return behind.empty() && missing_files == lost_files;
   }
 };
 
-/// A node was writing a backup at this time. It only saves double work.
+/// An advisory lease: `writer` was writing a backup at `at_ms`. It only avoids
+/// duplicate work, and is not needed for correctness.
 struct claim {
   static constexpr version_number added_in = 3;
 

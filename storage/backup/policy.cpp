@@ -1,4 +1,4 @@
-// Decides when a node backs up, and which backups stay.
+// The backup schedule and retention policy.
 #include "storage/backup/policy.hpp"
 
 #include "model/limits/backups.hpp"

@@ -1,4 +1,4 @@
-// Decides when a node backs up, and which backups stay.
+// The backup schedule and retention policy.
 #pragma once
 
 #include "storage/backup/format.hpp"
@@ -13,25 +13,28 @@ struct policy {
   std::size_t keep = 12;
   std::size_t keep_daily = 7;
 
-  /// `all` begins with the newest. Keeps the first `keep`, and the last one of
-  /// each of `keep_daily` earlier days in UTC. Only days with a backup count,
-  /// so neither a long outage nor a wrong clock removes them all. One that is
-  /// behind takes no day from one that is not. The last one before a rollback
-  /// stays as long as its day.
+  /// Selects the backups to retain from `all`, which is sorted newest first:
+  /// the newest `keep`, and the last backup of each of `keep_daily` earlier UTC
+  /// days. Only days with a backup count, so neither a long outage nor a wrong
+  /// clock deletes everything.
+  ///
+  /// A backup with lagging shards never displaces an up-to-date daily backup.
+  /// The last backup before a rollback is retained as long as its day is.
   [[nodiscard]] std::vector<kept_backup>
   choose_kept(const std::vector<kept_backup>& all) const;
 
-  /// How long `node` leaves the work to another one, in ms. It differs between
-  /// nodes, so that one of them takes over first.
+  /// How long `node` waits for another node's backup before taking over, in ms.
+  /// The delay is staggered by node id, so that one node goes first.
   [[nodiscard]] unix_ms grace_ms(node_id node) const;
 
-  /// When `self` should back up. Ignores an incomplete backup, whose writer may
-  /// be cut off, and times in the future, which come from a wrong clock.
+  /// Returns when `self` should start its next backup. Ignores an incomplete
+  /// backup, whose writer may be partitioned, and future timestamps, which come
+  /// from a wrong clock.
   [[nodiscard]] unix_ms find_due_time(const std::optional<manifest>& newest,
                                       const claim& claimed, node_id self,
                                       unix_ms now) const;
 
-  /// The pause after this many failed or incomplete backups in a row.
+  /// The backoff after this many consecutive failed or incomplete backups.
   [[nodiscard]] unix_ms retry_ms(unsigned failures) const;
 };
 

@@ -1,13 +1,14 @@
-// Prunes without a lock, and without trusting a clock.
+// Prunes backups without locks, and without relying on clocks.
 //
-// A backup has the number of its parent plus 1. It uses only objects of that
-// parent, and new ones, whose names begin with its own number. The last
-// manifest by name says which backups exist.
+// A backup's number is its parent's plus 1. It references only its parent's
+// objects and new objects, whose names start with its own number. The manifest
+// that sorts last defines which backups exist.
 //
-// Once manifest N is there, a writer can only become the last if its number is
-// at least N, and so its parent's at least N - 1. Therefore we keep all that is
-// numbered N or more, and all that the manifests N - 1 and N keep. A slower
-// writer leaves a manifest that nobody names, and the next pruning removes it.
+// Once manifest N exists, a concurrent backup can sort last only if its number
+// is at least N, so its parent's is at least N - 1. Pruning therefore keeps
+// everything numbered N or higher, and everything that manifests N - 1 and N
+// retain. A slower writer leaves an unreferenced manifest, which the next
+// pruning deletes.
 #include "storage/backup/pruning.hpp"
 
 #include "model/limits.hpp"
@@ -31,7 +32,8 @@ path_set find_used(repository& target, shard_id shard,
     for (const auto& object : objects)
       used.insert(path_of(shard, object));
   };
-  // Not `used`, because an uploaded file may have the bytes of a list.
+  // Track visited lists separately from `used`, because an uploaded file may
+  // have the same content, and thus the same name, as a list.
   std::set<object_ref> opened{object_ref{}};
   const auto is_new
     = [&](const object_ref& list) { return opened.insert(list).second; };
@@ -57,8 +59,8 @@ struct pruning {
   std::uint64_t number;
   const std::function<void()>& on_progress;
 
-  /// Empty if it is damaged, because then nobody can use it. A missing one
-  /// throws: a later pruning has overtaken us, and our view is out of date.
+  /// Returns an empty manifest if it is corrupt, and thus unusable. Throws if
+  /// it is missing, because a newer pruning run has then made our view stale.
   manifest load_manifest(const std::string& name) const {
     on_progress();
     try {
@@ -70,7 +72,8 @@ struct pruning {
     }
   }
 
-  /// Returns those of `used` that are not there.
+  /// Deletes older objects that are not in `used`. Returns the paths in `used`
+  /// that do not exist.
   path_set remove_unused(const std::string& folder, path_set used) const {
     for (const auto& place : {folder, folder + files::drafts_folder + '/'})
       for (const auto& name : target.list(place)) {
@@ -82,7 +85,7 @@ struct pruning {
     return used;
   }
 
-  /// Damage in one shard must not keep the garbage of all others.
+  /// Corruption in one shard must not stop garbage collection in the others.
   void collect_garbage(const std::vector<object_list>& kept) const {
     std::optional<damage> last_damage;
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)

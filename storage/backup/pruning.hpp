@@ -1,4 +1,4 @@
-// Removes the backups that are no longer kept.
+// Deletes the backups that the retention policy no longer keeps.
 #pragma once
 
 #include "storage/backup/policy.hpp"
@@ -8,18 +8,19 @@
 
 namespace caucus::backups {
 
-/// Call it after `newest` was written. Removes manifests each time. Looks for
-/// unused objects after every `rules.keep` backups, and when a day begins. Then
-/// it also throws `damage` if a kept backup lacks an object.
+/// Call this after writing `newest`. Always deletes expired manifests. Every
+/// `rules.keep` backups, and once a day, it also deletes unreferenced objects,
+/// and throws `damage` if a retained backup lacks an object.
 ///
-/// Other nodes may write and prune meanwhile, and it may end at any step.
+/// Safe to interrupt, and to run while other nodes write or prune.
 void prune(repository& target, const manifest& newest, const policy& rules,
            const std::function<void()>& on_progress);
 
-/// Throws `damage` if an object that `index` needs is not there.
+/// Throws `damage` if an object that `index` references is missing.
 void check_objects(repository& target, shard_id shard, const object_ref& index);
 
-/// Reads a bounded part of them, which `turn` chooses. Throws `damage`.
+/// Verifies a bounded sample of the objects that `index` references, using
+/// `turn` as the seed. Throws `damage` if one is missing or corrupt.
 void read_back(repository& target, shard_id shard, const object_ref& index,
                std::uint64_t turn);
 

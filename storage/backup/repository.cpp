@@ -1,4 +1,4 @@
-// Names, seals and finds the objects of one cluster's backups.
+// Names, encrypts and lists the objects of one cluster's backups.
 #include "storage/backup/repository.hpp"
 
 #include "model/limits/backups.hpp"
@@ -25,7 +25,7 @@ void throw_if_failed(const files::result& step) {
     throw std::runtime_error{step.problem};
 }
 
-/// One for each person. `erase` beats `keep`.
+/// Keeps one deletion per user, preferring mode `erase` over `keep`.
 erasure_list without_repeats(erasure_list all) {
   std::ranges::sort(all, [](const remove_user& a, const remove_user& b) {
     return std::tie(a.user, b.mode, a.now_ms)
@@ -184,7 +184,8 @@ void repository::add_erasures(const erasure_list& found) {
       all.insert(all.end(), known.begin(), known.end());
       before = to_bytes(known);
     } catch (const damage&) {
-      // Then `found` has all, or another node's list has.
+      // Safe to skip: either `found` was rebuilt in full, or another node has
+      // just merged this list into its own.
     }
   const auto after = to_bytes(without_repeats(std::move(all)));
   if (names.size() == 1 && after == before)

@@ -1,4 +1,4 @@
-// The backups of one cluster in a folder or bucket.
+// The backups of one cluster in a directory or S3 bucket.
 #pragma once
 
 #include "storage/backup/cipher.hpp"
@@ -10,7 +10,8 @@
 
 namespace caucus::backups {
 
-/// The store works, but an object is missing or damaged.
+/// Thrown if the backup store is reachable, but an object is missing or
+/// corrupt.
 struct damage : std::runtime_error {
   damage(const std::string& object, bool missing)
     : runtime_error(object + (missing ? " is missing" : " is damaged")),
@@ -25,12 +26,14 @@ inline constexpr const char* claim_path = "claim";
 
 [[nodiscard]] std::string folder_of(shard_id shard);
 [[nodiscard]] std::string path_of(shard_id shard, const object_ref& object);
-/// Begins the names of all that this backup sends. They sort by the number.
+/// The name prefix of all objects that backup `number` uploads. It is
+/// zero-padded, so names sort by backup number.
 [[nodiscard]] std::string prefix_of(std::uint64_t number);
-/// In hex, as `caucus admin status` shows it.
+/// Formats a cluster id in hex, as `caucus admin status` shows it.
 [[nodiscard]] std::string cluster_text(cluster_id cluster);
 
-/// Reaches nothing outside its cluster's folder. Paths are relative to that.
+/// Accesses only one cluster's directory in the backup store. All paths are
+/// relative to that directory.
 class repository {
 public:
   repository(files::object_store_ptr store, cluster_id cluster, cipher key);
@@ -45,11 +48,13 @@ public:
 
   void write(const std::string& path, std::string_view bytes);
   void remove(const std::string& path);
-  /// The names in `folder`, sorted, without that of a folder's drafts.
+  /// Returns the sorted names in `folder`, without the temporary files
+  /// directory.
   [[nodiscard]] std::vector<std::string> list(const std::string& folder,
                                               const std::string& prefix = {});
 
-  /// These three throw `damage`. `T` is a type of format.hpp.
+  /// `read` and `load` throw `damage` if the object is missing or corrupt. `T`
+  /// is a type from format.hpp.
   [[nodiscard]] std::string read(const std::string& path);
   template <class T>
   [[nodiscard]] T load(const std::string& path);
@@ -61,16 +66,18 @@ public:
   /// The names of all manifests, the oldest first.
   [[nodiscard]] std::vector<std::string> list_manifests();
 
-  /// The newest of these that is not damaged. Nothing if `names` is empty.
-  /// Throws if none can be read, as with a wrong key.
+  /// Loads the newest intact manifest, or returns nullopt if `names` is empty.
+  /// Throws if none is readable, for example because the key is wrong.
   [[nodiscard]] std::optional<manifest>
   load_newest(const std::vector<std::string>& names);
 
-  /// All that any backup has found. Throws `damage` if there is no list.
+  /// Returns the account deletions that any backup has recorded. Throws
+  /// `damage` if there is no such list.
   [[nodiscard]] erasure_list load_erasures();
   [[nodiscard]] bool has_erasures();
-  /// Replaces the lists that it has read by a new one, so two nodes may call it
-  /// at the same time. Drops a damaged one.
+  /// Merges `found` and the stored deletion lists into one new list, dropping
+  /// corrupt lists. It deletes only the lists that it has read, so nodes may
+  /// call it concurrently.
   void add_erasures(const erasure_list& found);
 
 private:

@@ -1,4 +1,5 @@
-// Installs each shard's base as a snapshot, and applies its log.
+// Installs each shard's full backup as a snapshot, then applies the Raft log
+// entries from the incremental backups.
 #include "storage/backup/unpack.hpp"
 
 #include "model/limits.hpp"
@@ -44,10 +45,11 @@ void unpack_tables(repository& from, shard_id shard, const shard_index& index,
   }
 }
 
-/// Returns a line if the file is damaged.
+/// Restores one uploaded file. Returns an error message if it is corrupt.
 std::string unpack_file(repository& from, shard_id shard,
                         const stored_file& file, const std::string& uploads) {
-  if (file.name.find('/') != file.name.npos) // anybody can forge a plain backup
+  // Prevent path traversal: an unencrypted backup can be forged.
+  if (file.name.find('/') != file.name.npos)
     throw damage{"a file name in the backup", false};
   const auto path = uploads + '/' + file.name;
   std::ofstream out{path, std::ios::binary};
@@ -77,7 +79,7 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
       const shard_id shard{i};
       const auto index = from.load<shard_index>(shard, backup.shards.at(i));
       if (index.applied == log_index{})
-        continue; // no node in reach had the control group
+        continue; // no reachable node had the control group at backup time
       const log_write create{.shard = shard,
                              .create = make_replica_id(backup.writer, 1)};
       stop_if(db.log().write({&create, 1}).error);

@@ -1,4 +1,4 @@
-// Turns a backup into tables and files again.
+// Restores the tables and uploaded files from a backup.
 #pragma once
 
 #include "storage/backup/repository.hpp"
@@ -11,14 +11,15 @@ class database;
 
 namespace caucus::backups {
 
-/// Each gets a line about what is left out, and may throw to end the work.
+/// Called with a one-line description of each corrupt file or shard that is
+/// skipped. A handler may throw to abort the restore.
 struct damage_handlers {
   std::function<void(const std::string&)> file;
   std::function<void(const std::string&)> shard;
 };
 
-/// Gives the empty `db` a replica of each Raft group, with all entries applied,
-/// and puts the uploaded files into `uploads`.
+/// Restores a replica of each Raft group into the empty `db`, with all entries
+/// applied, and writes the uploaded files to the directory `uploads`.
 void unpack(repository& from, const manifest& backup, storage::database& db,
             const std::string& uploads, const damage_handlers& on_damage);
 

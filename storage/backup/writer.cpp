@@ -27,7 +27,7 @@ namespace {
 
 using storage::data_table;
 
-/// The key of a row with a single name, as in `storage::chunk_rows`.
+/// Builds a one-component row key in the format of `storage::chunk_rows`.
 std::string key_in(data_table table, std::string_view name = {}) {
   return std::string(1, static_cast<char>(table)).append(name);
 }
@@ -49,13 +49,13 @@ std::string without_bucket_keys(std::string_view value) {
   return storage::encode(setting);
 }
 
-/// What the shards of one backup share.
+/// State shared by all shards of one backup.
 struct backup_run {
   repository& target;
   const source& from;
   const policy& rules;
   std::uint64_t number = 0;
-  bool needs_all_erasures = false; // their list is lost
+  bool needs_all_erasures = false; // the deleted accounts list must be rebuilt
   std::set<shard_id> absent{};
   bool has_rolled_back = false;
   std::string found_damage{};
@@ -64,7 +64,7 @@ struct backup_run {
   std::string file_problem{};
 };
 
-/// Brings the index of one shard up to date.
+/// Backs up one shard and updates its `shard_index`.
 class shard_writer {
 public:
   shard_writer(backup_run& run, shard_id shard) : run_(run), shard_(shard) {}
@@ -93,7 +93,8 @@ private:
       return;
     if (purge_through < index_.purge_through)
       run_.has_rolled_back = true;
-    // The control group's log has the key of the bucket.
+    // The control group always gets a full backup, because its Raft log
+    // contains the file store's S3 credentials.
     const bool needs_base = shard_ == control_shard || run_.needs_all_erasures
                             || purge_through != index_.purge_through
                             || !append_log();
@@ -127,7 +128,7 @@ private:
     return entries.empty() ? 0 : stable_hash(to_bytes(entries.front()));
   }
 
-  /// Notes a removed person, or a file.
+  /// Records the row if it is a deleted account or a file to back up.
   void inspect_row(std::string_view key, std::string_view value) {
     const auto table = static_cast<data_table>(key.at(0));
     if (table == data_table::user) {
@@ -146,7 +147,8 @@ private:
       inspect_row(key, *value);
   }
 
-  /// Only the row says whether apply has accepted a command.
+  /// Looks up the rows that an entry's commands refer to. The Raft log alone
+  /// does not show whether the state machine accepted a command.
   void inspect_entry(const log_entry& entry) {
     if (entry.kind != entry_kind::command)
       return;
@@ -160,8 +162,9 @@ private:
 
   // -- rows and entries -------------------------------------------------------
 
-  /// False: the log does not continue the backup. It was cut, or somebody has
-  /// put an older data folder back.
+  /// Writes an incremental backup. Returns false if a full backup is needed,
+  /// for example because the Raft log was compacted or the data directory was
+  /// rolled back.
   bool append_log() {
     if (index_.applied == log_index{})
       return false;
@@ -190,8 +193,9 @@ private:
     return true;
   }
 
-  /// A row itself decides whether it ends a chunk. So a new row changes only
-  /// its own chunk, and all replicas make the same ones.
+  /// Writes a full backup with content-defined chunking: a row's key hash and
+  /// size decide whether it ends a chunk. A new row therefore changes only its
+  /// own chunk, and all replicas produce the same chunks.
   void write_base() {
     reuse(run_.target.load<object_list>(shard_, index_.rows));
     index_.base = state_;
@@ -226,7 +230,8 @@ private:
 
   // -- files ------------------------------------------------------------------
 
-  /// `wants_all`: `wanted_` has all files of the shard, so any other one goes.
+  /// Backs up uploaded files. If `wants_all`, `wanted_` lists all of the
+  /// shard's files, and any others are dropped from the backup.
   void write_files(bool wants_all) {
     auto known = std::exchange(index_.new_files, {});
     const bool rewrites_list
@@ -250,7 +255,8 @@ private:
       index_.files = put_list(std::exchange(index_.new_files, {}));
   }
 
-  /// A bad file or a dead file store must not keep messages out of the backup.
+  /// Returns false on failure instead of throwing: a corrupt file or a file
+  /// store outage must not prevent messages from being backed up.
   bool copy_file(const std::string& name) {
     stored_file file{name};
     files::sha256_hasher hasher;
@@ -298,7 +304,8 @@ private:
     return object;
   }
 
-  /// Whether a failed attempt has sent it. Only a large object is worth asking.
+  /// Whether an earlier, failed attempt has already uploaded the object. Only a
+  /// large object justifies listing the store to find out.
   bool was_sent(const std::string& path, std::size_t bytes) {
     const auto folder = folder_of(shard_);
     if (!sent_ && bytes >= limits::backup_chunk_bytes)
@@ -310,14 +317,16 @@ private:
   backup_run& run_;
   shard_id shard_;
   shard_index index_;
-  snapshot_meta state_;                          // of the frozen replica
-  std::map<std::string, file_id> wanted_;        // by name
-  std::map<std::string, std::uint64_t> numbers_; // of objects, by hash
+  snapshot_meta state_;                   // the source snapshot's metadata
+  std::map<std::string, file_id> wanted_; // files to copy, by object name
+  // The backup number of each reusable object, by content hash.
+  std::map<std::string, std::uint64_t> numbers_;
   std::optional<std::vector<std::string>> sent_;
   std::uint64_t lost_files_ = 0;
 };
 
-/// Also checks the last backup, or all later ones would inherit its damage.
+/// Backs up one shard. Periodically verifies the previous backup too, because
+/// later incremental backups would inherit any corruption.
 void write_shard(backup_run& run, shard_id shard, const object_ref& earlier,
                  manifest& draft) {
   const bool is_behind = std::ranges::count(draft.behind, shard) > 0;
@@ -328,7 +337,7 @@ void write_shard(backup_run& run, shard_id shard, const object_ref& earlier,
       read_back(run.target, shard, earlier, run.number);
     shard_writer{run, shard}.write(earlier, draft);
   } catch (const damage& found) {
-    if (is_behind) // a new beginning could go back in time
+    if (is_behind) // a full backup from a lagging replica could lose data
       throw;
     run.found_damage = found.what();
     shard_writer{run, shard}.write({}, draft);
@@ -352,7 +361,8 @@ written_backup write_backup(repository& target, const source& from,
   const auto began = from.now();
   const auto names = target.list_manifests();
   auto parent = target.load_newest(names).value_or(manifest{});
-  draft.token_key = parent.token_key; // this node may have missed a rotation
+  // Inherit the signing keys, because this node may have missed a rotation.
+  draft.token_key = parent.token_key;
   backup_run run{target,
                  from,
                  rules,
@@ -363,7 +373,8 @@ written_backup write_backup(repository& target, const source& from,
     throw std::runtime_error{
       "the backup's list of deleted accounts is lost, and rebuilding it "
       "requires a leader for every shard"};
-  // Pruning protects only the objects of the newest manifest for a writer.
+  // Reuse objects only from the newest manifest. Concurrent pruning may delete
+  // those of any other.
   if (names.empty() || parent.name() != names.back())
     parent.shards.assign(limits::raft_group_count, {});
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)

@@ -1,4 +1,4 @@
-// Writes one backup: what the newest one lacks, and then a manifest.
+// Writes one backup: the changes since the previous backup, then a manifest.
 #pragma once
 
 #include "storage/backup/policy.hpp"
@@ -16,11 +16,11 @@ struct source {
   std::function<storage::frozen_page(const storage::frozen_query&)> read;
   files::file_store& uploads;
   wall_clock now;
-  /// Called between any two steps. Throws to end the work.
+  /// Called between steps. May throw to cancel the backup.
   std::function<void()> on_progress = [] {};
-  /// Called once, when the last backup is known, so the tables are never older
-  /// than that. May add to the draft. Returns the shards without a replica in
-  /// reach.
+  /// Takes the snapshots to back up. Called once, after the previous backup has
+  /// been loaded, so that the snapshots are never older than that backup. May
+  /// update the draft manifest. Returns the shards with no reachable replica.
   std::function<std::set<shard_id>(manifest&)> freeze
     = [](manifest&) { return std::set<shard_id>{}; };
 };
@@ -28,13 +28,15 @@ struct source {
 struct written_backup {
   manifest written;
   std::string file_problem{}; // why a file is missing
-  std::string found_damage{}; // in earlier backups; this one does not have it
+  /// Corruption found in earlier backups, which does not affect this backup.
+  std::string found_damage{};
 };
 
-/// `draft` or `freeze` sets `writer`, `format`, `horizon_ms` and `behind`.
-/// `freeze` adds to the last backup's `token_key`. An absent shard stays as the
-/// last backup has it. After a failure the earlier backups are whole, and the
-/// next call uses what was sent.
+/// The caller sets `writer`, `format`, `horizon_ms` and `behind`, either in
+/// `draft` or in `freeze`. `freeze` also adds to the `token_key` inherited from
+/// the previous backup. An unreachable shard is carried over from that backup.
+/// After a failure, earlier backups remain intact, and the next call reuses the
+/// objects that were already uploaded.
 [[nodiscard]] written_backup write_backup(repository& target,
                                           const source& from, manifest draft,
                                           const policy& rules);

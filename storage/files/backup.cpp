@@ -1,4 +1,4 @@
-// Takes the files out of the copies of nodes.
+// Restores uploaded files from copies of nodes' data directories.
 #include "storage/files/backup.hpp"
 
 #include "storage/files/digest.hpp"

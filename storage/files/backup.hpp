@@ -1,14 +1,14 @@
-// Takes the files out of the copies of nodes. These functions block.
+// Restores uploaded files from copies of nodes' data directories. Blocking.
 #pragma once
 
 #include "storage/files/guarded_store.hpp"
 
 namespace caucus::files {
 
-/// Fills the local store of the new data folder `data`, and turns the old
-/// cluster's `layout` into that of the new one, whose node is `self`. A store
-/// that no copy contains stays in the layout. Its marker names the old cluster,
-/// so the new one only reads it.
+/// Copies the files into the local store of the new data directory `data`, and
+/// rewrites `layout` for the new cluster, whose only node is `self`. A shared
+/// store that none of the `copies` contains stays in the layout. It is
+/// read-only, because its marker file still names the old cluster as owner.
 result restore_files(const std::vector<std::string>& copies,
                      const std::string& data, node_id self,
                      store_layout& layout);

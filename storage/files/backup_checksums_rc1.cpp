@@ -1,4 +1,4 @@
-// Verifies the file SHA256SUMS in a node's copy.
+// Verifies the SHA256SUMS file in one node's rc.1 backup.
 #include "storage/files/backup_checksums_rc1.hpp"
 
 #include "storage/files/digest.hpp"
@@ -17,7 +17,7 @@ namespace fs = std::filesystem;
 
 constexpr const char* checksums_name = "SHA256SUMS";
 
-/// Gives the names, relative to `copy`, of the files that belong in the list.
+/// Visits the files that SHA256SUMS should list, with paths relative to `copy`.
 void visit_listed_files(const fs::path& copy,
                         const std::function<void(const fs::path&)>& visit) {
   for (const auto* folder : {"db", local_folder}) {

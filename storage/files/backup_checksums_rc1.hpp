@@ -1,5 +1,5 @@
-// The file SHA256SUMS in a backup of 1.0.0-rc.1, in the format of `sha256sum`.
-// It lists all files but RocksDB's tables, which have checksums of their own.
+// Verifies the SHA256SUMS file (`sha256sum` format) in a 1.0.0-rc.1 backup. It
+// lists all files except RocksDB's SST files, which have their own checksums.
 // These functions block.
 #pragma once
 
@@ -9,10 +9,10 @@
 
 namespace caucus::files {
 
-/// Reads every listed file. The problem names the first damaged or missing one.
+/// Verifies every listed file. An error names the first corrupt or missing one.
 result verify_checksums(const std::filesystem::path& copy);
 
-/// The same for the database alone. Accepts a copy without SHA256SUMS.
+/// Verifies only the database files. Succeeds if there is no SHA256SUMS.
 result verify_database_checksums(const std::filesystem::path& copy);
 
 } // namespace caucus::files

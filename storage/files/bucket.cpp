@@ -1,8 +1,8 @@
-// Keeps objects in an S3-compatible bucket. libcurl signs the requests.
+// Stores objects in an S3-compatible bucket. libcurl signs the requests.
 //
-// Version 7.88 needs care. It cannot hash a streamed body, so we set
-// x-amz-content-sha256, which also makes the server verify the bytes. And it
-// signs a header that is switched off, such as `Expect:`.
+// libcurl 7.88 has two pitfalls. It cannot hash a streamed body, so we set
+// x-amz-content-sha256, which also makes the server verify the content. It also
+// includes suppressed headers, such as `Expect:`, in the signature.
 #include "model/limits/file_store.hpp"
 #include "storage/files/digest.hpp"
 #include "storage/files/object_store.hpp"
@@ -34,9 +34,9 @@ struct s3_call {
   std::FILE* upload = nullptr;
   std::uint64_t upload_bytes = 0;
   std::string range{};
-  std::string query{}; // not empty: the call is about the whole bucket
+  std::string query{}; // set only for bucket-level requests
   std::size_t answer_bytes_max = error_bytes_max;
-  // The answer.
+  // The response:
   long status = 0;
   std::string body{};
 };
@@ -45,7 +45,7 @@ std::size_t append_answer(char* bytes, std::size_t, std::size_t size,
                           void* context) {
   auto& call = *static_cast<s3_call*>(context);
   if (call.body.size() + size > call.answer_bytes_max)
-    return 0; // ends the transfer
+    return 0; // aborts the transfer
   call.body.append(bytes, size);
   return size;
 }
@@ -163,7 +163,8 @@ private:
     curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT, in_seconds(limits::store_call_max));
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L); // never wait for DNS to end
+    // Do not wait for DNS lookups.
+    curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
     curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
     curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, abort_if_stopping);
     curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &stopping_);
@@ -230,7 +231,7 @@ private:
   const std::atomic<bool>& stopping_;
   const outbound_proxy proxy_;
   std::mutex mutex_;
-  /// Each keeps its connection open. There is at most one per calling thread.
+  /// Idle handles with keep-alive connections, at most one per calling thread.
   std::vector<curl_handle> idle_;
 };
 

@@ -73,7 +73,7 @@ std::string random_hex() {
   constexpr int size = 16;
   std::string bytes(size, '\0');
   if (RAND_bytes(bytes_of(bytes), size) != 1)
-    std::abort(); // the system has no random numbers
+    std::abort(); // the system's random number generator is unavailable
   return to_hex(bytes);
 }
 

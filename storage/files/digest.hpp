@@ -14,7 +14,7 @@ namespace caucus::files {
 
 inline constexpr std::size_t sha256_digits = 64;
 
-/// Hashes bytes that arrive in pieces.
+/// Computes a SHA-256 hash incrementally.
 class sha256_hasher {
 public:
   sha256_hasher();
@@ -30,13 +30,13 @@ private:
 
 [[nodiscard]] std::string sha256_hex(std::string_view bytes);
 
-/// Reads the whole file for its size and hash. Nothing if that fails.
+/// Reads a file to compute its size and hash. Returns nullopt on failure.
 [[nodiscard]] std::optional<local_file> measure_file(const std::string& path);
 
-/// The same for the rest of a stream. The result has no path.
+/// Computes the size and hash of the rest of a stream. The result has no path.
 [[nodiscard]] std::optional<local_file> measure_stream(std::istream& in);
 
-/// 32 digits.
+/// Returns 32 random hex digits.
 [[nodiscard]] std::string random_hex();
 
 } // namespace caucus::files

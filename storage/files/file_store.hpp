@@ -1,4 +1,4 @@
-// Where the bytes of uploaded files are kept, as the actors see it.
+// The interface through which actors store the contents of uploaded files.
 #pragma once
 
 #include <cstdint>
@@ -8,30 +8,30 @@ namespace caucus::files {
 
 enum class outcome : std::uint8_t {
   done,
-  missing, // only from a read: the store works, and has no such object
-  failed,  // the store is away or refuses; a later try may succeed
+  missing, // reads only: the store is reachable, but has no such object
+  failed,  // the store is unreachable or returned an error; may be retried
 };
 
 struct [[nodiscard]] result {
   outcome code = outcome::done;
   std::string problem{}; // for the operator, not for clients
-  std::string bytes{};   // of a read
+  std::string bytes{};   // the data returned by a read
 
   [[nodiscard]] bool ok() const noexcept { return code == outcome::done; }
 };
 
-/// A file on this machine that no longer changes.
+/// A local file that will not be modified any more.
 struct local_file {
   std::string path;
   std::uint64_t size = 0; // bytes
   std::string sha256{};   // 64 hex digits
 };
 
-/// Keeps immutable objects. An object's name is its SHA-256 in lower-case hex,
+/// Stores immutable objects. An object's name is its SHA-256 in lower-case hex,
 /// followed by any of `0-9 a-z - _ .`.
 ///
-/// Thread safe. `put`, `read` and `remove` block and may be repeated. They fail
-/// when the node stops, or when a bucket stalls for limits::store_stall_max.
+/// Thread safe. `put`, `read` and `remove` are blocking and idempotent. They
+/// fail on shutdown, or when a bucket stalls for limits::store_stall_max.
 class file_store {
 public:
   virtual ~file_store() = default;
@@ -49,8 +49,8 @@ public:
   /// Also succeeds if there is no such object.
   virtual result remove(const std::string& name) = 0;
 
-  /// A sentence for clients. Empty: uploads are on, although the store may be
-  /// away for the moment. Never blocks.
+  /// Returns a client-facing reason, or an empty string if uploads are enabled,
+  /// even if the store is temporarily unreachable. Never blocks.
   [[nodiscard]] virtual std::string why_uploads_are_off() const = 0;
 };
 

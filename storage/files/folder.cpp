@@ -1,5 +1,5 @@
-// Keeps each object as a file of the same name. A file is written and synced in
-// the subfolder `unfinished`, and then renamed.
+// Stores each object as a file with the same name. A file is written and synced
+// in the subdirectory `unfinished`, and then renamed into place.
 #include "storage/files/folder.hpp"
 
 #include "storage/files/digest.hpp"
@@ -75,7 +75,7 @@ public:
   result read(const std::string& name, std::uint64_t offset,
               std::size_t length) override {
     try {
-      // A pipe in place of the object must not block.
+      // O_NONBLOCK prevents a hang if the path is a FIFO.
       const auto file = open_path(root_ / name, O_RDONLY | O_NONBLOCK);
       const auto size = checked(::lseek(file.raw(), 0, SEEK_END), "lseek");
       length = std::min(length, static_cast<std::size_t>(size));
@@ -98,7 +98,7 @@ public:
 
   result remove(const std::string& name) override {
     return catch_errors(url(), [&] {
-      if (fs::exists(drafts_)) // a crash during a put leaves its draft
+      if (fs::exists(drafts_)) // a crash during a put leaves a temporary file
         for (const auto& draft : fs::directory_iterator{drafts_})
           if (draft.path().stem() == name && fs::remove(draft.path()))
             sync_path(drafts_);
@@ -132,7 +132,8 @@ private:
       fs::rename(draft, path);
       sync_path(path.parent_path());
     });
-    // Also after success: a rename does nothing if both are the same file.
+    // Unlink even after success: rename(2) does nothing if both paths are hard
+    // links to the same file.
     ::unlink(draft.c_str());
     return installed;
   }

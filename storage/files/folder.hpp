@@ -1,4 +1,4 @@
-// Lists, syncs and copies the objects of a folder. These functions block.
+// Lists, syncs and copies the objects in a directory. These functions block.
 #pragma once
 
 #include "storage/files/file_store.hpp"
@@ -8,16 +8,16 @@
 
 namespace caucus::files {
 
-/// The name of the local store in a data folder, and of the files in a backup.
+/// The subdirectory for uploaded files in a data directory or a backup.
 inline constexpr const char* local_folder = "files";
-/// The subfolder of a store, for files that are still being written.
+/// A store's subdirectory for temporary files that are still being written.
 inline constexpr const char* drafts_folder = "unfinished";
 
-/// Adds up to `limit` names, in any order. Skips files that are no objects.
+/// Appends up to `limit` object names, in any order. Ignores other files.
 result list_objects(const std::string& folder, std::size_t limit,
                     std::vector<std::string>& names);
 
-/// Makes a file, or the names in a folder, durable. Throws std::system_error.
+/// Calls fsync on a file or directory. Throws std::system_error.
 void sync_path(const std::filesystem::path& path);
 
 /// Durably copies the objects that `to` lacks, as hard links if possible.

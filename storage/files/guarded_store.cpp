@@ -1,4 +1,5 @@
-// Sends each call to the right store, and checks that it is still ours.
+// Routes each call to the right file store, and checks that this cluster still
+// owns the store.
 #include "storage/files/guarded_store.hpp"
 
 #include "model/limits/file_store.hpp"
@@ -28,7 +29,8 @@ result check_ownership(const store_view& view) {
   return {};
 }
 
-/// The second check proves that the change came before a move listed the files.
+/// Checks ownership before and after the write. The second check proves that
+/// the write finished before any migration started listing the files.
 template <class Change>
 result change_if_owned(const store_view& view, Change change) {
   auto step = check_ownership(view);
@@ -51,7 +53,8 @@ result guarded_store::read(const std::string& name, std::uint64_t offset,
                            std::size_t length) {
   const auto now = view()->stores.empty() ? checked_view() : view();
   result worst{outcome::missing};
-  // Oldest first: a moving file arrives in the last store before it leaves.
+  // Try the oldest store first. A migration copies a file before deleting it,
+  // so this order cannot miss a file that is being moved.
   for (const auto& store : now->stores) {
     auto found = store.objects ? store.objects->read(name, offset, length)
                                : not_ready(*now);
@@ -62,7 +65,9 @@ result guarded_store::read(const std::string& name, std::uint64_t offset,
   }
   if (worst.code == outcome::failed)
     return worst;
-  auto owned = check_ownership(*now); // or the file may be somewhere else
+  // Report `missing` only if we own the store; otherwise the file may have
+  // moved.
+  auto owned = check_ownership(*now);
   return owned.ok() ? worst : owned;
 }
 
@@ -71,7 +76,8 @@ result guarded_store::remove(const std::string& name) {
   if (now->stores.size() > 1)
     return failure(
       "files cannot be deleted until the file migration has finished");
-  // Deleting in a mere copy would leave the file in the real store for ever.
+  // Delete only from a verified store. If this node sees a mere copy, the file
+  // would stay in the real store for ever.
   const bool is_local = !now->stores.empty() && now->stores[0].row.is_local();
   if (!is_local && (!now->is_confirmed || !now->why_off.empty()))
     return not_ready(*now);

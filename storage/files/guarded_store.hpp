@@ -1,5 +1,6 @@
-// The node's `file_store`. It reads the marker around each change, so a node
-// whose knowledge is out of date confirms nothing.
+// The node's `file_store`. It checks the store's ownership marker before and
+// after each write, so that a node with a stale configuration never
+// acknowledges a write to the wrong store.
 #pragma once
 
 #include "storage/files/marker.hpp"
@@ -10,19 +11,20 @@
 
 namespace caucus::files {
 
-/// A store of the layout, as this node has found it.
+/// One of the cluster's configured file stores, and this node's handle to it.
 struct found_store {
   store_row row;
-  object_store_ptr objects{}; // null: this node has not found it
+  object_store_ptr objects{}; // null if this node cannot access the store
 };
 
-/// The result of the node's last check.
+/// The result of the node's last file store check.
 struct store_view {
-  std::vector<found_store> stores{}; // as in the layout
-  std::string owner{};               // this cluster, as markers name it
-  /// This node is alone, or has read another node's probe in the last store.
+  std::vector<found_store> stores{}; // oldest first; the last is current
+  std::string owner{}; // this cluster's id, as written in marker files
+  /// True if this is the only node, or if it has read another node's probe file
+  /// in the current store, which proves that the store is shared.
   bool is_confirmed = false;
-  std::string why_off{}; // for clients
+  std::string why_off{}; // why uploads are disabled; shown to clients
   store_report report{};
 };
 
@@ -31,7 +33,7 @@ public:
   result put(const std::string& name, const local_file& source) override;
   result read(const std::string& name, std::uint64_t offset,
               std::size_t length) override;
-  /// Fails during a move, which could bring the object back.
+  /// Fails during a file migration, which could resurrect the object.
   result remove(const std::string& name) override;
   [[nodiscard]] std::string why_uploads_are_off() const override;
 
@@ -39,10 +41,10 @@ public:
   [[nodiscard]] std::shared_ptr<const store_view> view() const;
   void publish(store_view view);
 
-  /// Nothing if there is nothing to say.
+  /// Returns this node's file store status, or nullopt if it is empty.
   [[nodiscard]] std::optional<store_report> report() const;
 
-  /// Waits for a check that is under way, up to limits::store_check_wait.
+  /// Like `view`, but waits up to limits::store_check_wait for a pending check.
   [[nodiscard]] std::shared_ptr<const store_view> checked_view() const;
 
 private:

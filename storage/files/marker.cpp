@@ -1,4 +1,4 @@
-// Reads and writes the marker of a store.
+// Reads and writes a file store's ownership marker.
 #include "storage/files/marker.hpp"
 
 #include <sstream>

@@ -1,5 +1,5 @@
-// The marker is a small object that says which store this is, and which cluster
-// may change it. Its text is `ID OWNER`.
+// The marker is a small object that identifies a file store and the cluster
+// that may write to it. Its content is `ID OWNER`.
 #pragma once
 
 #include "storage/files/object_store.hpp"
@@ -7,7 +7,7 @@
 namespace caucus::files {
 
 inline constexpr const char* marker_name = "caucus-store";
-/// The owner of a folder that files are leaving, and of a backup.
+/// The owner value for a backup, or for a directory being migrated away from.
 inline constexpr const char* no_owner = "nobody";
 
 struct marker {

@@ -1,4 +1,4 @@
-// One folder or one bucket. It knows nothing about clusters.
+// Low-level access to one directory or S3 bucket, with no cluster logic.
 #pragma once
 
 #include "model/files/store_layout.hpp"
@@ -29,8 +29,9 @@ public:
     = 0;
   virtual result remove(const std::string& name) = 0;
 
-  /// Creates or replaces an object, atomically and durably. Its name may have
-  /// slashes. Also creates the folders, but never a bucket.
+  /// Creates or replaces an object, atomically and durably. The name may
+  /// contain slashes. Missing directories are created, but a missing bucket is
+  /// not.
   virtual result write(const std::string& name, const std::string& text) = 0;
 
   /// Adds the names of the objects and subfolders in `folder` that begin with
@@ -45,13 +46,13 @@ private:
 
 using object_store_ptr = std::shared_ptr<object_store>;
 
-/// None of these does any I/O. Calls to a bucket fail once `stopping` is
-/// set, which must outlive them.
+/// The `open_*` functions do no I/O. Bucket requests fail once `stopping` is
+/// set; the flag must outlive them.
 [[nodiscard]] object_store_ptr open_folder(std::string path);
 [[nodiscard]] object_store_ptr open_bucket(const store_access& access,
                                            const std::atomic<bool>& stopping,
                                            const outbound_proxy& proxy);
-/// Either kind. The key of a bucket comes from the environment.
+/// Opens a directory or bucket. S3 credentials come from the environment.
 [[nodiscard]] object_store_ptr open_store(const std::string& url,
                                           const std::atomic<bool>& stopping,
                                           const outbound_proxy& proxy);

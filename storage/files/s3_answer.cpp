@@ -1,4 +1,4 @@
-// Decides what an answer of an S3 server means.
+// Parses S3 responses.
 #include "storage/files/s3_answer.hpp"
 
 #include "support/encoding/url.hpp"
@@ -23,7 +23,8 @@ std::string error_code_in(std::string_view body) {
           })};
 }
 
-/// The contents of all elements `name`. Entities stay: our names have none.
+/// Returns the contents of all `name` elements. XML entities are not decoded,
+/// because our object names need none.
 std::vector<std::string_view> find_elements(std::string_view xml,
                                             const std::string& name) {
   std::vector<std::string_view> found;

@@ -1,4 +1,4 @@
-// Decides what an answer of an S3 server means.
+// Parses S3 responses.
 #pragma once
 
 #include "storage/files/file_store.hpp"
@@ -8,17 +8,20 @@
 
 namespace caucus::files {
 
-/// `missing` needs the code NoSuchKey: a proxy or a lost bucket also gives 404.
-/// A problem quotes only the code, because the rest may repeat the request.
+/// Returns `missing` only for the error code NoSuchKey, because a proxy or a
+/// missing bucket also causes a 404. Error messages quote only the code,
+/// because the rest of the body may echo the request.
 result read_s3_answer(long status, std::string body);
 
-/// The query of ListObjectsV2 for one folder. It is sorted and escaped, because
-/// libcurl 7.88 signs it as it is. `next` is empty for the first page.
+/// Builds the ListObjectsV2 query string for one prefix. It is already sorted
+/// and escaped, because libcurl 7.88 signs it verbatim. `next` is the
+/// continuation token, which is empty for the first page.
 [[nodiscard]] std::string make_list_query(std::string_view prefix,
                                           std::string_view next);
 
-/// Adds the names behind `folder`. `next` becomes empty after the last page.
-/// False: this is no list, or it does not say how it goes on.
+/// Appends the listed names, relative to `folder`, and sets `next` to the
+/// continuation token (empty after the last page). Returns false if the body is
+/// not a listing, or is truncated without a token.
 [[nodiscard]] bool read_s3_listing(std::string_view body,
                                    std::string_view folder,
                                    std::vector<std::string>& names,

@@ -1,5 +1,5 @@
-// Finds the cluster's store, compares it with that of other nodes, and moves
-// files.
+// Locates the cluster's file store, checks that all nodes share it, and
+// migrates files between stores.
 #include "storage/files/store_manager.hpp"
 
 #include "model/limits/file_store.hpp"
@@ -37,7 +37,8 @@ bool has_seen(const store_report& report, const std::string& id) {
   return std::ranges::count(report.seen, id) > 0;
 }
 
-/// Why the cluster cannot go to a store with this marker. Empty: it can.
+/// Returns why the cluster cannot migrate to the store with the marker `found`,
+/// or an empty string if it can.
 std::string validate_move(const move_files& request, const store_layout& layout,
                           const marker& found, const std::string& owner) {
   const auto& url = request.to.url;
@@ -96,7 +97,8 @@ store_layout store_manager::step(const cluster_facts& facts) {
 object_store_ptr store_manager::open(const store_access& access) const {
   if (!is_bucket(access.url))
     return open_folder(access.url);
-  // After a restore without token.key, the environment must have the key.
+  // After a restore without token.key, the stored S3 secret cannot be
+  // decrypted. Fall back to the credentials in the environment.
   const auto secret
     = access.key_id.empty() ? std::nullopt : options_.decrypt(access.secret);
   return open_bucket(secret ? store_access{access.url, access.key_id, *secret}
@@ -104,7 +106,8 @@ object_store_ptr store_manager::open(const store_access& access) const {
                      stopping_, options_.proxy);
 }
 
-/// `--files` comes first: this node may reach the store under another address.
+/// Returns the locations to try for a store. `--files` comes first, because
+/// this node may reach the store through a different path or URL.
 std::vector<object_store_ptr>
 store_manager::candidates(const store_row& row) const {
   if (row.is_local())
@@ -117,7 +120,8 @@ store_manager::candidates(const store_row& row) const {
   return {open({url, row.access.key_id, row.access.secret}), open(row.access)};
 }
 
-/// `missing`: no candidate has the store's marker. Prefers one that we own.
+/// Finds the location that has the store's marker file, preferring one that
+/// this cluster owns. Returns `missing` if there is none.
 result store_manager::find(found_store& store, marker& found) const {
   result best{outcome::missing};
   for (const auto& objects :
@@ -125,7 +129,7 @@ result store_manager::find(found_store& store, marker& found) const {
     marker seen;
     auto read = read_marker(*objects, seen);
     if (store.row.is_local() && read.code != outcome::failed
-        && seen.id != store.row.id) { // a new or restored data folder
+        && seen.id != store.row.id) { // a new or restored data directory
       seen = {store.row.id, view_.owner};
       read = write_marker(*objects, seen);
     }
@@ -191,13 +195,13 @@ void store_manager::check_last(const result& read, const marker& found) {
     return note(read);
   if (!read.ok()) {
     view_.report.differs = true;
-    view_.report.probe.clear(); // it may be lost with the marker
+    view_.report.probe.clear(); // our probe file may have been lost too
     return turn_off(off_while_different, row.access.url + " has no file "
                                            + marker_name + " containing `"
                                            + row.id + ' ' + view_.owner
                                            + "`: check that it is mounted");
   }
-  if (found.owner == no_owner) // a newer layout is on its way
+  if (found.owner == no_owner) // this node's layout is out of date
     return note(failure(objects->url()
                         + ": the files have been migrated to another store"));
   if (found.owner != view_.owner)
@@ -211,7 +215,8 @@ void store_manager::check_last(const result& read, const marker& found) {
     view_.report.probe = probe;
 }
 
-/// The marker is not proof enough, because a copy of the store has it too.
+/// Reads the other node's probe file to verify that the store is shared. The
+/// marker file is not enough, because a copy of the store has it too.
 bool store_manager::compare_with(node_id node, const store_report& theirs) {
   if (theirs.store != view_.report.store)
     return false;
@@ -262,8 +267,8 @@ void store_manager::note(const result& step) {
 
 // -- changing the layout ------------------------------------------------------
 
-/// `--files` decides only until there is a shared store. So a restart with an
-/// old option cannot undo a move.
+/// `--files` selects the store only until the cluster has a shared store, so
+/// restarting with an outdated option cannot undo a migration.
 void store_manager::choose_store(const cluster_facts& facts,
                                  store_layout& layout) {
   if (!facts.reports)
@@ -290,7 +295,8 @@ result store_manager::prepare_move(const move_files& request,
   if (read.code == outcome::failed)
     return read;
   if (found.id.empty()) {
-    // A second marker there would hide the files of a share that is unmounted.
+    // Never write a new marker at a known store's location. The share may just
+    // be unmounted, and a new marker would hide its files.
     for (const auto& row : layout)
       if (row.access.url == request.to.url)
         return failure(row.access.url + " is missing its marker file "
@@ -309,9 +315,10 @@ result store_manager::prepare_move(const move_files& request,
   return {};
 }
 
-// -- moving -------------------------------------------------------------------
+// -- migration ----------------------------------------------------------------
 
-/// The lowest node that sees the folder moves it. Two movers do no harm.
+/// The lowest-numbered node that can access the old directory migrates it. It
+/// is harmless if two nodes migrate concurrently.
 bool store_manager::is_mover(const cluster_facts& facts) const {
   const auto& id = layout_.front().id;
   return has_seen(view_.report, id)
@@ -328,7 +335,8 @@ void store_manager::advance_move(const cluster_facts& facts,
     = [&row](const auto& other) { return has_seen(other.second, row.id); };
   bool is_empty = false;
   if (is_mover(facts)) {
-    // The move needs the new view. An earlier failure stays until it is over.
+    // Publish the new view first, because the migration writes through it. Keep
+    // reporting any earlier error until this batch has finished.
     auto meanwhile = view_;
     meanwhile.report.problem = store_->view()->report.problem;
     store_->publish(std::move(meanwhile));
@@ -348,10 +356,12 @@ void store_manager::advance_move(const cluster_facts& facts,
     layout.erase(layout.begin());
 }
 
-/// The folder itself is the list of what is left, so a crash loses nothing.
+/// Migrates one batch of files. The source directory's remaining files are the
+/// only progress state, so a crash loses nothing.
 result store_manager::move_batch(const found_store& from, bool& is_empty) {
   const auto& folder = from.objects->url();
-  // From here on no node confirms an upload to this folder.
+  // Give up ownership first, so that no node acknowledges further uploads to
+  // this directory.
   auto step = write_marker(*from.objects, {from.row.id, no_owner});
   std::vector<std::string> names;
   if (step.ok())
@@ -369,7 +379,7 @@ result store_manager::move_batch(const found_store& from, bool& is_empty) {
     if (!step.ok() || stopping_ || std::chrono::steady_clock::now() >= until)
       break;
   }
-  if (std::error_code ignored; is_empty) // drafts have people's bytes too
+  if (std::error_code ignored; is_empty) // temporary files hold user data too
     std::filesystem::remove_all(folder + '/' + drafts_folder, ignored);
   return step;
 }

@@ -1,5 +1,6 @@
-// Finds the cluster's store, checks that other nodes see the same one, and
-// moves files. See docs/internals/decisions/0063-where-files-are.md.
+// Locates the cluster's file store, checks that all nodes share it, and
+// migrates files between stores. See
+// docs/internals/decisions/0063-where-files-are.md.
 #pragma once
 
 #include "storage/files/guarded_store.hpp"
@@ -14,34 +15,36 @@ namespace caucus::files {
 struct manager_options {
   node_id self;
   cluster_id cluster;
-  std::string local_path;   // the folder `files` in the data folder
+  std::string local_path;   // the `files` subdirectory of the data directory
   std::string option_url{}; // `--files`, after `complete_url`; may be empty
-  /// For the secrets of all layouts and moves. Empty: it cannot be read.
+  /// Decrypts a stored S3 secret key. Returns nullopt on failure.
   std::function<std::optional<std::string>(std::string_view)> decrypt{};
   outbound_proxy proxy{};
 };
 
-/// What the node knows about its cluster.
+/// The cluster state that `store_manager` needs.
 struct cluster_facts {
   store_layout layout{};
   std::set<node_id> others{}; // all other nodes that are not removed
-  /// Of those that are up. Absent: the leading controller did not answer.
+  /// The file store status of the other live nodes. Unset if the control
+  /// group's leader did not respond.
   std::optional<std::map<node_id, store_report>> reports{};
   bool leads = false; // this node leads the control group
 };
 
-/// Its functions block, and only one thread may call them. It never changes the
-/// layout itself: the caller commits a new one, if the old one is still valid.
+/// Blocking, and not thread safe. The class only proposes changes to the layout
+/// (the cluster's list of file stores). The caller commits a new layout,
+/// provided that the old layout is still current.
 class store_manager {
 public:
   store_manager(manager_options options, std::shared_ptr<guarded_store> store,
                 const std::atomic<bool>& stopping);
 
-  /// Checks the stores, moves files for about limits::store_move_slice, and
-  /// publishes a view. Returns the layout that the cluster should have.
+  /// Checks the stores, migrates files for about limits::store_move_slice, and
+  /// publishes the result to `guarded_store`. Returns the desired layout.
   [[nodiscard]] store_layout step(const cluster_facts& facts);
 
-  /// Marks the target as this cluster's, and changes `layout` to use it.
+  /// Claims the migration target for this cluster, and adds it to `layout`.
   result prepare_move(const move_files& request, store_layout& layout);
 
   /// Whether the last step found all nodes in agreement, and nothing to do.
@@ -57,11 +60,11 @@ private:
   void follow(const cluster_facts& facts);
   void check(const cluster_facts& facts);
   void check_last(const result& read, const marker& found);
-  /// Both return whether the nodes are proven to share the last store.
+  /// Both return whether the nodes are proven to share the current store.
   bool compare_with(node_id node, const store_report& theirs);
   bool compare_all(const cluster_facts& facts);
   void turn_off(std::string why_off, std::string problem);
-  /// Reports the problem of a step that has failed.
+  /// If `step` failed, records its error in this node's status report.
   void note(const result& step);
 
   void choose_store(const cluster_facts& facts, store_layout& layout);
@@ -72,9 +75,10 @@ private:
   manager_options options_;
   std::shared_ptr<guarded_store> store_;
   const std::atomic<bool>& stopping_;
-  store_layout layout_; // that `view_` is about
+  store_layout layout_; // the layout that `view_` describes
   store_view view_;
-  std::map<node_id, std::string> probes_; // of others, found in the last store
+  /// Other nodes' probe values that were verified in the current store.
+  std::map<node_id, std::string> probes_;
   bool is_settled_ = false;
 };
 

@@ -1,4 +1,4 @@
-// Reads the address of a store.
+// Parses file store paths and S3 URLs.
 #include "storage/files/store_url.hpp"
 
 #include "model/limits/file_store.hpp"
@@ -60,7 +60,8 @@ std::optional<bucket_url> parse_bucket_url(std::string_view url) {
       || url.find('#') != url.npos)
     return std::nullopt;
   auto path = std::string_view{parsed->path}.substr(1);
-  // Not `host`, in which the bucket name `123` would become an IP address.
+  // Use `authority`, because `host` turns the bucket name `123` into an IP
+  // address.
   bucket_url out{parsed->authority,
                  {},
                  first_variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),

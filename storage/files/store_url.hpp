@@ -1,6 +1,6 @@
-// The address of a store: an absolute path, or
-// `s3://BUCKET/PREFIX?endpoint=https://HOST:PORT&region=NAME`. All behind the
-// bucket is optional.
+// Parses a file store location: an absolute path, or
+// `s3://BUCKET/PREFIX?endpoint=https://HOST:PORT&region=NAME`. Everything after
+// the bucket name is optional.
 #pragma once
 
 #include "model/files/store_layout.hpp"
@@ -11,11 +11,11 @@ namespace caucus::files {
 
 struct bucket_url {
   std::string bucket{};
-  std::string prefix{};   // empty, or with a slash before it and none after it
-  std::string endpoint{}; // without a path; empty: Amazon's
+  std::string prefix{};   // empty, or with a leading but no trailing slash
+  std::string endpoint{}; // has no path; empty means Amazon S3
   std::string region{};
 
-  /// Append an object's name to this.
+  /// Returns the base URL to which object names are appended.
   [[nodiscard]] std::string http_url() const;
 };
 
@@ -28,17 +28,18 @@ struct bucket_url {
 /// before it signs it.
 [[nodiscard]] std::optional<bucket_url> parse_bucket_url(std::string_view url);
 
-/// The address in a form that does not depend on the working folder or the
-/// environment, so that other nodes can use it. Nothing if it is malformed.
+/// Makes a location independent of the working directory and the environment,
+/// so that other nodes can use it. Returns nullopt if it is malformed.
 [[nodiscard]] std::optional<std::string> complete_url(std::string_view url);
 
 inline constexpr const char* url_advice
   = "not a directory path or s3://BUCKET[/PREFIX][?endpoint=URL&region=NAME]";
 
-/// With the key from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, for a bucket.
+/// For a bucket, adds credentials from AWS_ACCESS_KEY_ID and
+/// AWS_SECRET_ACCESS_KEY.
 [[nodiscard]] store_access access_from_environment(std::string url);
 
-/// Empty if the variable is not set.
+/// Reads an environment variable. Returns an empty string if it is not set.
 [[nodiscard]] std::string read_variable(const char* name);
 
 } // namespace caucus::files

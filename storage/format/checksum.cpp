@@ -13,8 +13,8 @@ constexpr std::uint32_t polynomial = 0x82f63b78; // bits in reverse order
 
 using table = std::array<std::uint32_t, 256>;
 
-// Table k advances the checksum over a byte that k more bytes follow. So eight
-// independent look-ups handle eight bytes at once ("slicing-by-8", Kounavis and
+// Table k holds the CRC of a byte followed by k zero bytes, so eight
+// independent lookups process eight bytes at once ("slicing-by-8", Kounavis and
 // Berry, 2005).
 constexpr std::array<table, 8> make_tables() {
   std::array<table, 8> tables{};

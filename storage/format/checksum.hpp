@@ -1,5 +1,5 @@
-// Detects damaged values on disk. Each value has a version byte in front of its
-// fields, and a checksum of everything before it at the end.
+// Detects corrupt values on disk. Each value consists of a version byte, the
+// fields, and a checksum over both.
 #pragma once
 
 #include "support/bytes.hpp"
@@ -18,9 +18,10 @@ namespace caucus::storage {
 [[nodiscard]] std::uint32_t crc32c(std::string_view bytes,
                                    std::uint32_t before = 0) noexcept;
 
-/// The fields are as support/codec.hpp writes them.
+/// The version byte of values whose fields are encoded by support/codec.hpp.
 inline constexpr char record_version = 2;
-/// The same in every schema: any program can read which schema a folder has.
+/// The version byte of node metadata. It never changes, so that any release can
+/// read a data directory's schema version.
 inline constexpr char fact_version = 1;
 inline constexpr std::size_t checksum_bytes = 4;
 
@@ -35,8 +36,8 @@ std::string seal(Fill&& fill, char version = record_version) {
   return value;
 }
 
-/// Returns the fields of a value. Nothing if the version is another one or the
-/// checksum is wrong.
+/// Returns the fields of a value, or nullopt if its version or checksum is
+/// wrong.
 [[nodiscard]] inline std::optional<std::string_view>
 unseal(std::string_view value, char version = record_version) {
   if (value.size() < 1 + checksum_bytes || value.front() != version)

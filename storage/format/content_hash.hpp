@@ -1,4 +1,5 @@
-// The hashes that tell a retry from other content with the same `cid`.
+// Content hashes, which distinguish a retry from a different request that
+// reuses the same idempotency key (`cid`).
 #pragma once
 
 #include "model/log/command.hpp"
@@ -16,7 +17,7 @@ buttons_hash(const std::optional<button_set>& buttons) {
   if (!buttons)
     return 0;
   std::string text = buttons->is_once ? "once" : "poll";
-  for (const auto& action : buttons->actions) // they have no line breaks
+  for (const auto& action : buttons->actions) // ids and labels have no '\n'
     text += '\n' + action.id + '\n' + action.label;
   return message_hash(text, buttons->allowed);
 }
@@ -46,7 +47,7 @@ buttons_hash(const std::optional<button_set>& buttons) {
                      + command.text);
 }
 
-/// Without `edited_ms`, because a client may learn of an edit before it
+/// Excludes `edited_ms`, because a client may receive an edit before it
 /// retries.
 [[nodiscard]] inline std::uint64_t content_hash(const click_button& command) {
   return stable_hash("click " + std::to_string(command.target.value()) + ' '

@@ -1,4 +1,5 @@
-// Makes the terms of the directory. They are on disk, so they never change.
+// Builds the search terms of the user and group directory. The terms are stored
+// on disk, so this algorithm must never change.
 #include "storage/format/directory_terms.hpp"
 
 #include "model/conversations/conv_rules.hpp"
@@ -13,7 +14,7 @@ namespace caucus::storage {
 
 namespace {
 
-// No folded word has one of these characters.
+// These characters never occur in a word normalised by `fold_words`.
 constexpr auto prefix_of_all = " ";
 constexpr auto prefix_of_none = "!";
 
@@ -24,9 +25,9 @@ std::string join_term(std::span<const std::string> words) {
   return term.substr(0, limits::directory_term_bytes_max);
 }
 
-/// A name with unified letters, and without blanks beside scripts that need
-/// none: people write "山田太郎" as well as "山田 太郎". Arabic names such as
-/// Abd Allah are written both ways too.
+/// A name with letter variants normalised, and without spaces in scripts where
+/// they are optional: users write both "山田太郎" and "山田 太郎". Arabic names
+/// such as Abd Allah are also written both ways.
 struct unified_name {
   explicit unified_name(std::span<const std::string> words) {
     for (const auto& word : words)
@@ -52,7 +53,7 @@ struct unified_name {
     return !is_arabic && !is_unspaced(letter);
   }
 
-  /// `fold_words` takes Hangul and Kana apart.
+  /// `fold_words` decomposes Hangul and Kana into several code points.
   static bool continues_syllable(char32_t letter) {
     return (letter >= 0x1160 && letter <= 0x11FF) || letter == 0x3099
            || letter == 0x309A;
@@ -71,14 +72,15 @@ struct unified_name {
 void add_inner_terms(std::set<std::string>& terms, std::string_view name,
                      std::span<const std::string> words) {
   const auto count_max = terms.size() + limits::directory_inner_terms_max.after;
-  if (words.size() > 2) // without the middle names
+  if (words.size() > 2) // add first and last name, without middle names
     terms.insert(
       unified_name{std::vector{words.front(), words.back()}}.term_at(0));
   const unified_name unified{words};
   for (const auto start : unified.starts)
     if (terms.size() < count_max)
       terms.insert(unified.term_at(start));
-  // "Ops" in "DevOps". Each folds the name again, so there are only a few.
+  // Index camel-case parts, such as "Ops" in "DevOps". Their number is limited,
+  // because each part normalises the name again.
   auto parts_left = limits::directory_word_parts_max.after;
   for (std::size_t i = 1; i < name.size() && parts_left > 0; ++i)
     if (name[i - 1] >= 'a' && name[i - 1] <= 'z' && name[i] >= 'A'
@@ -98,7 +100,8 @@ listing_row listing_of(const user_row& user) {
 }
 
 listing_row listing_of(const conversation_row& group) {
-  // Whoever joins a deserted group owns it, with all its messages.
+  // Hide empty groups: the first user to join one would become its owner and
+  // get its whole history.
   const bool is_shown = may_be_joined(group) && group.member_count > 0;
   return {is_shown ? directory_section::open_groups
                    : directory_section::other_groups,
@@ -140,7 +143,8 @@ std::vector<std::string> directory_prefixes(std::string_view text) {
 
 std::string first_match(std::string_view id, const listing_row& listing,
                         const std::vector<std::string>& prefixes) {
-  // Plain terms come first, because every shard has them.
+  // Try whole-word terms first, because some shards may not have indexed inner
+  // (mid-word) terms yet.
   for (const bool with_inner_terms : {false, true})
     for (const auto& position :
          directory_positions(id, listing, with_inner_terms))

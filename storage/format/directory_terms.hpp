@@ -1,37 +1,38 @@
-// The terms under which the directory finds a user or a group
+// The index terms for searching the user and group directory
 // (docs/internals/decisions/0056-the-directory.md).
 //
-// The user `zoe7` with the name "Zoë van Dam" has the terms "zoe van dam",
-// "van dam", "dam" and "zoe7". One more, " zoe van dam", serves the search
-// without a text. A position in the index is a term, a zero byte and the id.
+// The user `zoe7` with the name "Zoë van Dam" has the terms "zoe van dam", "van
+// dam", "dam" and "zoe7". An extra term, " zoe van dam", matches the empty
+// query. An index position consists of a term, a zero byte and the id.
 //
-// Cluster version 3 adds inner terms: "山田 太郎" also has "山田太郎", "田太郎"
-// and "郎". The plain terms stay, so a search works whether or not a shard has
-// its inner terms yet.
+// Cluster version 3 adds inner terms, which can start inside a word: "山田
+// 太郎" also has "山田太郎", "田太郎" and "郎". The plain terms remain, so
+// search also works on shards that have not indexed inner terms yet.
 #pragma once
 
 #include "storage/format/keys.hpp"
 
 namespace caucus::storage {
 
-/// Follows `data_keys::directory()` if the shard keeps inner terms.
+/// The suffix, after `data_keys::directory()`, of the marker key that is
+/// present if the shard indexes inner (mid-word) terms.
 inline constexpr auto inner_terms_mark = "i";
 
 [[nodiscard]] listing_row listing_of(const user_row& user);
 [[nodiscard]] listing_row listing_of(const conversation_row& group);
 
-/// All positions of a user or a group, sorted.
+/// Returns all index positions (term and id) of a user or group, sorted.
 [[nodiscard]] std::vector<std::string>
 directory_positions(std::string_view id, const listing_row& listing,
                     bool with_inner_terms);
 
-/// Each position that matches what a person has typed starts with exactly one
-/// of these.
+/// Returns the prefixes to scan for a search query. Every matching index
+/// position starts with exactly one of them.
 [[nodiscard]] std::vector<std::string>
 directory_prefixes(std::string_view text);
 
-/// The position at which a search shows the user or group, however many terms
-/// match. Empty: none matches.
+/// Returns the one index position at which a search lists the user or group,
+/// even if several terms match. Returns an empty string if none matches.
 [[nodiscard]] std::string first_match(std::string_view id,
                                       const listing_row& listing,
                                       const std::vector<std::string>& prefixes);

@@ -1,13 +1,14 @@
-// Keeps the tokens that a restore has forgotten from ever being valid again.
+// Prevents tokens of accounts that were lost in a restore from becoming valid
+// again.
 #pragma once
 
 #include <string_view>
 
 namespace caucus::storage {
 
-/// A setting in each shard of a restored cluster, in decimal: the lowest
-/// `token_rule::epoch` that it gives out. Otherwise the token of a lost account
-/// would fit a new one with the same name. No cluster of version 2 has it.
+/// A per-shard setting in a restored cluster: the lowest `token_rule::epoch` to
+/// assign, in decimal. Without it, a lost account's token would be valid for a
+/// new account with the same name. Never set at cluster version 2.
 inline constexpr std::string_view setting_first_epoch = "first_epoch";
 
 } // namespace caucus::storage

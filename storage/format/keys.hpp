@@ -1,7 +1,7 @@
 // Builds and parses the keys of all rows (docs/reference/storage_format.md).
-// Numbers are big-endian with a fixed width, so keys sort by number. A name
-// ends with a zero byte if more follows, and no name contains one. So a scan by
-// prefix sees only one owner's rows.
+// Numbers are big-endian and fixed-width, so keys sort numerically. A name
+// contains no zero byte, and is zero-terminated unless it ends the key. A
+// prefix scan for one name therefore never matches a longer name.
 #pragma once
 
 #include "storage/format/records.hpp"
@@ -45,17 +45,17 @@ constexpr auto added_values(data_table) {
                     added_value{data_table::large_group, 3}};
 }
 
-/// The rows that the directory lists: their table, and how their ids start.
+/// The rows that the user and group directory indexes, as table and id prefix.
 inline constexpr std::array listed_ranges{
   std::pair{data_table::user, ""}, std::pair{data_table::conversation, "a:"},
   std::pair{data_table::conversation, "g:"}};
 
-/// Each entry of a conversation's log is in one of these (`table_for`).
+/// The tables that hold a conversation's log entries (see `table_for`).
 inline constexpr data_table entry_tables[]
   = {data_table::message, data_table::change};
 
-/// Changes of messages have a table of their own, so that a page of messages
-/// never steps over them.
+/// Entries that modify a message, such as edits and reactions, have their own
+/// table, so that reading a history page never has to skip them.
 [[nodiscard]] inline data_table table_for(const conv_entry& entry) {
   return entry.target() ? data_table::change : data_table::message;
 }
@@ -63,12 +63,12 @@ inline constexpr data_table entry_tables[]
 /// Tables of the column family `node`. On disk: never renumber.
 enum class node_table : std::uint8_t { schema = 1, fact = 2, purge_mark = 3 };
 
-/// The end of the range of keys that start with `begin`. `begin` must end with
-/// the zero byte after the owner's name, as `data_keys::member(conv)`
-/// does. The next owner's keys come later.
+/// Returns the exclusive upper bound of the keys that start with `begin`.
+/// `begin` must end with a name's zero terminator, as `data_keys::member(conv)`
+/// does.
 [[nodiscard]] std::string end_of(std::string begin);
 
-/// Keys of one shard's log.
+/// Builds the keys of one shard's Raft log and Raft state.
 class raft_keys {
 public:
   explicit raft_keys(shard_id shard) : shard_(shard) {}
@@ -77,7 +77,7 @@ public:
   std::string hard_state() const { return table(raft_table::hard_state); }
   std::string snapshot() const { return table(raft_table::snapshot); }
   std::string entry(log_index index) const;
-  /// After every entry of the shard.
+  /// The exclusive upper bound of the shard's log entry keys.
   std::string entries_end() const { return end_of(table(raft_table::log)); }
 
 private:
@@ -86,16 +86,16 @@ private:
   shard_id shard_;
 };
 
-/// In a key: a name that has no type of its own.
+/// A string key component that has no dedicated id type.
 using key_text = std::string_view;
 
-/// In a key: a seq that a zero byte follows, as if it were a name.
+/// A seq key component that is zero-terminated like a string component.
 struct terminated_seq {
   terminated_seq(message_seq seq) : seq(seq) {}
   message_seq seq;
 };
 
-/// One name or number of a key.
+/// One component of a key: a string or a number.
 struct key_part {
   key_part(key_text name) : name(name), is_terminated(true) {}
   key_part(terminated_seq part) : key_part(part.seq) { is_terminated = true; }
@@ -110,10 +110,10 @@ struct key_part {
   key_text name{};
   std::uint64_t number = 0;
   std::size_t number_bytes = 0;
-  bool is_terminated = false; // by a zero byte, unless the key ends here
+  bool is_terminated = false; // a zero byte follows, unless the key ends
 };
 
-/// The parts of a table's key, written as the parameters of a function.
+/// The component types of a table's key, written as a function signature.
 template <class Function>
 struct key_layout;
 
@@ -121,7 +121,8 @@ template <class... Parts>
 struct key_layout<void(Parts...)> {
   static constexpr std::size_t size = sizeof...(Parts);
 
-  /// `given` must have the declared type, but plain text may stand for a name.
+  /// `given` must have the declared type, except that a plain string is
+  /// accepted for a string-based id.
   template <std::size_t Index, class Given>
   static key_part make_part(const Given& given) {
     using declared = std::tuple_element_t<Index, std::tuple<Parts...>>;
@@ -146,21 +147,22 @@ struct table_types;
   };
 #include "storage/format/table_list.hpp"
 
-/// A whole key. Only a `Row` can be read or written with it.
+/// A complete key, typed so that it can only be used to read or write a `Row`.
 template <class Row>
 struct row_key : std::string {
   explicit row_key(std::string bytes) : std::string(std::move(bytes)) {}
 };
 
-/// Keys of one generation of one shard's tables.
+/// Builds the keys of one shard's tables. Keys include the shard's data
+/// generation, which changes when a snapshot is installed.
 class data_keys {
 public:
   explicit data_keys(shard_id shard,
                      data_generation generation = first_generation)
     : shard_(shard), generation_(generation) {}
 
-  /// With all parts of the table's key, returns a `row_key`. With fewer,
-  /// returns the prefix of all keys that begin with these.
+  /// Returns a `row_key` if given all components of the table's key, and a key
+  /// prefix if given only the leading components.
   template <data_table Table, class... Parts>
   auto of(const Parts&... parts) const {
     using layout = typename table_types<Table>::layout;
@@ -186,7 +188,7 @@ public:
   row_key<conv_entry> entry(data_table table, const conv_id& conv,
                             message_seq seq) const;
 
-  /// The first possible key of a table, and the key after its last one.
+  /// The inclusive lower and exclusive upper bound of a table's keys.
   std::string begin_of(data_table which) const {
     return join(which, {}, false);
   }
@@ -195,7 +197,7 @@ public:
   }
   /// The first possible key of this generation. All its keys start with it.
   std::string begin() const;
-  /// After every row of this generation.
+  /// The exclusive upper bound of this generation's keys.
   std::string end() const {
     return data_keys{shard_, data_generation{generation_.value() + 1}}.begin();
   }
@@ -227,16 +229,16 @@ private:
 [[nodiscard]] std::optional<std::pair<shard_id, data_generation>>
 generation_of(std::string_view key) noexcept;
 
-/// The two bytes at the end of a key (a node, a shard).
+/// Decodes the 16-bit number at the end of a key, such as a node or shard id.
 [[nodiscard]] std::uint16_t last_small_of(std::string_view key) noexcept;
 
-/// The eight bytes at the end of a key (a message's seq, an outbox row).
+/// Decodes the 64-bit number at the end of a key, such as a message's seq.
 [[nodiscard]] std::uint64_t last_number_of(std::string_view key) noexcept;
 
-/// The id at the end of a key in an index of files.
+/// Returns the file id at the end of a key in a file index table.
 [[nodiscard]] file_id last_file_of(std::string_view key);
 
-/// What follows `begin` in a key that starts with it, for example the user.
+/// Returns `key` without its prefix `begin`.
 [[nodiscard]] std::string_view rest_of(std::string_view key,
                                        std::string_view begin) noexcept;
 

@@ -5,10 +5,11 @@
 
 namespace caucus::storage {
 
-/// Stands for the user if a message has `mentions_all`. It is no valid id.
+/// The placeholder user id under which messages with `mentions_all` are
+/// indexed. No real user can have this id.
 inline const user_id all_members{"*"};
 
-/// Sorts the messages of all conversations, the newest first.
+/// Builds a key suffix that sorts messages newest first, across conversations.
 [[nodiscard]] inline std::string mention_position(const conv_id& conv,
                                                   const conv_entry& message) {
   std::string position;

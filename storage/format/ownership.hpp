@@ -1,15 +1,16 @@
-// The rules of table_list.hpp: what happens to a table's rows when their owner
-// goes (docs/internals/decisions/0092-a-table-names-its-owners.md). For
-// example,
+// The cascading delete rules used in table_list.hpp: what happens to a table's
+// rows when the conversation, message or user that owns them is deleted
+// (docs/internals/decisions/0092-a-table-names-its-owners.md). For example,
 //
 //   .conversation = erased,
 //   .person = by_sweep.except("in direct conversations")
 //
-// says: the rows go at once with their conversation. When a person is removed,
-// the sweep takes their rows later, but leaves those in direct conversations.
+// means that the rows are deleted together with their conversation. After an
+// account deletion, a background sweep deletes the user's rows, except those in
+// direct conversations.
 //
-// Only `erased` and `by_handler` make apply/cascade.cpp act. The other rules
-// describe code elsewhere, and owners_test.cpp checks that they are true.
+// apply/cascade.cpp executes only `erased` and `by_handler`. The other rules
+// document code elsewhere, and owners_test.cpp verifies them.
 #pragma once
 
 #include "model/version.hpp"
@@ -17,67 +18,70 @@
 
 namespace caucus::storage {
 
-/// Who removes an owner's rows. The constants below explain the values.
+/// How rows are deleted when their owner is. See the constants below.
 enum class fate { none, erased, by_handler, by_command, by_sweep, with, kept };
 
 struct owner_rule {
   fate how = fate::none; // `none`: the rows have no such owner
-  /// For the reference: what stays, or why. Empty: nothing may stay.
+  /// Text for the reference documentation: which rows remain, or why. If empty,
+  /// no row may remain.
   std::string_view remains{};
   data_table parent{};         // only for `fate::with`
-  version_number added_in = 0; // older log entries skip the rule
+  version_number added_in = 0; // first cluster version with this rule
 
   [[nodiscard]] constexpr bool is_set() const { return how != fate::none; }
-  /// Says in words what the rule leaves behind. Does not change what it does.
+  /// Documents which rows the rule leaves behind. Has no effect on behaviour.
   [[nodiscard]] constexpr owner_rule except(std::string_view text) const {
     return {how, text, parent, added_in};
   }
-  /// A new rule for a released table needs this, or replicas would differ.
+  /// Enables the rule from a cluster version on. A new rule for a released
+  /// table needs this, or old and new replicas would diverge.
   [[nodiscard]] constexpr owner_rule since(version_number version) const {
     return {how, remains, parent, version};
   }
 };
 
-/// Which older versions of a table's rows a purge must take out of the files.
+/// When a purge must remove a row's obsolete versions from RocksDB's files.
 enum class purged {
-  with_text,   // if erased, or overwritten in a batch that removes text
-  always,      // if erased or overwritten: the row has a copy of a name
-  when_erased, // an edit or a deletion overwrites the row, but not its text
-  never,       // the rows change all the time, and only point to text
+  with_text,   // if deleted, or overwritten in a batch that removes text
+  always,      // if deleted or overwritten: the row has a copy of a name
+  when_erased, // only if deleted: overwrites keep the row's text
+  never,       // the rows change constantly, and contain no user text
 };
 
-/// One rule for each way in which an owner goes.
+/// A table's cascading delete rules, one for each kind of deletion.
 struct ownership {
   owner_rule conversation{};
   owner_rule deleted_message{};
   owner_rule expired_message{};
   owner_rule person{};
-  bool of_shard = false; // the rows have no other owner
+  bool of_shard = false; // the rows belong only to the shard
   purged purge = purged::with_text;
 };
 
 namespace owner_rules {
 
-/// Apply deletes all rows whose keys begin with the owner.
+/// The state machine deletes all rows whose keys begin with the owner's id.
 inline constexpr owner_rule erased{fate::erased};
-/// Apply calls the table's function `on` in apply/cascade.cpp.
+/// The state machine calls the table's `on` handler in apply/cascade.cpp.
 inline constexpr owner_rule by_handler{fate::by_handler};
-/// The command that removes the owner changes these rows itself.
+/// The Raft command that deletes the owner updates these rows itself.
 inline constexpr owner_rule by_command{fate::by_command};
-/// The leader's `shard_sweep` finds the rows, and sends commands.
+/// A background scan on the leader (`shard_sweep`) finds the rows, and proposes
+/// Raft commands to delete them.
 inline constexpr owner_rule by_sweep{fate::by_sweep};
-/// A row goes when its row in `parent` does, or soon afterwards.
+/// A row is deleted together with its row in `parent`, or soon afterwards.
 constexpr owner_rule with(data_table parent) {
   return {fate::with, {}, parent};
 }
-/// The rows outlive their owner.
+/// The rows are kept when their owner is deleted.
 constexpr owner_rule kept(std::string_view reason) {
   return {fate::kept, reason};
 }
 
 } // namespace owner_rules
 
-/// The rules that table_list.hpp gives `table`.
+/// Returns the rules that table_list.hpp declares for `table`.
 constexpr ownership owners_of(data_table table) {
   using namespace owner_rules;
   switch (table) {
@@ -89,8 +93,8 @@ constexpr ownership owners_of(data_table table) {
   return {};
 }
 
-/// A table must have either an owner or `of_shard`, and a rule for each owner
-/// that its key names.
+/// Checks that a table declares either an owner or `of_shard`, and has a delete
+/// rule for each conversation id, user id or seq in its key.
 template <class... Parts>
 constexpr bool has_all_rules(const ownership& owners,
                              key_layout<void(Parts...)>) {

@@ -1,5 +1,5 @@
-// Encodes and decodes the values of all tables. A new row needs a line at the
-// end of this file. A new field of a row needs nothing here.
+// Encodes and decodes the rows of all tables. A new row type needs a line at
+// the end of this file. A new field needs no change here.
 #include "storage/format/records.hpp"
 
 #include "storage/format/checksum.hpp"
@@ -70,7 +70,7 @@ entry_frame frame_of(const log_entry& x) {
   return frame;
 }
 
-// Facts have a format of their own that never changes, because every program
+// Node metadata has its own format, which never changes, because every release
 // must be able to read the schema version.
 std::string encode_fact(std::string_view bytes) {
   return seal([&](std::string& value) { byte_writer{value}.bytes(bytes); },
@@ -99,9 +99,9 @@ std::uint64_t message_hash(std::string_view body,
   return hash + reply_to.value();
 }
 
-// Uses the time of the log, not a clock: all replicas must agree, and a wrong
-// clock must not let a message in twice. Signed, because a repaired log starts
-// its time again from zero.
+// Uses the shard's `log_clock` instead of wall time, because all replicas must
+// agree and a wrong clock must not cause a duplicate message. The difference is
+// signed, because a repair can reset `log_clock` to zero.
 bool dedupe_row::is_too_old(std::uint32_t now) const {
   return std::chrono::seconds{std::int64_t{now} - log_seconds}
          > limits::dedupe_age_max;
@@ -111,8 +111,8 @@ bool log_clock::advance(unix_ms entry_ms) {
   constexpr auto step_max = in_ms(limits::log_step_max);
   const auto step = entry_ms - wall_ms;
   if (step >= -step_max && step < 1000)
-    return false; // less than a second has passed, or this entry's
-                  // clock is a little behind
+    return false; // less than a second has passed, or the entry's
+                  // timestamp is slightly behind
   if (step > 0)
     seconds += static_cast<std::uint32_t>(std::min(step, step_max) / 1000);
   wall_ms = step > 0 && step <= step_max ? entry_ms - step % 1000 : entry_ms;

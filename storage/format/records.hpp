@@ -1,7 +1,7 @@
-// The values of all tables (docs/reference/storage_format.md), and their
-// encoding. The rule of support/codec.hpp holds for every struct in a value:
-// new fields go at the end and have a default; no field is ever removed,
-// reordered or given another meaning.
+// The row types of all tables (docs/reference/storage_format.md), and their
+// encoding. The compatibility rules of support/codec.hpp apply to every stored
+// struct: new fields go at the end and have a default, and no field is ever
+// removed, reordered or given another meaning.
 #pragma once
 
 #include "model/accounts/second_factor.hpp"
@@ -22,8 +22,9 @@
 
 namespace caucus::storage {
 
-/// Tells copies of a shard's tables apart. A snapshot is written under the next
-/// number, which then becomes current. The row that says so uses 0.
+/// Distinguishes copies of a shard's tables. An incoming snapshot is written
+/// under the next generation, which becomes current when the snapshot is
+/// installed. The row that names the current generation is under generation 0.
 using data_generation = strong_id<std::uint32_t, struct data_generation_tag>;
 
 inline constexpr data_generation first_generation{1};
@@ -31,30 +32,34 @@ inline constexpr data_generation first_generation{1};
 /// A user's password hash and token rules.
 struct credentials_row {
   user_id user{};
-  /// Empty: no password is accepted.
+  /// If empty, password login is not possible.
   std::string password_hash{};
   token_rule tokens{};
-  /// When the user lost the way to log in. A later activation link can set a
-  /// new password. 0: the user has a way, or never had one.
+  /// When the user lost their login method. An activation link created after
+  /// this time can set a new password. 0 if the user can log in, or never
+  /// could.
   unix_ms reset_ms = 0;
-  /// When the last activation link that was used was made.
+  /// The creation time of the most recently used activation link.
   unix_ms invited_ms = 0;
   std::optional<pending_reset> reset{};
-  /// Somebody who is no operator took the role admin away. Only operators may
-  /// reset this password, or an admin could demote, reset and promote another.
+  /// True if a non-operator demoted this user from admin. Only operators may
+  /// then reset the password; otherwise an admin could take over another
+  /// admin's account by demoting it, resetting its password and promoting it.
   bool was_admin = false;
   bool used_setup = false; // the setup link created this account
-  /// Only single sign-on opens the account, for this person. Empty: nobody.
+  /// If not empty, the account can only be accessed by SSO, with this identity.
   std::string identity{};
-  /// Somebody who is no operator made the link that has reset the password, and
-  /// may have used it. `set_password` keeps this, because they could send it.
+  /// True if a non-operator created the link that reset the password, and so
+  /// may know the password. `set_password` does not clear the flag, because
+  /// that admin could be the one changing the password.
   bool reset_by_admin = false;
-  /// Recognises the imported hash that `password_hash` has replaced.
+  /// A fingerprint of the imported hash that was rehashed into `password_hash`.
   std::uint64_t rehash_mark = 0;
-  /// The list covers every login. False: the account may have tokens from
-  /// before the list, and has had no login since.
+  /// True if the session list covers all of the user's tokens. False if the
+  /// user may hold tokens that predate session lists, and has not logged in
+  /// since.
   bool lists_all_logins = false;
-  /// With one, every valid token was issued after a one-time code.
+  /// The 2FA state. If set, every valid token was issued with a one-time code.
   std::optional<second_factor_row> second_factor{};
 
   static constexpr std::tuple added_fields{
@@ -66,54 +71,57 @@ struct credentials_row {
 struct logins_row {
   static constexpr version_number added_in = 3;
 
-  std::vector<login_info> all{}; // the last renewed one last
+  std::vector<login_info> all{}; // sessions, most recently renewed last
 };
 
-/// Strangers cannot register this name.
+/// Marks a username as unavailable for self-registration.
 struct reserved_name_row {
   static constexpr version_number added_in = 3;
 };
 
-/// The account of a person who uses single sign-on.
+/// Maps an SSO identity to its account.
 struct identity_row {
   user_id user{};
 };
 
-/// A removed person who waits for a sweep of this shard. See `start_sweep`.
+/// A deleted account whose data has yet to be removed from this shard. See
+/// `start_sweep`.
 struct sweep_row {
   removal_mode mode = removal_mode::keep;
   std::string identity{};
   bool by_self = false; // as in `remove_user`
 };
 
-/// The result of the first command with a `cid`, for retries.
+/// The result of the first command with an idempotency key (`cid`), which is
+/// returned to retries.
 struct dedupe_row {
   message_seq seq;
   message_id id;
-  std::uint64_t body_hash = 0;   // `content_hash`; 0: the text is gone
-  std::uint32_t log_seconds = 0; // the shard's `log_clock` at that time
-  unix_ms ts = 0;                // the time that belongs to `id`
+  std::uint64_t body_hash = 0;   // `content_hash`, or 0 if the text is deleted
+  std::uint32_t log_seconds = 0; // the shard's `log_clock` when stored
+  unix_ms ts = 0;                // the command's `ts`
 
-  /// Whether the `cid` counts as new at this time of the shard's `log_clock`.
+  /// Whether the idempotency key has expired at the `log_clock` time `now`.
   [[nodiscard]] bool is_too_old(std::uint32_t now) const;
 };
 
-/// The `cid` of a message's last edit, so that its hash can be cleared later.
+/// The idempotency key of a message's last edit. It locates the edit's content
+/// hash, which must be cleared when the edited text is removed.
 struct last_edit_row {
   static constexpr version_number added_in = 3;
 
   std::string cid{};
-  message_id id{}; // of that edit
+  message_id id{}; // the edit's id
 };
 
-/// A shard's own clock: how long it has been in use. Only its log entries move
-/// it forward. A wrong clock of a node cannot move it far, because the time
-/// between two entries counts as at most limits::log_step_max.
+/// A shard's deterministic clock, which counts how long the shard has been in
+/// use. Only Raft log entries advance it. A node's wrong wall clock has little
+/// effect, because one entry advances it by at most limits::log_step_max.
 struct log_clock {
   std::uint32_t seconds = 0;
   unix_ms wall_ms = 0; // time of the last entry that was counted
 
-  /// Counts an entry of this time. Returns whether the clock changed.
+  /// Advances the clock to an entry's timestamp. Returns whether it changed.
   bool advance(unix_ms entry_ms);
 };
 
@@ -121,12 +129,12 @@ struct log_clock {
 struct shard_state {
   data_generation generation = first_generation;
   log_index applied;
-  log_term term; // of the applied index
-  /// The members as of the applied index. A snapshot of the tables needs them.
+  log_term term; // term of the entry at `applied`
+  /// The Raft membership at the applied index, which snapshots must include.
   std::string configuration{};
   log_index configuration_index{};
 
-  /// The state of tables that contain exactly this snapshot.
+  /// Returns the shard's state right after installing this snapshot.
   static shard_state at(const snapshot_meta& meta, data_generation generation) {
     return {generation, meta.index, meta.term, meta.configuration,
             meta.configuration_index};
@@ -142,7 +150,7 @@ struct shard_state {
 struct node_record {
   node_row row;
   std::uint64_t attempt = 0; // see `admit_node`
-  log_index forgotten_at{};  // see `forget_node`; 0: the map lists the node
+  log_index forgotten_at{};  // index of the `forget_node` command, or 0
 
   static constexpr std::tuple added_fields{
     added_field{&node_record::forgotten_at, 3}};
@@ -152,10 +160,10 @@ struct node_record {
   bool operator==(const node_record&) const = default;
 };
 
-/// What the control group stores about itself.
+/// The control group's own metadata.
 struct control_row {
-  std::uint64_t version = 0; // of the cluster map
-  std::int32_t keys = 0;     // how many service keys there are
+  std::uint64_t version = 0; // cluster map version
+  std::int32_t keys = 0;     // number of API keys
 };
 
 /// A setting of the cluster.
@@ -163,32 +171,34 @@ struct setting_record {
   std::string value;
 };
 
-/// Empty, because the key already says which user is online.
+/// Marks a user as online. All information is in the key.
 struct online_row {};
 
-/// Empty, because the key already says who is whose contact.
+/// Marks one user as another's contact. All information is in the key.
 struct contact_row {};
 
-/// A user's membership has `has_channel`. The key says everything.
+/// Indexes a user's large groups (memberships with `has_channel`). All
+/// information is in the key.
 struct large_group_row {
   static constexpr version_number added_in = 3;
 };
 
-/// Empty, because the key already says who blocks whom.
+/// Records that one user blocks another. All information is in the key.
 struct block_row {};
 
-/// The newest `note_block`. It outlives the block, so that an older one loses.
+/// A copy of a block, written by `note_block`. The row remains after an
+/// unblock, so that its version can reject delayed updates.
 struct block_copy_row {
   std::uint64_t version = 0;
   bool on = false;
 };
 
-/// Service keys with this name are revoked if they were created up to then.
+/// Revokes all API keys with this name that were created up to `until_ms`.
 struct fence_row {
   unix_ms until_ms = 0;
 };
 
-/// How many of a user's groups one other person has added the user to.
+/// The number of groups to which one particular user has added this user.
 struct adder_row {
   std::uint32_t groups = 0;
 };
@@ -199,21 +209,22 @@ struct written_row {
   std::uint64_t bytes = 0;
 };
 
-/// A shard's counters. They never go down.
+/// A shard's monotonically increasing counters.
 struct shard_counters {
   std::uint64_t outbox_last = 0; // the newest outbox row
 };
 
-/// Where a deleted conversation ended. A new one with the same id continues
-/// there, so that nothing meant for the old one can fit the new one.
+/// The last seq and message id of a deleted conversation. A new conversation
+/// with the same id continues from there, so that delayed commands for the old
+/// conversation cannot affect it.
 struct former_row {
   message_seq head;
   message_id last_id;
 };
 
-/// What this node has purged of a shard. Not replicated.
+/// This node's purge progress for one shard. Not replicated.
 struct purge_mark {
-  /// No file has text that entries up to this one have removed.
+  /// Text deleted by Raft log entries up to this index is gone from disk.
   log_index through{};
   /// The node has dropped its replica, whose rows are still in the files.
   bool dropped = false;
@@ -223,8 +234,8 @@ struct purge_mark {
   }
 };
 
-/// The deleted messages in a run of 4096, by `ordinal`. One row covers many
-/// messages: to count a million unread ones takes 250 reads.
+/// A bitmap of the deleted messages in a run of 4096, indexed by `ordinal`.
+/// With it, counting a million unread messages takes 250 reads.
 struct deleted_row {
   static constexpr std::uint64_t run_size = 4096;
 
@@ -249,26 +260,26 @@ struct deleted_row {
   }
 };
 
-/// An entry is a reaction to a message. The key says everything.
+/// Indexes the reaction entries of a message. All information is in the key.
 struct reaction_index_row {
   static constexpr version_number added_in = 3;
 };
 
-/// The button that one person has chosen in a poll.
+/// The button that one user has chosen in a poll.
 struct vote_row {
   static constexpr version_number added_in = 3;
 
   std::string action{};
 };
 
-/// A message mentions a member.
+/// Records that a message mentions a member.
 struct mention_row {
   static constexpr version_number added_in = 3;
 
   authored_seq mention{};
 };
 
-/// A message is a reply in a thread. The key says everything.
+/// Indexes the replies of a thread. All information is in the key.
 struct reply_row {};
 
 struct draft_row {
@@ -277,39 +288,40 @@ struct draft_row {
   std::string json{};
 };
 
-/// What a group knows about somebody who has left it, or is muted outside it.
+/// A group's moderation state (timeout, ban) for a former member or non-member.
 struct mute_row {
-  unix_ms until_ms = 0;     // a member's mute is in the `member_row` instead
-  bool was_removed = false; // and no admin has added them since
-  unix_ms returned_ms = 0;  // when they last came back and could not write
+  unix_ms until_ms = 0; // end of the timeout; members use `member_row` instead
+  bool was_removed = false; // banned until an admin adds the user again
+  unix_ms returned_ms = 0;  // when the user last rejoined with read-only access
 
   static constexpr std::tuple added_fields{
     added_field{&mute_row::was_removed, 3},
     added_field{&mute_row::returned_ms, 3}};
 };
 
-/// A group has `keep_messages_s`. The key says everything.
+/// Marks a group that has its own retention period (`keep_messages_s`).
 struct expiring_group_row {};
 
-/// Hashes the content, to tell apart two messages with the same `cid`.
+/// Hashes a message's content, to detect the reuse of an idempotency key
+/// (`cid`) for a different message.
 [[nodiscard]] std::uint64_t
 message_hash(std::string_view body, const std::vector<user_id>& mentions,
              message_seq reply_to = {},
              const std::vector<file_ref>& files = {});
 
-// -- the directory ------------------------------------------------------------
+// -- user and group directory -------------------------------------------------
 
-/// The parts of the table `term`. A search never steps over rows that it may
-/// not show. On disk: never renumber.
+/// Partitions the `term` table by visibility, so that a search never scans rows
+/// that it must hide. The values are stored: never renumber them.
 enum class directory_section : std::uint8_t {
   people = 0,
-  other_users = 1, // disabled ones and services
+  other_users = 1, // disabled, restricted and service users
   open_groups = 2,
   other_groups = 3,
   last = other_groups,
 };
 
-/// What the index has of a user or a group. Its terms follow from this.
+/// The directory entry of a user or group. Its search terms derive from this.
 struct listing_row {
   directory_section section = directory_section::people;
   std::string name{};
@@ -317,17 +329,18 @@ struct listing_row {
   bool operator==(const listing_row&) const = default;
 };
 
-/// Empty, because the key says it all: a term, or that the shard has an index.
+/// The empty value of a directory search term, or of the marker that the shard
+/// has a directory index.
 struct directory_row {};
 
-// -- incoming hooks -----------------------------------------------------------
+// -- incoming webhooks --------------------------------------------------------
 
-/// Empty, because the key already says whose hook it is.
+/// Indexes incoming webhooks by group. All information is in the key.
 struct hook_index_row {};
 
 // -- invite links and reports -------------------------------------------------
 
-/// Empty, because the key already says whose link it is.
+/// Indexes invite links by creator and by group. All information is in the key.
 struct invite_index_row {};
 
 struct report_row {
@@ -336,32 +349,32 @@ struct report_row {
   user_id reporter{};
   std::string reason{};
   unix_ms at_ms = 0;
-  conv_entry message{}; // as it was reported, without reactions
+  conv_entry message{}; // a copy of the reported message, without reactions
 };
 
-/// The messages that one person has reported in a shard. Some of the reports
-/// may be closed.
+/// The messages that one user has reported in a shard. Some of the reports may
+/// have been closed since.
 struct reporter_row {
   std::vector<std::pair<conv_id, message_seq>> messages{};
 };
 
 // -- files --------------------------------------------------------------------
 
-/// Empty, because the key says it all.
+/// The empty value of the file index tables. All information is in the key.
 struct file_index_row {};
 
-/// What one file, or all files, take of a user's quota.
+/// The bytes that one file, or all files, count against a user's storage quota.
 struct file_usage_row {
   std::uint64_t bytes = 0;
 };
 
 // -- push notifications -------------------------------------------------------
 
-/// A user's devices. A user without devices has no such row.
+/// A user's push devices. A user without devices has no such row.
 struct devices_row {
   std::vector<push_device> all{};
-  std::vector<failed_push> given_up{}; // the newest last
-  unix_ms since_ms = 0;                // older messages cause no push
+  std::vector<failed_push> given_up{}; // failed notifications, newest last
+  unix_ms since_ms = 0; // older messages trigger no push notification
 
   static constexpr std::tuple added_fields{
     added_field{&devices_row::since_ms, 3}};
@@ -373,7 +386,7 @@ struct devices_row {
   bool operator==(const devices_row&) const = default;
 };
 
-/// Whether a member of a conversation has a device.
+/// Whether a conversation member has a push device.
 struct reach_row {
   std::uint64_t version = 0;
   bool on = false;
@@ -381,18 +394,20 @@ struct reach_row {
   bool operator==(const reach_row&) const = default;
 };
 
-/// The newest message of a conversation, or close of one, that may need a push.
+/// A conversation's newest message, or end of a streamed message, that may
+/// still need push notifications.
 struct unpushed_row {
   message_seq seq{};
-  message_seq after{};   // messages up to here need none
+  message_seq after{};   // messages up to this seq need no notification
   author_list authors{}; // only rc.1 reads it
 };
 
-/// The pusher must check a conversation for a user, or all if the id is empty.
+/// A task for the push worker: check whether a user needs a notification for
+/// one conversation, or for all if the key's conversation id is empty.
 struct push_row {
   message_seq seq{};
   unix_ms since_ms = 0;
-  std::uint64_t round = 0; // rises with each request for a check
+  std::uint64_t round = 0; // incremented each time the task is queued again
   unix_ms paused_until_ms = 0;
 
   static constexpr std::tuple added_fields{
@@ -402,17 +417,17 @@ struct push_row {
   bool operator==(const push_row&) const = default;
 };
 
-// -- log entries --------------------------------------------------------------
+// -- Raft log entries ---------------------------------------------------------
 
-/// A log entry without its index. The payload is a view into the value.
+/// A Raft log entry without its index. `payload` points into the stored value.
 struct entry_view {
   log_term term;
   entry_kind kind = entry_kind::command;
   std::string_view payload;
 };
 
-/// The value of a log entry is `head`, the payload and `tail`. They stay
-/// separate, so that a large payload need not be copied.
+/// A stored Raft log entry consists of `head`, the payload and `tail`. They are
+/// kept separate to avoid copying a large payload.
 struct entry_frame {
   std::string head;
   std::string tail;
@@ -427,15 +442,16 @@ struct entry_frame {
 template <class Row>
 [[nodiscard]] std::string encode(const Row& x);
 
-/// Reads a new `x`, and leaves the fields that are in the key to the caller.
-/// Never throws. False if the value is damaged or has another version.
+/// Decodes into a default-constructed `x`. The caller fills in the fields that
+/// are stored in the key. Never throws; returns false if the value is corrupt
+/// or has another version.
 template <class Row>
 [[nodiscard]] bool decode(std::string_view value, Row& x);
 
 [[nodiscard]] std::string encode(const deleted_row& x);
 [[nodiscard]] bool decode(std::string_view value, deleted_row& x);
 
-/// For the column family `node`: a schema version or any other bytes.
+/// Encodes a value for the `node` column family, such as the schema version.
 [[nodiscard]] std::string encode_fact(std::string_view bytes);
 [[nodiscard]] bool decode_fact(std::string_view value, std::string& bytes);
 

@@ -1,4 +1,4 @@
-// Joins the chunks of an open message.
+// Assembles the text of an open streamed message from its chunks.
 #include "storage/format/stream_text.hpp"
 
 #include "support/encoding/json_escape.hpp"
@@ -28,7 +28,7 @@ std::uint32_t insert_stream_text(message_entry& message,
                                  const stream_row& stream,
                                  const chunk_reader& read_chunk) {
   auto text = read_stream_text(stream, 0, stream.length(), read_chunk);
-  // The missing chunk may have had the end of the last character.
+  // Drop the last character, which may have continued in the missing chunk.
   if (text.size() < stream.length() && !text.empty()) {
     while (text.size() > 1 && is_inside_character(text.back()))
       text.pop_back();

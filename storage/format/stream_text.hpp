@@ -1,4 +1,5 @@
-// The rows with the text of an open message, and how they make its body.
+// The rows that hold a streamed message's text while it is still open, and the
+// functions that assemble the message body from them.
 #pragma once
 
 #include "model/conversations/entry.hpp"
@@ -8,16 +9,17 @@
 
 namespace caucus::storage {
 
-/// An append rewrites only this small row. So its cost does not grow with the
-/// text, and the number of rows does not grow with the number of appends.
+/// The state of an open streamed message. An append rewrites only this small
+/// row, so its cost does not grow with the text, and the row count does not
+/// grow with the number of appends.
 struct stream_row {
   user_id author{};
   std::uint32_t text_at = 0;    // as in stream_start
-  std::uint32_t body_bytes = 0; // of the whole body, as JSON
+  std::uint32_t body_bytes = 0; // size of the whole JSON body
   std::uint32_t chunks = 0;
   std::string tail{};          // the text after the last chunk
-  std::uint64_t appends = 0;   // stands still while the writer is silent
-  bool finds_mentions = false; // in the text, at the close
+  std::uint64_t appends = 0;   // append count, to detect an idle writer
+  bool finds_mentions = false; // parse mentions when the stream closes
 
   static constexpr std::tuple added_fields{
     added_field{&stream_row::finds_mentions, 3}};
@@ -28,25 +30,26 @@ struct stream_row {
   }
 };
 
-/// Exactly limits::stream_chunk_bytes of text, so it may end within a
-/// character. It never changes.
+/// An immutable chunk of streamed text. It has exactly
+/// limits::stream_chunk_bytes, so it may end inside a UTF-8 character.
 struct stream_chunk_row {
   std::string text{};
 };
 
-/// Reads the chunk with this number. Empty: it does not exist.
+/// Reads the chunk with this number, or returns nullopt if it does not exist.
 using chunk_reader
   = std::function<std::optional<stream_chunk_row>(std::uint64_t)>;
 
-/// Returns up to `count` bytes of the text, from `offset` on. It ends early at
-/// a chunk that is missing.
+/// Returns up to `count` bytes of the text, starting at `offset`. Stops early
+/// at a missing chunk.
 [[nodiscard]] std::string read_stream_text(const stream_row& stream,
                                            std::size_t offset,
                                            std::size_t count,
                                            const chunk_reader& read_chunk);
 
-/// Puts the text so far into an open message as it is stored. Returns the
-/// length of that text: less than `stream.length()` if a chunk is missing.
+/// Inserts the text streamed so far into the stored body of an open message.
+/// Returns the text's length, which is less than `stream.length()` if a chunk
+/// is missing.
 std::uint32_t insert_stream_text(message_entry& message,
                                  const stream_row& stream,
                                  const chunk_reader& read_chunk);

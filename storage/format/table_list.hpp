@@ -1,10 +1,10 @@
 // Declares each table of the column family `data`:
 //
-//   CAUCUS_TABLE(number, name, row, (key), what happens when an owner goes)
+//   CAUCUS_TABLE(number, name, row, (key), cascading delete rules)
 //
-// keys.hpp makes `data_table` and `data_keys` from this list, and ownership.hpp
-// explains the rules. apply/cascade.cpp follows them in the order of the list.
-// Numbers, keys and rows are on disk: never change one.
+// keys.hpp generates `data_table` and `data_keys` from this list. ownership.hpp
+// explains the rules, and apply/cascade.cpp executes them in list order. Table
+// numbers, keys and rows are stored on disk: never change them.
 //
 // No `#pragma once`: define CAUCUS_TABLE, and then include this file.
 
@@ -91,7 +91,7 @@ CAUCUS_TABLE(102, last_edit, last_edit_row, (conv_id conv, message_seq seq),
   .expired_message = by_handler.since(version_1_0),
   .purge = purged::when_erased)
 
-// -- people -------------------------------------------------------------------
+// -- users --------------------------------------------------------------------
 
 CAUCUS_TABLE(7, user, user_row, (user_id user),
   .person = by_command.except("an empty row that reserves the user id"))
@@ -113,7 +113,7 @@ CAUCUS_TABLE(10, online, online_row, (user_id user),
 CAUCUS_TABLE(9, user_conversation, membership_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
   .person = with(data_table::member).except("direct conversations, and the user id in `adder`"))
-// In the shard of the conversation.
+// Drafts are stored in the conversation's shard, not in the user's.
 CAUCUS_TABLE(94, draft, draft_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
   .person = by_handler)
@@ -160,8 +160,8 @@ CAUCUS_TABLE(20, unpushed, unpushed_row, (conv_id conv),
 
 // -- files --------------------------------------------------------------------
 
-// `holder` is the conversation whose entry `seq` has attached the file. Or it
-// is the file's owner, with `seq` 0.
+// `holder` is either the conversation whose entry `seq` has the file attached,
+// or the file's owner, in which case `seq` is 0.
 CAUCUS_TABLE(49, held_file, file_index_row,
   (key_text holder, message_seq seq, file_id id),
   .conversation = by_handler,
@@ -177,7 +177,7 @@ CAUCUS_TABLE(53, file_cid, file_index_row,
   (user_id owner, conv_id conv, key_text cid, file_id id),
   .conversation = with(data_table::file),
   .person = with(data_table::file))
-// An empty `id` has the sum of the user's files.
+// The row with an empty `id` holds the total size of the user's files.
 CAUCUS_TABLE(52, file_usage, file_usage_row, (user_id user, file_id id),
   .person = with(data_table::file))
 CAUCUS_TABLE(50, expiring_file, file_index_row, (unix_ms at_ms, file_id id),
@@ -185,7 +185,7 @@ CAUCUS_TABLE(50, expiring_file, file_index_row, (unix_ms at_ms, file_id id),
 CAUCUS_TABLE(51, released_file, file_index_row, (log_index cause, file_id id),
   .of_shard = true)
 
-// -- invite links, hooks and reports ------------------------------------------
+// -- invite links, incoming webhooks and reports ------------------------------
 
 CAUCUS_TABLE(35, invite, invite_row, (key_text id),
   .conversation = kept("the invite is shown to its creator as revoked"),
@@ -210,9 +210,9 @@ CAUCUS_TABLE(38, reporter, reporter_row, (user_id user),
   .conversation = kept("until the user's next report"),
   .person = by_handler)
 
-// -- the directory (directory_terms.hpp) --------------------------------------
+// -- user and group directory (directory_terms.hpp) ---------------------------
 
-// `id` is that of a user or a group.
+// `id` is a user id or a group id.
 CAUCUS_TABLE(40, listing, listing_row, (key_text id),
   .conversation = by_handler,
   .person = with(data_table::user).except("the user id, visible to admins"),
@@ -223,7 +223,7 @@ CAUCUS_TABLE(39, term, directory_row,
   .person = with(data_table::listing).except("the user id, visible to admins"))
 CAUCUS_TABLE(41, directory, directory_row, (key_text mark), .of_shard = true)
 
-// -- the shard's own work -----------------------------------------------------
+// -- shard bookkeeping --------------------------------------------------------
 
 CAUCUS_TABLE(6, outbox, outbox_row, (uint64_t row), .of_shard = true,
   .purge = purged::never)
@@ -242,7 +242,7 @@ CAUCUS_TABLE(21, log_clock, log_clock, (), .of_shard = true,
   .purge = purged::never)
 CAUCUS_TABLE(1, counters, shard_counters, (), .of_shard = true,
   .purge = purged::never)
-// Only in generation 0.
+// Stored under data generation 0, because it names the current generation.
 CAUCUS_TABLE(0, shard_state, shard_state, (), .of_shard = true)
 
 // -- the control group --------------------------------------------------------

@@ -1,4 +1,4 @@
-// Builds a working store from the intact parts of a damaged one.
+// Builds a working database from the intact parts of a corrupt one.
 #include "storage/repair/repair.hpp"
 
 #include "model/limits.hpp"
@@ -29,7 +29,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int halvings_max = 12; // of the range between two damaged blocks
+constexpr int halvings_max = 12; // bisection depth between two corrupt blocks
 
 /// A key about halfway between two others.
 std::string between(const std::string& low, const std::string& high) {
@@ -48,16 +48,15 @@ std::string between(const std::string& low, const std::string& high) {
   return out;
 }
 
-/// Reads all readable rows of a column family. RocksDB stops at a damaged
-/// block. So this also reads backwards from the end, and from the middle of the
-/// rest.
+/// Reads all readable rows of a column family. An iterator stops at a corrupt
+/// block, so this also reads backwards from the end, and bisects the remainder.
 struct salvage {
   rocksdb::DB& db;
   rocksdb::ColumnFamilyHandle* family;
   std::function<void(const rocksdb::Slice& key, const rocksdb::Slice& value)>
     take;
-  /// Gets the readable keys around unreadable rows. An empty key stands for the
-  /// beginning or the end.
+  /// Called with the readable keys on both sides of an unreadable range. An
+  /// empty key means the start or end of the column family.
   using loss_taker
     = std::function<void(const std::string& after, const std::string& before)>;
   loss_taker lose;
@@ -78,7 +77,7 @@ struct salvage {
     }
     if (row->status().ok())
       return;
-    row.reset(db.NewIterator(options, family)); // an iterator keeps its error
+    row.reset(db.NewIterator(options, family)); // iterator errors are sticky
     auto first = high;
     for (row->SeekToLast(); row->Valid() && row->key().compare(last) > 0;
          row->Prev()) {
@@ -94,7 +93,7 @@ struct salvage {
   }
 };
 
-/// Makes RocksDB ignore its own logs, which `read_rocks_logs` reads.
+/// Makes RocksDB skip its WAL records, which `read_rocks_logs` reads instead.
 class log_ignorer final : public rocksdb::WalFilter {
 public:
   const char* Name() const override { return "caucus.repair"; }
@@ -114,7 +113,7 @@ public:
   first_logs first;
 };
 
-/// Links table files, because they never change. Copies all other files.
+/// Hard-links the SST files, which are immutable, and copies all other files.
 void copy_files(const fs::path& from, const fs::path& to) {
   fs::remove_all(to);
   fs::create_directories(to);
@@ -140,7 +139,7 @@ std::uint16_t shard_in(const std::string& key) {
   return last_small_of(key.substr(0, 2));
 }
 
-/// Names the shard and table of a key of `data`, or the shard of one of `raft`.
+/// Describes a key for the report: its shard and, for a `data` key, its table.
 std::string location_of(const std::string& key, bool of_data) {
   const auto shard = "shard " + std::to_string(shard_in(key));
   const auto table = of_data ? table_of(key) : std::nullopt;
@@ -158,8 +157,8 @@ std::string lost_rows(const std::string& after, const std::string& before,
          + (before.empty() ? "the end" : location_of(before, of_data));
 }
 
-/// Copies the readable rows to a new store, and repairs them there. The damaged
-/// database is only read, from a copy of its files.
+/// Copies the readable rows to a new database, and repairs them there. The
+/// corrupt database is opened only through a copy of its files.
 class repairer {
 public:
   repairer(const fs::path& from, const fs::path& to)
@@ -167,7 +166,8 @@ public:
 
   void run(repair_report& report) {
     copy_files(from_, copy_);
-    const auto logged = read_rocks_logs(copy_); // RocksDB will delete them
+    // Before RocksDB deletes the WAL.
+    const auto logged = read_rocks_logs(copy_);
     stop_if(status_of(open_damaged(report)));
     find_lost_end(std::max(logged.empty() ? 0 : logged.back().end,
                            old_.db->GetLatestSequenceNumber() + 1),
@@ -192,22 +192,21 @@ private:
     options.wal_recovery_mode
       = rocksdb::WALRecoveryMode::kSkipAnyCorruptedRecords;
     options.wal_filter = &filter_;
-    options.create_if_missing = false; // otherwise it could open an empty one
-    // Without Bloom filters, and with indexes in the cache, the database opens
-    // even if some of them are damaged.
+    options.create_if_missing = false; // never open a new, empty database
+    // Without Bloom filters, and with index blocks loaded through the cache,
+    // the database opens even if some filter or index blocks are corrupt.
     rocksdb::BlockBasedTableOptions table;
     table.cache_index_and_filter_blocks = true;
     rocksdb::ColumnFamilyOptions family;
     family.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
-    family.disable_auto_compactions = true; // they stop at the first damage
+    family.disable_auto_compactions = true; // they would fail on corrupt blocks
     const family_options families{family, family, family};
     const auto open
       = [&] { return open_rocks(options, copy_.string(), families, old_); };
     const auto first_try = open();
     if (first_try.ok())
       return first_try;
-    // The list of tables (MANIFEST), the file that names this list (CURRENT),
-    // or a table is missing or damaged.
+    // The MANIFEST, the CURRENT file or an SST file is missing or corrupt.
     copy_files(from_, copy_);
     fs::path newest;
     for (const auto& file : fs::directory_iterator{copy_})
@@ -223,15 +222,16 @@ private:
     losses_.push_back({"a database file: " + first_try.ToString(), 0,
                        limits::raft_group_count - 1});
     const auto status = list_tables(options, family);
-    options.wal_filter = nullptr; // its numbers would be wrong now
+    options.wal_filter = nullptr; // its WAL numbers are invalid after RepairDB
     return status.ok() ? open() : status;
   }
 
-  /// Makes a new list of the tables that are there.
+  /// Rebuilds the MANIFEST from the existing SST files.
   rocksdb::Status list_tables(rocksdb::DBOptions options,
                               const rocksdb::ColumnFamilyOptions& family) {
     for (const auto& file : fs::directory_iterator{copy_})
-      if (file.path().extension() == ".log") // `read_rocks_logs` has read it
+      // Already read by `read_rocks_logs`.
+      if (file.path().extension() == ".log")
         fs::remove(file);
     // RocksDB aborts if it begins another MANIFEST during a repair.
     options.max_manifest_file_size
@@ -243,7 +243,7 @@ private:
                               {"node", family}});
   }
 
-  /// Reports changes that were synced but are missing at the end of the logs.
+  /// Reports synced writes that are missing from the end of the WAL.
   void find_lost_end(std::uint64_t end, repair_report& report) const {
     const auto synced = sync_mark{}.open(from_);
     if (synced >= end)
@@ -277,7 +277,7 @@ private:
                    const rocks_handles& fresh, rocksdb::ColumnFamilyHandle* to,
                    salvage::loss_taker lose) {
     rocksdb::WriteOptions unlogged;
-    unlogged.disableWAL = true; // `run` writes everything to tables at the end
+    unlogged.disableWAL = true; // `run` flushes everything at the end
     const auto take
       = [&](const rocksdb::Slice& key, const rocksdb::Slice& value) {
           stop_if(status_of(fresh.db->Put(unlogged, to, key, value)));
@@ -286,7 +286,7 @@ private:
       "", std::string(8, '\xff'), halvings_max);
   }
 
-  /// Builds damaged tables again if the logs of their shards are complete.
+  /// Rebuilds corrupt shards from their Raft logs, where those are complete.
   void rebuild(const rocks_handles& fresh, repair_report& report) {
     std::map<std::uint16_t, bool> built;
     for (auto& [line, first, last] : losses_) {
@@ -315,7 +315,7 @@ private:
                + std::string{schema_version} + ")"});
   }
 
-  /// Lost rows of the tables of some shards.
+  /// An unreadable range of rows, which affects the shards `first` to `last`.
   struct loss {
     std::string line; // for the report
     std::uint16_t first = 0;

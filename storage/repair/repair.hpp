@@ -1,4 +1,4 @@
-// Builds a working store from the intact parts of a damaged one.
+// Builds a working database from the intact parts of a corrupt one.
 #pragma once
 
 #include <filesystem>
@@ -8,20 +8,21 @@
 namespace caucus::storage {
 
 struct repair_report {
-  /// Why the repair failed, for people. If it is not empty, do not use `to`.
+  /// A human-readable error. If it is not empty, do not use the repaired copy.
   std::string error{};
-  /// What is lost, as far as known: shards, entries of their logs,
-  /// conversations and messages. Even if it is empty, something may be lost.
+  /// The known data losses: shards, Raft log entries, conversations and
+  /// messages. An empty list does not prove that nothing was lost.
   std::vector<std::string> gone{};
-  /// What was damaged but could be restored from a second copy.
+  /// Corrupt data that could be rebuilt from redundant information.
   std::vector<std::string> mended{};
 };
 
-/// Reads the folder `from` and writes the repaired store to `to`, which must
-/// not exist. The caller holds the folder_lock of `from`, which does not
-/// change. Use the result only in a cluster of one: a replica that has lost
-/// entries must never vote together with others. Blocks until everything has
-/// been read, which can take long.
+/// Reads the data directory `from` without modifying it, and writes the
+/// repaired database to `to`, which must not exist. The caller must hold the
+/// folder_lock of `from`. Blocks until all data has been read.
+///
+/// Use the result only as a single node: a replica that has lost entries must
+/// never vote in a cluster.
 [[nodiscard]] repair_report repair(const std::filesystem::path& from,
                                    const std::filesystem::path& to);
 

@@ -1,5 +1,5 @@
-// Repair: replays RocksDB's logs, batch by batch. Each message is in two
-// batches: one wrote it to the Raft log, the other one applied it.
+// The repair step that replays RocksDB's WAL, batch by batch. Each message is
+// in two batches: one appended it to the Raft log, and the other applied it.
 #include "storage/format/checksum.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
@@ -30,12 +30,12 @@ constexpr std::size_t block_bytes = 32 * 1024;
 constexpr std::size_t header_bytes = 7; // checksum u32, length u16, type u8
 constexpr std::size_t batch_head_bytes = 12;
 
-/// A whole record, or one part of a record that crosses a block's end.
+/// The WAL record type: a whole record, or a fragment of one that spans blocks.
 enum class record_part : std::uint8_t { whole = 1, first, middle, last };
 
-/// Reads a file of RocksDB's own log. After a damaged record RocksDB skips the
-/// rest of the 32 KiB block; this class looks for the next intact record. The
-/// format: github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format
+/// Reads a RocksDB WAL file. After a corrupt record, RocksDB skips the rest of
+/// the 32 KiB block, whereas this class searches for the next intact record.
+/// Format: github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format
 class record_reader {
 public:
   record_reader(std::uint64_t log, std::string_view file,
@@ -46,8 +46,8 @@ public:
     std::size_t at = 0;
     while (at + header_bytes <= file_.size()) {
       const auto left = block_bytes - at % block_bytes;
-      // The block ends here, or the rest is zeros that RocksDB reserved. After
-      // damage, zeros prove nothing.
+      // Skip to the next block if no header fits, or if the rest is
+      // preallocated zeros. After corruption, zeros may be record data.
       const bool ends
         = left < header_bytes
           || (!searching_ && file_.substr(at, header_bytes) == empty_);
@@ -60,7 +60,8 @@ public:
   }
 
 private:
-  /// Reads the part at `at`. Returns its size, or 0 if no intact part is there.
+  /// Reads the record fragment at `at`. Returns its size, or 0 if it is
+  /// corrupt.
   std::size_t take(std::size_t at, std::size_t left) {
     byte_reader head{file_.substr(at, header_bytes)};
     const auto checksum = head.u32();
@@ -97,12 +98,12 @@ private:
   std::uint64_t log_;
   std::string_view file_;
   std::vector<logged_batch>& out_;
-  std::optional<std::string> record_; // the parts read so far
-  bool searching_ = false;            // for the next intact part
+  std::optional<std::string> record_; // the fragments read so far
+  bool searching_ = false; // true while looking for the next intact fragment
   const std::string empty_ = std::string(header_bytes, '\0');
 };
 
-/// Empty if the entry is missing or damaged.
+/// Returns nullopt if the Raft log entry is missing or corrupt.
 std::optional<log_entry> read_entry(const rocks_handles& handles,
                                     shard_id shard, log_index index) {
   std::string value;
@@ -115,7 +116,7 @@ std::optional<log_entry> read_entry(const rocks_handles& handles,
                    std::make_shared<const std::string>(entry.payload)};
 }
 
-/// The changes of one batch that are not in the tables yet.
+/// Collects the writes of one WAL batch that were not yet flushed to SST files.
 class due_changes final : public rocksdb::WriteBatch::Handler {
 public:
   due_changes(const rocks_handles& handles, const first_logs& first,
@@ -156,9 +157,9 @@ private:
   rocksdb::ColumnFamilyHandle* due(std::uint32_t family) const {
     const auto first = first_.find(family);
     if (first != first_.end() && log_ < first->second)
-      return nullptr; // already in the tables
-    // The log numbers the families in their order of creation, which may differ
-    // from their current ids.
+      return nullptr; // already flushed
+    // The WAL numbers column families in creation order, which may differ from
+    // their current ids.
     const std::array all{static_cast<rocksdb::ColumnFamilyHandle*>(nullptr),
                          handles_.raft, handles_.data, handles_.node};
     return family < all.size() ? all.at(family) : nullptr;
@@ -169,8 +170,8 @@ private:
   std::uint64_t log_;
 };
 
-/// Applies again the entries whose batches are lost. Stops before the entry
-/// `next.applied`, because the next intact batch has its rows.
+/// Reapplies the Raft log entries whose WAL batches are lost. Stops before
+/// `next.applied`, because the next intact batch contains that entry's rows.
 void apply_again(const rocks_handles& handles, shard_id shard,
                  const shard_state& next, repair_report& report) {
   std::string value;
@@ -179,7 +180,7 @@ void apply_again(const rocks_handles& handles, shard_id shard,
     = handles.db->Get({}, handles.data, shard_state_key(shard), &value);
   if (stored.ok() ? !decode(value, now)
                   : newest_generation(handles, shard).has_value())
-    return; // nobody knows which entries the tables have
+    return; // the applied index is unknown
   if (now.generation != next.generation || next.applied <= now.applied)
     return;
   apply_request work{.shard = shard};
@@ -232,9 +233,9 @@ std::vector<logged_batch> read_rocks_logs(const std::filesystem::path& dir) {
 void replay_rocks_logs(const rocks_handles& handles,
                        const std::vector<logged_batch>& batches,
                        const first_logs& first, repair_report& report) {
-  // The shards that may have a gap before their next batch.
+  // The shards that may have lost WAL batches before their next intact one.
   std::bitset<limits::raft_group_count> suspect;
-  suspect.set(); // unknown: changes before the first batch may be missing
+  suspect.set(); // writes before the first batch may be missing too
   std::uint64_t missing = 0;
   std::uint64_t next = 0;
   for (const auto& batch : batches) {
@@ -271,7 +272,7 @@ bool build_tables(const rocks_handles& handles, shard_id shard) {
     {}, handles.data, shard_begin(shard), shard_end(shard))));
   state_writer writer{handles, table};
   std::vector<std::vector<applied_entry>> done;
-  // One by one, because all payloads together can be large.
+  // Apply one entry at a time, because the whole log may be too large to load.
   for (const auto& one : log.entries) {
     auto entry = read_entry(handles, shard, one.index);
     if (!entry)

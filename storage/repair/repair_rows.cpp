@@ -1,4 +1,4 @@
-// Repair: fills gaps in the Raft logs and in conversations.
+// The repair steps that fill gaps in Raft logs and in conversations.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/format/checksum.hpp"
@@ -23,7 +23,7 @@ std::string in_shard(shard_id shard, const std::string& problem) {
   return "shard " + std::to_string(shard.value()) + ": " + problem;
 }
 
-/// For example "3" or "3 to 5".
+/// Formats a range, for example "3" or "3 to 5".
 std::string span_text(std::uint64_t first, std::uint64_t last) {
   return std::to_string(first)
          + (last > first ? " to " + std::to_string(last) : std::string{});
@@ -55,8 +55,9 @@ void visit_all(const rocks_handles& handles,
                      }));
 }
 
-/// Writes the lost state row of existing tables: they contain the whole log.
-/// Without tables and snapshot, the next start applies the log from entry 1.
+/// Recreates a shard's lost state row, assuming that the whole Raft log was
+/// applied. If the shard has neither tables nor a snapshot, does nothing, and
+/// the next startup applies the log from entry 1.
 void restore_state(const rocks_handles& handles, shard_id shard,
                    repair_report& report) {
   const raft_keys keys{shard};
@@ -89,13 +90,14 @@ void restore_state(const rocks_handles& handles, shard_id shard,
     handles.db->Put({}, handles.data, shard_state_key(shard), encode(now))));
 }
 
-/// The value of an entry that does nothing.
+/// Encodes a no-op Raft log entry.
 std::string barrier(log_term term) {
   const auto frame = frame_of(make_barrier({}, term));
   return frame.head + frame.tail;
 }
 
-/// The value of entry 1, for tables that have applied nothing else.
+/// Rebuilds Raft log entry 1, the initial configuration, for a shard that has
+/// applied nothing else.
 std::string first_entry_of(const shard_state& state) {
   const auto frame = frame_of(
     log_entry{state.applied, state.term, entry_kind::change,
@@ -126,9 +128,11 @@ void repair_log(const rocks_handles& handles, shard_id shard,
   visit_all(handles, handles.raft, keys.entry(log_index{next}),
             keys.entries_end(), take);
   if (now.configuration_index == log_index{1} && now.applied == log_index{1}) {
-    // C-Raft would never send a snapshot at index 1 to a new replica.
+    // Keep entry 1 in the log, because C-Raft never sends a snapshot at index 1
+    // to a new replica.
     changes.Put(handles.raft, keys.entry(now.applied), first_entry_of(now));
-  } else if (state) { // no older entry is needed, so none can be missing
+  } else if (state) {
+    // Compact the applied entries away, so that gaps among them do not matter.
     changes.Put(handles.raft, keys.snapshot(), encode(now.as_snapshot()));
     changes.DeleteRange(handles.raft, keys.entry(log_index{0}),
                         keys.entry(log_index{now.applied.value() + 1}));
@@ -173,7 +177,7 @@ private:
     changes_.Clear();
   }
 
-  /// What follows the head of a key, up to a zero byte.
+  /// Returns a key's first string component, such as the conversation id.
   [[nodiscard]] std::string_view name_in(std::string_view key) const {
     const auto names = rest_of(key, keys_.begin_of(data_table::conversation));
     return names.substr(0, names.find('\0'));
@@ -205,8 +209,8 @@ private:
     }
   }
 
-  /// `conv` has messages, but no row of its own. If it was deleted, its
-  /// messages have come back, because the deletion of their range was damaged.
+  /// Handles messages whose conversation row is missing. If the conversation
+  /// was deleted, they reappeared because the range tombstone was corrupt.
   void check_leftovers(const conv_id& conv) {
     if (find<former_row>(handles_, handles_.data, keys_.former(conv)))
       erase_entries(conv, message_seq{UINT64_MAX});
@@ -221,7 +225,7 @@ private:
                            keys_.entry(table, conv, before));
   }
 
-  /// Visits the entries of both tables that are not damaged, in order.
+  /// Visits the intact entries of the `message` and `change` tables, by seq.
   template <class Visit>
   void visit_entries(const conversation_row& conv, Visit visit) {
     auto next = conv.first_seq;
@@ -248,12 +252,12 @@ private:
     take_changes(next_seq(conv.head));
   }
 
-  /// Fills gaps with harmless entries. Clients would wait for ever for an entry
-  /// that does not exist.
+  /// Fills seq gaps with placeholder entries. Otherwise clients would wait for
+  /// ever for the missing entries.
   void fill(const conversation_row& conv) {
-    if (conv.first_seq > message_seq{1}) // leftovers, such as of a deleted one
+    if (conv.first_seq > message_seq{1}) // remove entries that had been deleted
       erase_entries(conv.conv, conv.first_seq);
-    // The last one seen or filled in.
+    // The last entry that was read or filled in.
     conv_entry before{.seq = previous_seq(conv.first_seq)};
     message_seq target; // the newest message so far
     const auto fill_up_to = [&](std::uint64_t end, std::uint64_t messages) {
@@ -278,8 +282,8 @@ private:
     fill_up_to(conv.head.value() + 1, conv.ordinal);
   }
 
-  /// Makes the entry after `before`: a deleted message while the count of
-  /// messages is too low, otherwise an edit that changes nothing.
+  /// Builds the placeholder entry after `before`: a tombstone while the message
+  /// count is below `messages`, and otherwise a no-op edit.
   static conv_entry filler(const conversation_row& conv,
                            const conv_entry& before, std::uint64_t messages,
                            message_seq& target) {
@@ -305,7 +309,7 @@ private:
   data_keys keys_;
   repair_report& report_;
   rocksdb::WriteBatch changes_;
-  conv_id conv_; // of the last message that `check` has seen
+  conv_id conv_; // the conversation that `check` visited last
 };
 
 } // namespace

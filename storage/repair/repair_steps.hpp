@@ -15,23 +15,23 @@
 
 namespace caucus::storage {
 
-/// One batch of changes in RocksDB's own logs.
+/// One write batch from RocksDB's WAL.
 struct logged_batch {
-  std::uint64_t log = 0;   // number of the file
-  std::uint64_t first = 0; // number of its first change
-  std::uint64_t end = 0;   // number after its last change
+  std::uint64_t log = 0;   // WAL file number
+  std::uint64_t first = 0; // first sequence number
+  std::uint64_t end = 0;   // one past the last sequence number
   std::string bytes{};     // in the format of RocksDB's WriteBatch
 };
 
-/// Reads every intact batch from the logs of a closed database, in order.
-/// RocksDB's own recovery stops at the first damage, or skips much more.
+/// Reads every intact batch from the WAL files of a closed database, in order.
+/// RocksDB's own recovery stops at the first corruption, or skips much more.
 std::vector<logged_batch> read_rocks_logs(const std::filesystem::path& dir);
 
-/// For each column family, the first log that is not fully in its tables yet.
+/// Maps each column family to the first WAL file that it has not fully flushed.
 using first_logs = std::map<std::uint32_t, std::uint64_t>;
 
-/// Writes the batches to the tables. Where some are missing, applies the Raft
-/// entries again that they had applied.
+/// Replays the WAL batches. Where batches are missing, reapplies the
+/// corresponding Raft log entries.
 void replay_rocks_logs(const rocks_handles& handles,
                        const std::vector<logged_batch>& batches,
                        const first_logs& first, repair_report& report);
@@ -40,8 +40,8 @@ void replay_rocks_logs(const rocks_handles& handles,
 /// returns false if the log is not complete.
 bool build_tables(const rocks_handles& handles, shard_id shard);
 
-/// Makes each Raft log begin after the entries that its tables contain, and
-/// fills gaps in the rest with barriers.
+/// Compacts each Raft log up to its applied index, and fills gaps after that
+/// index with no-op entries.
 void repair_logs(const rocks_handles& handles, repair_report& report);
 
 /// Deletes damaged rows, and fills gaps in conversations with deleted messages.
@@ -51,11 +51,11 @@ void repair_tables(const rocks_handles& handles, repair_report& report);
 std::optional<data_generation> newest_generation(const rocks_handles& handles,
                                                  shard_id shard);
 
-/// The snapshot that a Raft log begins after. Entries up to it were deleted.
+/// Returns the metadata of the snapshot up to which the Raft log was compacted.
 std::optional<snapshot_meta> find_snapshot(const rocks_handles& handles,
                                            shard_id shard);
 
-/// Adds the line that entries of a Raft log are lost.
+/// Adds a line about lost Raft log entries to the report.
 void report_entries(repair_report& report, shard_id shard, std::uint64_t first,
                     std::uint64_t last,
                     const std::string& problem = "cannot be read");

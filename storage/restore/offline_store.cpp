@@ -1,4 +1,4 @@
-// Reads and changes the tables of a store that no node runs on.
+// Reads and modifies a database while no node is running on it.
 #include "storage/restore/offline_store.hpp"
 
 #include "model/limits.hpp"
@@ -63,7 +63,7 @@ void offline_store::copy_tables(database& from, shard_id shard) {
     if (outcome != snapshot_store::staging::good)
       throw std::runtime_error{"a row is damaged"};
   }
-  db_.snapshots().complete(shard); // or else the write fails
+  db_.snapshots().complete(shard); // required before the install below
   const log_write job{.shard = shard, .install = meta};
   stop_if(db_.log().write({&job, 1}));
   keys_.at(shard.value()) = data_keys{shard, state_of(shard).generation};
@@ -104,8 +104,8 @@ void offline_store::erase(const std::string& key) {
 
 void offline_store::start_group(shard_id shard, replica_id replica,
                                 const std::string& configuration) {
-  // C-Raft takes a snapshot at index 1 for entry 1 itself, and would never send
-  // it to a new replica.
+  // Add a no-op entry first. C-Raft mistakes a snapshot at index 1 for entry 1
+  // itself, and would never send it to a new replica.
   apply_next(shard, entry_kind::barrier, {});
   apply_next(shard, entry_kind::change, configuration);
   const auto meta = state_of(shard).as_snapshot();

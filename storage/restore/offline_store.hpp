@@ -1,4 +1,4 @@
-// Reads and changes the tables of a store that no node runs on.
+// Reads and modifies a database while no node is running on it.
 #pragma once
 
 #include "model/ids.hpp"
@@ -15,12 +15,12 @@
 
 namespace caucus::storage {
 
-/// Changes pass no log, so a shard must end with `start_group`. Other replicas
-/// then get it as a snapshot. All functions block, and throw
-/// std::runtime_error if the disk fails.
+/// Changes bypass the Raft log, so finish each shard with `start_group`. Other
+/// replicas then receive the shard as a snapshot. All functions block, and
+/// throw std::runtime_error on disk errors.
 class offline_store {
 public:
-  /// Where a row is whose key has one or two names.
+  /// A row's shard, and the one or two components of its key.
   struct row_names {
     shard_id shard;
     std::string first;
@@ -40,8 +40,8 @@ public:
     return find_row(db_.handles(), key);
   }
 
-  /// Calls `visit(row_names, row)` for the table's rows in all shards. It may
-  /// change rows. A row lacks the fields that are in its key.
+  /// Calls `visit(row_names, row)` for the table's rows in all shards. `visit`
+  /// may modify the database. Fields stored in the key are not filled in.
   template <data_table Table>
   void scan(auto visit) const {
     scan_table(Table, [&](const row_names& names, std::string_view value) {
@@ -56,7 +56,7 @@ public:
 
   apply_result commit(shard_id shard, const command& change);
 
-  /// These two are not for rows that `apply_view` may have cached.
+  /// Do not use `put` or `erase` on rows that `apply_view` may have cached.
   template <class Row>
   void put(const row_key<Row>& key, const Row& row) {
     put_bytes(key, encode(row));

@@ -1,4 +1,4 @@
-// Makes shards of different ages agree.
+// Reconciles shards that were restored from different points in time.
 #include "storage/restore/reconcile.hpp"
 
 #include "model/conversations/conv_rules.hpp"
@@ -19,7 +19,8 @@ class reconciler {
 public:
   explicit reconciler(offline_store& store) : store_(store) {}
 
-  /// The numbers of outbox rows are the versions of watchers, blocks and reach.
+  /// Advances all outbox counters past any lost value. Outbox row numbers serve
+  /// as the versions of presence watchers, blocks and push device flags.
   void skip_lost_versions() {
     constexpr auto lost_rows_max = std::uint64_t{1} << 40;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
@@ -32,15 +33,16 @@ public:
       store_.put(store_.keys(shard_id{i}).counters(), shard_counters{version_});
   }
 
-  /// The time also tells two restores of one backup apart. A token has no room
-  /// for milliseconds.
+  /// Derives the minimum token epoch from the current time, so that it also
+  /// differs between two restores of one backup. Milliseconds would not fit in
+  /// a token, hence the division.
   void skip_lost_epochs(unix_ms now_ms) {
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       store_.put(store_.keys(shard_id{i}).setting(setting_first_epoch),
                  setting_record{std::to_string(now_ms / 10)});
   }
 
-  /// A new kind of work in the outbox needs a `mend` of its own.
+  /// Every outbox work type must have a `mend` overload.
   template <class... Kinds>
   void repair_each_kind(const std::variant<Kinds...>&) {
     (mend(Kinds{}), ...);
@@ -57,7 +59,7 @@ public:
     store_.scan<data_table::user_conversation>(check);
     store_.scan<data_table::left_conversation>(check);
     store_.scan<data_table::member>([this](const names& key, const auto&) {
-      // The members of a deleted conversation go a little later.
+      // Skip deleted conversations: a background job removes their members.
       if (const auto conv = state_.conversation(conv_id{key.first}))
         repair_member(*conv, user_id{key.second});
     });
@@ -74,7 +76,8 @@ public:
     });
   }
 
-  /// A conversation that has lost entries uses their seqs again.
+  /// Caps the last pushed seq at the conversation's latest seq, because a
+  /// rolled-back conversation reuses its lost seqs.
   void mend(const notification_check&) {
     store_.scan<data_table::pushed>([this](const names& key, pushed_row row) {
       const conv_id conv{key.second};
@@ -112,11 +115,12 @@ public:
     store_.scan<data_table::block_copy>(check);
   }
 
-  /// A lost join stays lost, like any other.
+  /// A lost automatic join of a default group is not repeated.
   void mend(const newcomer&) {}
 
-  /// A stranger who registered a lost name would get its conversations and its
-  /// contacts. A repair can lose either of an account's two rows alone.
+  /// Reserves the usernames of lost accounts, because anyone who registered one
+  /// would inherit its conversations and contacts. A repair can lose the
+  /// profile row or the credentials row independently.
   void reserve_lost_names() {
     const auto check_first = [this](const names& key, const auto&) {
       reserve_if_lost(user_id{key.first});
@@ -131,8 +135,8 @@ public:
     store_.scan<data_table::contact>(check_second);
   }
 
-  /// Without its profile, an account has lost its restrictions. So it counts as
-  /// lost, and only a lock-out stays.
+  /// Deletes credentials whose profile row is lost, because the account's
+  /// restrictions were lost with that row. A disabled account stays disabled.
   void erase_orphaned_credentials(unix_ms now_ms) {
     store_.scan<data_table::credentials>(
       [&](const names& key, const credentials_row& login) {
@@ -147,11 +151,13 @@ public:
       });
   }
 
-  /// A repair can lose a conversation's own row alone. No erasure would find
-  /// its messages, and a new conversation with its id would get its members.
+  /// Deletes conversations whose main row was lost in a repair. Otherwise
+  /// account erasure would miss their messages, and a new conversation with the
+  /// same id would inherit their members.
   void delete_lost_conversations(unix_ms now_ms) {
-    std::map<std::string, conversation_row> lost; // what a deletion must know
-    std::string intact; // the last one, so that its other rows cost no read
+    // Minimal rows for the deletion.
+    std::map<std::string, conversation_row> lost;
+    std::string intact; // the last intact conversation, cached to save reads
     const auto is_lost = [&](const std::string& name) {
       if (const conv_id conv{name};
           name != intact && !lost.contains(name)
@@ -185,7 +191,7 @@ public:
   void repair_sign_on_links() {
     store_.scan<data_table::credentials>(
       [this](const names& key, const credentials_row& login) {
-        if (!login.identity.empty()) // an existing link stays
+        if (!login.identity.empty()) // never replaces an existing SSO mapping
           store_.commit(shard_of_identity(login.identity),
                         bind_identity{.identity = login.identity,
                                       .user = user_id{key.first}});
@@ -220,7 +226,8 @@ private:
       store_.commit(shard_of(user), reserve_names{{user}});
   }
 
-  /// Later, such a row could overwrite a list that was mended.
+  /// Delivers the outbox's pending membership updates now. If delivered later,
+  /// they could overwrite a reconciled conversation list.
   void deliver_memberships(shard_id shard) {
     for (std::uint64_t after = 0;;) {
       const auto rows
@@ -239,8 +246,9 @@ private:
     }
   }
 
-  /// A row that is newer than its conversation does not match either: it would
-  /// beat the next change.
+  /// Whether a user's membership row agrees with the conversation. A version
+  /// beyond the latest seq is a mismatch too, as it would block the next
+  /// update.
   bool matches_conversation(const user_id& user, const membership_row& row) {
     const auto conv = state_.conversation(row.conv);
     if (!conv) {
@@ -257,7 +265,7 @@ private:
   }
 
   void forget_membership(const user_id& user, const membership_row& row) {
-    // The command corrects the user's counts.
+    // Use a Raft command, so that the user's conversation counts are updated.
     store_.commit(shard_of(user),
                   put_membership{user,
                                  {.conv = row.conv,
@@ -315,7 +323,8 @@ std::vector<remove_user> find_removals(offline_store& store, unix_ms now_ms) {
   store.scan<data_table::sweep>(
     [&](const auto& key, const sweep_row& row) { note(key.first, row.mode); });
   std::vector<remove_user> removals;
-  // No row says who has asked. `by_self` keeps the reports, which are evidence.
+  // Who requested a deletion is not recorded. Assume `by_self`, which keeps
+  // abuse reports as evidence.
   for (const auto& [user, mode] : modes)
     removals.push_back({.user = user_id{user},
                         .mode = mode,

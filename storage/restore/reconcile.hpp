@@ -1,4 +1,4 @@
-// Makes shards of different ages agree (decision 0108).
+// Reconciles shards restored from different points in time (decision 0108).
 #pragma once
 
 #include "model/log/removal_commands.hpp"
@@ -9,20 +9,22 @@
 
 namespace caucus::storage {
 
-/// An outbox forgets the work that it has done. So a shard that goes back in
-/// time would never hear of it again, and its own new versions would lose
-/// against those that it has forgotten. Here each copy follows its original:
+/// Rebuilds the data that shards copy to each other through their outboxes. A
+/// rolled-back shard would never receive delivered updates again, and its own
+/// new updates would be rejected for their old version numbers. Each copy is
+/// rebuilt from its source of truth:
 ///
-/// - people's lists follow the members of conversations,
-/// - watchers, blocks, push reach and sign-on links follow the person's shard,
-/// - a key that one shard knows as revoked is revoked in all.
+/// - Users' conversation lists follow the conversations' member rows.
+/// - Presence watchers, blocks, push device flags and SSO mappings follow the
+///   user's shard.
+/// - An API key that is revoked in one shard is revoked in all.
 ///
-/// Also reserves the names of members without an account, because a stranger
-/// who registered one could read their conversations. Deletes what is left of
-/// an account or a conversation whose own row is lost. Reads all messages once.
+/// Also reserves the usernames of members whose account is lost, because anyone
+/// who registered one could read that user's conversations. Deletes the
+/// orphaned rows of lost accounts and conversations. Reads all messages once.
 void reconcile_shards(offline_store& store, unix_ms now_ms);
 
-/// Returns the commands that repeat every removal that any shard knows of.
+/// Returns commands that replay every account deletion recorded in any shard.
 [[nodiscard]] std::vector<remove_user> find_removals(offline_store& store,
                                                      unix_ms now_ms);
 

@@ -1,4 +1,4 @@
-// Tells without a read from disk that a conversation has not changed.
+// Detects unchanged conversations without reading from disk.
 #pragma once
 
 #include "model/ids.hpp"
@@ -12,17 +12,19 @@
 
 namespace caucus::storage {
 
-/// For one shard: by the hash of a name, the last log entry that wrote rows of
-/// it. As a Bloom filter, it errs only towards "changed". Any thread may read,
-/// and one at a time may write.
+/// Maps the hash of a conversation or user id to the last Raft log index that
+/// changed its rows in one shard. Like a Bloom filter, it has false positives
+/// but no false negatives. Any thread may read; one thread at a time may write.
 class change_filter {
 public:
-  /// Call this and the next before readers see `index` as applied.
+  /// Call this and `note_unknown_changes` before readers see `index` as
+  /// applied.
   void note_change(std::string_view name, log_index index) noexcept {
     slots_[slot_of(name)].store(index, std::memory_order_release);
   }
 
-  /// The tables have entries up to `index` that this process has not applied.
+  /// Treats everything as changed up to `index`. Used at startup and after a
+  /// snapshot install, when the individual changes are unknown.
   void note_unknown_changes(log_index index) noexcept {
     unknown_through_ = index;
   }
@@ -36,7 +38,7 @@ public:
 private:
   using slot_list = std::vector<std::atomic<log_index>>;
 
-  /// Not `stable_hash`, which has chosen the shard.
+  /// Avoids `stable_hash`, which selects the shard and so is biased within one.
   static std::size_t slot_of(std::string_view name) noexcept {
     return std::hash<std::string_view>{}(name) % limits::change_filter_slots;
   }

@@ -1,4 +1,4 @@
-// Remembers which conversations have changed, for the search index.
+// Tracks which conversations have changed, for the search index.
 #pragma once
 
 #include "model/ids.hpp"
@@ -15,15 +15,15 @@ namespace caucus::storage {
 
 struct shard_changes {
   std::set<std::string> conversations{};
-  bool has_overflowed = false; // others may have changed too
-  bool is_replaced = false;    // by a snapshot, or the replica was dropped
+  bool has_overflowed = false; // `conversations` is incomplete
+  bool is_replaced = false; // a snapshot was installed, or the replica dropped
 };
 
-/// A change is here when its rows can be read, and before its command is
-/// answered. Thread safe.
+/// A change is recorded after its rows become readable, and before its
+/// command's response is sent. Thread safe.
 class change_tracker {
 public:
-  /// Until this call, apply does not report changes.
+  /// Changes are not recorded until this is called.
   void enable() noexcept { is_enabled_ = true; }
   [[nodiscard]] bool is_enabled() const noexcept { return is_enabled_; }
 

@@ -1,4 +1,4 @@
-// Opens and closes the node's one RocksDB, and the stores on it.
+// Opens and closes the node's RocksDB instance and the stores built on it.
 #include "storage/rocks/database.hpp"
 
 #include "model/limits.hpp"
@@ -38,7 +38,7 @@ bool empty(const rocks_handles& handles, rocksdb::ColumnFamilyHandle* table) {
 bool has_data_file(const std::string& rocks_dir, rocksdb::Env& env) {
   std::vector<std::string> names;
   if (!env.GetChildren(rocks_dir, &names).ok())
-    return false; // no folder yet
+    return false; // the directory does not exist yet
   return std::ranges::any_of(names, [](const std::string& name) {
     return name.ends_with(".sst") || name.ends_with(".log");
   });
@@ -50,10 +50,10 @@ bool known(const std::string& column_family) {
          || column_family == "node";
 }
 
-/// Why a folder cannot be opened. `database::open` catches it.
+/// Thrown if a data directory cannot be opened. `database::open` catches it.
 using refusal = std::runtime_error;
 
-/// The folder may be intact, but it is for another version of Caucus.
+/// The data directory may be intact, but belongs to another Caucus version.
 struct wrong_version : refusal {
   explicit wrong_version(const std::string& why) : refusal{why} {}
 };
@@ -62,15 +62,16 @@ struct wrong_version : refusal {
   throw refusal{"is damaged: " + why + ". " + std::string{damage_advice}};
 }
 
-/// Throws if `status` is an error of RocksDB. Call it only when the folder is
-/// locked and known to be writable. The remaining errors are mostly damage.
+/// Throws if `status` is an error. Call this only once the data directory is
+/// locked and known to be writable, so that most errors indicate corruption.
 void refuse_if(const rocksdb::Status& status) {
   if (status.ok())
     return;
   const auto text = status.ToString();
   if (status.IsNoSpace())
     throw refusal{"no space left on the disk"};
-  // We hold our own lock, so only a RocksDB tool can hold RocksDB's.
+  // We hold the data directory lock, so only an external RocksDB tool can be
+  // holding RocksDB's own lock.
   if (status.IsIOError() && text.find("lock") != std::string::npos)
     throw refusal{"is in use by another process: " + text};
   if (status.IsIOError() && !status.IsPathNotFound())
@@ -78,9 +79,9 @@ void refuse_if(const rocksdb::Status& status) {
   refuse_damaged(text);
 }
 
-/// Checks the files of an existing database before RocksDB opens it. Finds
-/// tables of a newer version, and a missing CURRENT file: RocksDB would start a
-/// new database in such a folder.
+/// Checks an existing database before RocksDB opens it. Rejects column families
+/// from a newer version, and a missing CURRENT file, which would make RocksDB
+/// create a new database in the directory.
 void check_files(const std::string& rocks_dir, rocksdb::Env& env) {
   if (!env.FileExists(rocks_dir + "/CURRENT").ok()) {
     if (has_data_file(rocks_dir, env))
@@ -95,7 +96,8 @@ void check_files(const std::string& rocks_dir, rocksdb::Env& env) {
     throw wrong_version{"was written by a newer Caucus (unknown tables)"};
 }
 
-/// Reads a fact as every version writes it. Empty: there is none.
+/// Reads a node metadata value, whose format is the same in all versions.
+/// Returns nullopt if the key does not exist.
 std::optional<std::string> read_fact(const rocks_handles& handles,
                                      const std::string& key,
                                      const std::string& name) {
@@ -110,8 +112,8 @@ std::optional<std::string> read_fact(const rocks_handles& handles,
   return fact;
 }
 
-/// Refuses a folder that this program must not use. False: it has no schema
-/// version yet.
+/// Throws if the data directory is incompatible with this binary. Returns false
+/// if it has no schema version yet.
 bool check_versions(const rocks_handles& handles) {
   const auto schema = read_fact(handles, schema_key(), "schema version");
   if (!schema)
@@ -137,7 +139,7 @@ bool check_versions(const rocks_handles& handles) {
   return true;
 }
 
-/// Opens only the node's facts, which is quick, and changes no file.
+/// Opens only the node metadata, read-only. This is fast and modifies no file.
 void open_facts(const std::string& rocks_dir, rocks_handles& handles) {
   rocksdb::DBOptions options;
   options.max_open_files = 32;
@@ -150,9 +152,9 @@ void open_facts(const std::string& rocks_dir, rocks_handles& handles) {
   handles.node = opened[1];
 }
 
-/// Refuses the folder if recovery would miss synced changes. Recovery deletes
-/// the logs after reading them, even the intact part after a damaged record. So
-/// this check runs before it, and opens the database read-only.
+/// Throws if WAL recovery would lose synced writes. Recovery deletes the WAL
+/// files, including intact records after a corrupt one, so this check runs
+/// first and opens the database read-only.
 void check_synced(const rocksdb::DBOptions& options,
                   const family_options& families,
                   const std::string& rocks_dir) {
@@ -160,7 +162,7 @@ void check_synced(const rocksdb::DBOptions& options,
   rocks_handles found;
   if (synced == 0
       || !open_rocks(options, rocks_dir, families, found, true).ok())
-    return; // the real attempt to open it reports why
+    return; // the real open will report any error
   if (const auto last = found.db->GetLatestSequenceNumber(); last < synced)
     refuse_damaged("the disk has lost the last " + std::to_string(synced - last)
                    + " changes that it had reported as synced");
@@ -178,7 +180,7 @@ void open_stores(const database_options& options, rocksdb::Env* env,
   const auto families
     = rocks_family_options(cache, filter, options.cache_percent);
   auto how = rocks_db_options(env, options.open_files_max);
-  if (options.read_only) // RocksDB then aborts at work in the background
+  if (options.read_only) // in read-only mode, RocksDB aborts on background work
     how.avoid_unnecessary_blocking_io = false;
   if (on_disk)
     check_synced(how, families, rocks_dir);
@@ -198,7 +200,7 @@ void check_schema(const rocks_handles& handles) {
                             encode_fact(schema_version)));
 }
 
-/// Facts about the node, in RocksDB.
+/// Stores the node's metadata in RocksDB.
 class fact_store final : public node_store {
 public:
   explicit fact_store(const rocks_handles& handles) : handles_(handles) {}
@@ -231,10 +233,10 @@ private:
   const rocks_handles& handles_;
 };
 
-/// Deletes the rows of old `cid`s when RocksDB compacts its files, measured in
-/// the time of their log. Replicas do this at different times, but still agree:
-/// commands ignore such rows much earlier (`limits::dedupe_age_max`). RocksDB
-/// calls it on its own threads.
+/// A compaction filter that deletes expired idempotency keys (`cid`), with age
+/// measured on the shard's `log_clock`. Replicas compact at different times but
+/// stay consistent, because the state machine starts ignoring such rows much
+/// earlier (`limits::dedupe_age_max`). Runs on RocksDB's background threads.
 class dedupe_filter final : public rocksdb::CompactionFilter {
 public:
   explicit dedupe_filter(const shard_table& table) : table_(table) {}
@@ -247,7 +249,7 @@ public:
       return stale_row_filter().Filter(level, key, value, nullptr, nullptr);
     dedupe_row row;
     if (!decode(value.ToStringView(), row))
-      return false; // whoever reads the row reports the damage
+      return false; // keep the row: the next read reports the corruption
     constexpr std::chrono::seconds age_max{limits::dedupe_disk_age_max};
     const auto shard = generation_of(key.ToStringView())->first;
     const std::int64_t now = table_.log_seconds(shard);
@@ -285,7 +287,7 @@ std::string find_version_problem(const std::filesystem::path& dir) {
   } catch (const wrong_version& why) {
     return why.what();
   } catch (const refusal&) {
-    // A new or a damaged folder: whoever opens it deals with that.
+    // The directory is new or corrupt. `database::open` handles both cases.
   }
   return {};
 }
@@ -296,7 +298,7 @@ struct database::parts {
   explicit parts(std::size_t cache_percent)
     : writer(handles, table, cache_percent) {}
 
-  /// Throws a `refusal`.
+  /// Throws `refusal` if the database cannot be opened.
   void open(const database_options& options, rocksdb::Env* env);
 
   folder_lock lock;
@@ -310,7 +312,8 @@ struct database::parts {
   log_store log{handles, table, mark};
   state_store state{handles, table};
   state_writer writer;
-  snapshot_store snapshots{handles, table}; // must end before `handles`
+  // Must be destroyed before `handles`.
+  snapshot_store snapshots{handles, table};
   purge_store purges{handles, table, state, snapshots};
   const std::unique_ptr<node_store> node
     = std::make_unique<fact_store>(handles);
@@ -324,7 +327,8 @@ database::open(const database_options& options, rocksdb::Env* env) {
     return std::unique_ptr<database>{new database{std::move(opened)}};
   } catch (const std::exception& e) { // std::filesystem throws too
     auto text = "data directory " + options.dir.string() + ": " + e.what();
-    if (options.read_only && text.ends_with(damage_advice)) // it is for nodes
+    // The repair advice applies to running nodes, not to backups.
+    if (options.read_only && text.ends_with(damage_advice))
       text.resize(text.size() - damage_advice.size() - 1);
     // The text must be one line, even if RocksDB's message has several.
     std::replace(text.begin(), text.end(), '\n', ' ');
@@ -337,7 +341,8 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
   const bool on_disk = env == nullptr && !options.in_memory;
   if (on_disk) {
     env = rocksdb::Env::Default();
-    auto why = find_version_problem(dir); // first: even the lock writes a file
+    // Check the version first, because even locking writes a file.
+    auto why = find_version_problem(dir);
     if (!why.empty())
       throw refusal{why};
     const bool needs_lock = !options.read_only || folder_lock::was_taken(dir);

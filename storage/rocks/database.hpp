@@ -1,4 +1,4 @@
-// The node's one RocksDB: all access to the disk. Includes no RocksDB header.
+// The node's single RocksDB instance. This file includes no RocksDB header.
 #pragma once
 
 #include "model/limits/memory.hpp"
@@ -24,60 +24,64 @@ class Env;
 
 namespace caucus::storage {
 
-/// The version of this program's tables and keys
-/// (docs/reference/storage_format.md). It refuses a folder of another version.
-/// Release 1.0 has 8: whoever raises it must convert older folders.
+/// The version of the table and key layout (docs/reference/storage_format.md).
+/// A data directory with another version is rejected. Release 1.0 uses 8;
+/// raising it requires a migration for older data directories.
 inline constexpr std::string_view schema_version = "8";
 
 struct database_options {
   std::filesystem::path dir; // created if missing
-  /// Shared by all reads. 0: RocksDB's default.
+  /// The block cache, shared by all reads. 0 selects RocksDB's default.
   std::size_t block_cache_bytes = limits::block_cache_mib << 20;
-  /// The size of write buffers and of apply's caches, in percent of their
-  /// limits.
+  /// Scales the write buffers and the state machine's row caches, in percent of
+  /// their limits.
   std::size_t cache_percent = 100;
-  /// Limit for open table files. A few dozen other files come on top.
+  /// The limit for open SST files. RocksDB opens a few dozen other files too.
   std::size_t open_files_max = 512;
   /// For tests: keeps everything in memory (RocksDB's MemEnv).
   bool in_memory = false;
-  /// For backups: the folder must exist, and the store's files stay as they
-  /// are.
+  /// For reading backups. The directory must exist, and the database's files
+  /// are not modified.
   bool read_only = false;
 };
 
-/// Small values about the node itself. `put` syncs them to disk.
+/// A key-value store for the node's own metadata. `put` syncs to disk.
 class node_store {
 public:
   virtual ~node_store() = default;
   virtual std::optional<std::string> get(std::string_view key) = 0;
   virtual io_status put(std::string_view key, std::string_view value) = 0;
-  /// Survives a killed process at once, and a power cut after the next sync.
+  /// The write survives a process crash immediately, but a power loss only
+  /// after the next sync.
   virtual io_status put_unsynced(std::string_view key, std::string_view value) {
     return put(key, value);
   }
 };
 
-/// Stores the format of the node's cluster. From then on, only a program that
-/// fits it opens the folder.
+/// Persists the cluster version and shard count. Afterwards, only a compatible
+/// binary can open the data directory.
 [[nodiscard]] io_status save_format(node_store& facts,
                                     const cluster_format& format);
 
-/// The cluster version of `save_format`. Without one, this program's highest.
+/// Returns the cluster version stored by `save_format`, or the highest version
+/// that this binary supports if none is stored.
 [[nodiscard]] version_number load_cluster_version(node_store& facts);
 
-/// Why this program must not use the data folder or backup copy `dir`, such as
-/// "was written by a newer Caucus ...". Empty: the versions fit, or the folder
-/// is new or too damaged to tell. Changes no file, and needs no lock.
+/// Returns why this binary cannot use the data directory or backup `dir`, such
+/// as "was written by a newer Caucus ...". Returns an empty string if the
+/// versions are compatible, or if `dir` is new or too corrupt to check.
+/// Modifies no file and needs no lock.
 [[nodiscard]] std::string
 find_version_problem(const std::filesystem::path& dir);
 
 class database {
 public:
-  /// Opens or creates the node's database and checks its versions. After
-  /// a crash RocksDB replays its own log. Tests pass an `env` that loses writes
-  /// or makes them fail. It must outlive the database, and the folder is not
-  /// locked then.
-  /// An error is a one-line message that names the data directory.
+  /// Opens or creates the node's database and checks its versions. After a
+  /// crash, RocksDB replays its WAL. An error is a one-line message that names
+  /// the data directory.
+  ///
+  /// Tests pass an `env` that injects lost or failed writes. It must outlive
+  /// the database, and it disables the data directory lock.
   static expected<std::unique_ptr<database>>
   open(const database_options& options, rocksdb::Env* env = nullptr);
 
@@ -88,17 +92,17 @@ public:
   snapshot_store& snapshots();
   purge_store& purges();
   node_store& node();
-  /// Bytes that RocksDB has in memory and will write to table files later. They
-  /// need disk space that still looks free. Thread safe.
+  /// The size of the memtables. Flushing them will use disk space that still
+  /// appears to be free. Thread safe.
   [[nodiscard]] std::uint64_t unflushed_bytes();
   /// RocksDB's own sizes as Prometheus text lines. May wait for the disk, so do
   /// not call it on a thread that serves clients.
   std::string sizes();
-  /// This class's own counters, in the same format. Never waits.
+  /// Row and snapshot counters as Prometheus text lines. Never blocks.
   std::string counters();
-  /// Reads all table files, and compares each block with its checksum.
+  /// Verifies the block checksums of all SST files.
   io_status verify_tables();
-  /// For the repair and for tests.
+  /// For the repair tool and for tests.
   [[nodiscard]] const rocks_handles& handles() const noexcept;
 
 private:

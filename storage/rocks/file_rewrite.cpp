@@ -1,5 +1,5 @@
-// Drops a row from a file only if a newer version is on disk, and nobody can
-// read the older one any more.
+// Drops a row version from an SST file only if a newer version is durable, and
+// no RocksDB snapshot can still read the old version.
 #include "storage/rocks/file_rewrite.hpp"
 
 #include "model/limits/jobs.hpp"
@@ -12,22 +12,22 @@ namespace caucus::storage {
 
 namespace {
 
-/// Compares the rows of one rewrite with the store.
+/// Compares the rows of the files being rewritten with their current values.
 struct staleness_check {
   const rocks_handles& handles;
   rocksdb::ColumnFamilyHandle* family;
   const span_set& keys;
   std::optional<rocksdb::ManagedSnapshot> current{};
-  rocksdb::Status status{}; // after a failure, all further rows stay
+  rocksdb::Status status{}; // after a failure, all remaining rows are kept
 
-  /// Runs at the first row. RocksDB has chosen the files by then, so none of
-  /// their rows is newer than `current`.
+  /// Takes the snapshot `current` when the first row is checked. RocksDB has
+  /// chosen the input files by then, so none of their rows is newer.
   void freeze_store() {
     auto& db = *handles.db;
     const auto sequence = current.emplace(&db).snapshot()->GetSequenceNumber();
     if (has_snapshot_before(db, sequence))
       status = rocksdb::Status::Aborted();
-    else if (!handles.in_memory) // or a power cut could take both versions
+    else if (!handles.in_memory) // or a power loss could lose both versions
       status = db.SyncWAL();
   }
 
@@ -49,7 +49,8 @@ struct staleness_check {
   }
 };
 
-/// `CompactFiles` works on its caller's thread, unlike all other compactions.
+/// `CompactFiles` runs on the calling thread, so a thread-local pointer limits
+/// the filter to our own rewrites.
 thread_local staleness_check* running_check = nullptr;
 
 struct staleness_filter final : rocksdb::CompactionFilter {
@@ -67,9 +68,10 @@ rocksdb::Status rewrite_files(const rocks_handles& handles,
                               const file_rewrite& job, const span_set& keys) {
   auto& db = *handles.db;
   if (has_snapshot_before(db, db.GetLatestSequenceNumber()))
-    return rocksdb::Status::Aborted(); // saves a rewrite that drops nothing
+    return rocksdb::Status::Aborted(); // the rewrite could not drop anything
   rocksdb::CompactionOptions how;
-  how.compression = rocksdb::kDisableCompressionOption; // the family's own
+  // Use the column family's configured compression.
+  how.compression = rocksdb::kDisableCompressionOption;
   how.output_file_size_limit = limits::table_file_bytes;
   how.max_subcompactions = 1;
   staleness_check check{handles, job.family, keys};
@@ -86,7 +88,7 @@ const rocksdb::CompactionFilter& stale_row_filter() {
 }
 
 bool has_snapshot_before(rocksdb::DB& db, std::uint64_t sequence) {
-  std::uint64_t oldest = 0; // 0: there is none
+  std::uint64_t oldest = 0; // 0 if there is no snapshot
   db.GetIntProperty(rocksdb::DB::Properties::kOldestSnapshotSequence, &oldest);
   return oldest != 0 && oldest < sequence;
 }

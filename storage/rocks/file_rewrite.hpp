@@ -1,6 +1,6 @@
-// Rewrites single table files without their stale rows. An ordinary compaction
-// drops such a row only when it meets the newer version, and bringing the two
-// together rewrites all files on the way.
+// Rewrites individual SST files without their obsolete row versions. A normal
+// compaction drops an old version only when it is merged with the newer one,
+// which would mean rewriting the files of every level in between.
 #pragma once
 
 #include "storage/rocks/rocks_handles.hpp"
@@ -14,18 +14,18 @@ struct file_rewrite {
   int output_level = 0;
 };
 
-/// Leaves out the rows with these `keys` that were overwritten or deleted.
-/// Blocks. Returns `Aborted` if a frozen state or a compaction is in the way,
-/// and `InvalidArgument` if a file is gone.
+/// Rewrites the files, dropping the overwritten and deleted row versions within
+/// `keys`. Blocks. Returns `Aborted` if a RocksDB snapshot or another
+/// compaction prevents this, and `InvalidArgument` if a file no longer exists.
 [[nodiscard]] rocksdb::Status rewrite_files(const rocks_handles& handles,
                                             const file_rewrite& job,
                                             const span_set& keys);
 
-/// A column family needs this filter for `rewrite_files`, or one that asks it.
-/// It drops nothing in other compactions.
+/// `rewrite_files` requires the column family to use this compaction filter, or
+/// one that delegates to it. The filter drops nothing in other compactions.
 [[nodiscard]] const rocksdb::CompactionFilter& stale_row_filter();
 
-/// Whether a frozen state of any shard is older than this sequence number.
+/// Whether any live RocksDB snapshot is older than this sequence number.
 [[nodiscard]] bool has_snapshot_before(rocksdb::DB& db, std::uint64_t sequence);
 
 } // namespace caucus::storage

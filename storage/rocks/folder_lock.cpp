@@ -1,4 +1,4 @@
-// Prevents two nodes from using the same data folder.
+// Prevents two nodes from using the same data directory.
 #include "storage/rocks/folder_lock.hpp"
 
 #include <sys/file.h>
@@ -37,7 +37,8 @@ folder_lock::outcome folder_lock::take(const std::filesystem::path& dir,
     return outcome::unwritable;
   };
   const auto name = dir / lock_file_name;
-  // Root may work in another user's folder, and we overwrite this file.
+  // O_NOFOLLOW prevents a symlink attack: this file is overwritten, possibly by
+  // root in another user's directory.
   file_
     = fd{::open(name.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)};
   if (file_.raw() < 0)

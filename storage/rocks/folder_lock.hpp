@@ -1,4 +1,4 @@
-// Prevents two nodes from using the same data folder, even within one process.
+// Prevents two nodes from using the same data directory, even in one process.
 #pragma once
 
 #include "support/file.hpp"
@@ -8,18 +8,18 @@
 
 namespace caucus::storage {
 
-/// Holds an flock(2) on `caucus.lock` in the folder. The system releases it
-/// when the process ends, even after a crash. RocksDB's own lock does not say
-/// why it failed. This one does, and it proves that the folder is writable.
+/// Holds an flock(2) on `caucus.lock` in the data directory. The OS releases it
+/// when the process exits or crashes. Unlike RocksDB's own lock, it reports why
+/// locking failed, and proves that the directory is writable.
 class folder_lock {
 public:
   enum class outcome { taken, held_by_another, unwritable };
 
-  /// Creates the folder if it is missing. On failure `text` gives the reason,
-  /// without the folder's name. Call it once.
+  /// Takes the lock, creating the directory if necessary. On failure, `text`
+  /// holds the reason, without the directory's name. Call this only once.
   outcome take(const std::filesystem::path& dir, std::string& text);
 
-  /// Whether a program has ever opened `dir` to write. False for a backup.
+  /// Whether `dir` has ever been opened for writing. False for a backup.
   [[nodiscard]] static bool was_taken(const std::filesystem::path& dir);
 
 private:

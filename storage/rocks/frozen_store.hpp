@@ -1,4 +1,4 @@
-// The tables of all shards of a node at one moment, for a backup.
+// A point-in-time snapshot of all shards on a node, for backups.
 #pragma once
 
 #include "model/log/log.hpp"
@@ -16,28 +16,29 @@ namespace caucus::storage {
 
 class database;
 
-/// Asks for a shard's rows, or for its applied log entries.
+/// Requests a page of a shard's rows, or of its applied Raft log entries.
 struct frozen_query {
   shard_id shard{};
-  log_index log_from{}; // 0: rows
+  log_index log_from{}; // 0 requests rows instead of log entries
   std::string begin{};  // keys as in `chunk_rows`
-  std::string end{};    // excluded; empty: all the rest
+  std::string end{};    // exclusive; empty means no upper bound
 };
 
-/// Has about limits::backup_page_bytes at most.
+/// One page of results, of up to about limits::backup_page_bytes.
 struct frozen_page {
   snapshot_meta state{};
   chunk_rows rows{};
-  std::vector<log_entry> entries{}; // empty: the log was cut there
+  std::vector<log_entry> entries{}; // empty if they were compacted away
 };
 
-/// Writes go on while it exists, but a purge waits. `db` must outlive it.
+/// Holds a RocksDB snapshot, which delays purges but does not block writes.
+/// `db` must outlive this object.
 class frozen_store {
 public:
   explicit frozen_store(database& db);
   ~frozen_store();
 
-  /// 0: the node has no tables of this shard.
+  /// Returns the shard's applied index, or 0 if the node has no data for it.
   [[nodiscard]] log_index applied(shard_id shard) const;
 
   io_status read(const frozen_query& query, frozen_page& page) const;

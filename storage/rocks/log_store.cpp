@@ -27,7 +27,7 @@ io_status damaged(shard_id shard, std::string_view problem) {
 }
 
 /// Calls `visit(index, entry)` for the entries `from` to `to`, until it returns
-/// false. Damage to later entries does not matter.
+/// false. Corruption after that range is ignored.
 template <class Visit>
 io_status visit_entries(const rocks_handles& handles, shard_id shard,
                         log_index from, log_index to, bool fill_cache,
@@ -59,7 +59,8 @@ void put_entry(rocksdb::WriteBatch& batch, rocksdb::ColumnFamilyHandle* raft,
             rocksdb::SliceParts{parts, 3});
 }
 
-// Only a bug can leave a gap in a log. On disk the gap would lose messages.
+// Guards against bugs that would write a Raft log with a gap, and thereby lose
+// messages.
 bool contiguous(const log_write& write) {
   for (std::size_t i = 1; i < write.entries.size(); ++i)
     if (write.entries[i].index.value()
@@ -99,7 +100,8 @@ io_status refused(shard_id shard, std::string_view why) {
   return {"shard " + std::to_string(shard.value()) + ": " + std::string{why}};
 }
 
-/// Adds one write to the batch. `dropped`: shards that the batch deletes.
+/// Adds one write to the batch. `dropped` tracks the shards that the batch
+/// deletes.
 io_status add_write(const rocks_handles& handles, shard_table& table,
                     const log_write& write, rocksdb::WriteBatch& batch,
                     std::set<shard_id>& dropped) {
@@ -110,14 +112,15 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
     for (auto* family : {handles.raft, handles.data})
       batch.DeleteRange(family, shard_begin(write.shard),
                         shard_end(write.shard));
-    // No later deletion reaches this node, so it purges the rows now.
+    // Schedule a purge of the dropped rows, because this node will not learn of
+    // any later deletions in the shard.
     batch.Put(handles.node, purge_mark_key(write.shard),
               encode(purge_mark{.dropped = true}));
     dropped.insert(write.shard);
   }
   const raft_keys keys{write.shard};
   if (write.create) {
-    // A shard has one replica on a node: a second one could vote a second time.
+    // Allow only one replica per shard, or this node could vote twice.
     std::optional<replica_id> before;
     if (!dropped.contains(write.shard))
       if (auto status = read_row(handles, handles.raft, keys.replica(), before);
@@ -166,7 +169,7 @@ io_status log_store::load(shard_id shard, shard_log& out) {
   out.applied = tables.value_or(shard_state{}).applied;
   const auto nothing = std::make_shared<const std::string>();
   bool has_gap = false;
-  status = visit_entries( // without the cache: each entry is read only once
+  status = visit_entries( // bypass the cache: each entry is read only once
     handles_, shard, log_index{0}, log_index{~0ULL}, false,
     [&](log_index index, const entry_view& entry) {
       has_gap = !out.entries.empty()
@@ -209,7 +212,7 @@ io_status log_store::write(std::span<const log_write> writes) {
         writes, [](const auto& one) { return one.drop || one.install; }))
     lock.lock();
   rocksdb::WriteBatch batch{size_of(writes)};
-  std::set<shard_id> dropped; // by this batch
+  std::set<shard_id> dropped; // shards that this batch deletes
   for (const auto& one : writes)
     if (auto status = add_write(handles_, table_, one, batch, dropped);
         !status.ok())

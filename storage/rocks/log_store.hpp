@@ -16,11 +16,11 @@ class shard_table;
 class sync_mark;
 
 /// The result of a disk operation. An empty `error` means success. Never retry:
-/// after a failed write or sync nobody knows what is on disk. The process must
-/// end, and recovers by replaying the log.
+/// after a failed write or sync, the state on disk is unknown. The process must
+/// exit, and recovers by replaying the log.
 struct [[nodiscard]] io_status {
   std::string error{};
-  /// What is on disk is wrong: the operator must repair or replace the store.
+  /// The data is corrupt: the operator must repair or replace the database.
   bool damaged = false;
   [[nodiscard]] bool ok() const noexcept { return error.empty(); }
 };
@@ -32,11 +32,11 @@ inline constexpr std::string_view damage_advice
     "node, restore a backup, or run 'caucusd --repair' with the same --data to "
     "keep the intact data and list what is lost";
 
-/// The logs of all shards of this node, in one column family. Tests override
-/// the virtual functions.
+/// The Raft logs of all shards on this node, in one column family. Tests
+/// override the virtual functions.
 class log_store {
 public:
-  /// The other stores share `table`. All three must outlive this store.
+  /// All arguments must outlive this store. The other stores share `table`.
   log_store(const rocks_handles& handles, shard_table& table, sync_mark& mark)
     : handles_(handles), table_(table), mark_(mark) {}
   virtual ~log_store() = default;
@@ -51,26 +51,26 @@ public:
 
   /// RocksDB's sequence number of the newest write. Thread safe.
   [[nodiscard]] std::uint64_t last_sequence() const;
-  /// The same for the newest write that `sync` has made durable, or 0 before
-  /// its first call. Thread safe, and never blocks.
+  /// The sequence number of the newest write that `sync` has made durable, or 0
+  /// before the first sync. Thread safe, and never blocks.
   [[nodiscard]] std::uint64_t synced_sequence() const;
 
-  /// Creates a replica of a shard on this node, synced. `first` is its first
-  /// entry: the configuration, in term 1. If null, the replica is empty and its
-  /// leader sends the rest. Fails if the shard exists here. Call it and `drop`
-  /// only on the thread that calls `write`: the log writer.
+  /// Creates a shard replica on this node, and syncs. `first` is the initial
+  /// configuration entry, in term 1. If it is null, the replica starts empty
+  /// and is filled by its leader. Fails if the node already has this shard.
+  /// Call `create` and `drop` only on the log writer thread.
   io_status create(shard_id shard, replica_id replica, const log_entry* first);
 
-  /// Deletes the shard's log and tables, synced. A crash leaves all or nothing.
-  /// Call it only while nobody applies entries to the shard.
+  /// Atomically deletes the shard's log and tables, and syncs. Do not call this
+  /// while entries are being applied to the shard.
   io_status drop(shard_id shard);
 
   /// Reads the state from which a shard starts. Thread safe.
   /// The Raft commands in `out` have empty payloads: use `read` to get them.
   io_status load(shard_id shard, shard_log& out);
 
-  /// Reads entries `from` to `to`, both included, in order. Stops after about
-  /// `bytes_max` bytes, but not before the first entry. Thread safe.
+  /// Reads entries `from` to `to`, inclusive, in order. Stops at about
+  /// `bytes_max` bytes, but always includes the first entry. Thread safe.
   virtual io_status read(shard_id shard, log_index from, log_index to,
                          std::size_t bytes_max, std::vector<log_entry>& out);
 

@@ -1,4 +1,4 @@
-// Decides which ranges of keys a purge compacts, one after the other.
+// Splits a purge into key ranges that are compacted one at a time.
 #pragma once
 
 #include "storage/rocks/stale_rows.hpp"
@@ -10,12 +10,12 @@
 
 namespace caucus::storage {
 
-/// The keys from `first` to `last`, both included.
+/// The keys from `first` to `last`, inclusive.
 struct key_span {
   std::string first;
   std::string last;
-  std::uint64_t bytes = 0; // of the files that it stands for
-  std::string file{};      // its name, if it is one file
+  std::uint64_t bytes = 0; // total size of the SST files in the span
+  std::string file{};      // the file name, if the span is a single file
 
   [[nodiscard]] bool overlaps(const key_span& other) const {
     return first <= other.last && other.first <= last;
@@ -23,12 +23,12 @@ struct key_span {
   bool operator==(const key_span&) const = default;
 };
 
-/// Returns spans that cover all of `wanted`. `files` are those of RocksDB's
-/// last level. They are sorted.
+/// Returns spans that cover all of `wanted`. `files` are the SST files of
+/// RocksDB's last level, sorted by key.
 ///
-/// A span consists of whole files, and of the gaps before them. So no file is
-/// rewritten once for each of its shards, and every compaction reaches the last
-/// level. A span has at most `bytes_max`, unless it is one file.
+/// A span consists of whole files and the key gaps before them. This way, a
+/// file that holds several shards is rewritten only once, and every compaction
+/// reaches the last level. Only a single-file span may exceed `bytes_max`.
 [[nodiscard]] inline std::vector<key_span>
 plan_purge(const span_set& wanted, const std::vector<key_span>& files,
            std::uint64_t bytes_max) {
@@ -38,7 +38,7 @@ plan_purge(const span_set& wanted, const std::vector<key_span>& files,
   if (files.empty())
     return {{wanted.spans().begin()->first, last_wanted}};
   std::vector<key_span> plan;
-  bool follows = false; // the file before this one is in the plan
+  bool follows = false; // whether the previous file is in the plan
   for (std::size_t i = 0; i < files.size(); ++i) {
     key_span part{{}, files[i].last, files[i].bytes};
     part.first = i == 0 ? std::string{} : files[i - 1].last + '\0';

@@ -1,5 +1,5 @@
-// Takes removed text out of the node's files. A crash or a power cut at any
-// moment loses nothing.
+// Purges deleted text from the node's disk. A crash or power loss during a
+// purge loses no data.
 #include "storage/rocks/purge_store.hpp"
 
 #include "model/limits/jobs.hpp"
@@ -26,13 +26,13 @@ namespace {
 
 purge_mark read_purge_mark(const rocks_handles& handles, shard_id shard) {
   std::optional<purge_mark> mark;
-  // A mark that cannot be read only costs one more purge.
+  // If the progress record is unreadable, simply purge the whole shard again.
   if (!read_row(handles, handles.node, purge_mark_key(shard), mark).ok())
     return {.dropped = true};
   return mark.value_or(purge_mark{});
 }
 
-/// True also if the rows cannot be read.
+/// Whether the key range has any Raft rows. Also true after a read error.
 bool has_log_rows(const rocks_handles& handles, const std::string& begin,
                   const std::string& end) {
   bool found = false;
@@ -42,8 +42,7 @@ bool has_log_rows(const rocks_handles& handles, const std::string& begin,
   return found || !status.ok();
 }
 
-/// The table files of a column family, level by level, up to the last level
-/// that has any.
+/// Returns a column family's SST files by level, up to the last non-empty one.
 std::vector<std::vector<key_span>>
 files_by_level(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family) {
   rocksdb::ColumnFamilyMetaData found;
@@ -64,16 +63,16 @@ files_by_level(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family) {
 
 // -- one purge ----------------------------------------------------------------
 
-/// Flushes RocksDB's memory, compacts the erased rows away, rewrites the files
+/// Flushes the memtables, compacts deleted rows away, rewrites the SST files
 /// with overwritten rows, and waits until RocksDB has deleted the old files.
 class purge_store::run {
 public:
   struct started_task {
     purge_task task;
-    std::uint64_t drops = 0; // of the shard, when the purge began
+    std::uint64_t drops = 0; // the shard's drop count when the purge began
   };
 
-  /// All text to purge must be deleted by now.
+  /// The text to purge must already have been deleted from the tables.
   run(const rocks_handles& handles, shard_table& table,
       std::vector<started_task> tasks, stale_rows stale)
     : handles_(handles), db_(*handles.db), table_(table),
@@ -93,7 +92,8 @@ public:
     out = progress::working;
     switch (phase_) {
       case phase::flush:
-        // A compaction keeps every row that a frozen state can see.
+        // Wait for older snapshots: compaction keeps every row that they can
+        // see.
         if (!has_snapshot_before(db_, sequence_))
           return flush();
         break;
@@ -114,8 +114,8 @@ public:
 private:
   enum class phase : std::uint8_t { flush, compact, rewrite, await_deletion };
 
-  /// Visits the files that may have these keys. Rows only move down, so none
-  /// escapes a walk that begins at level 0.
+  /// Iterates over the SST files that may contain `keys`, starting at level 0.
+  /// Concurrent compactions only move rows to deeper levels, so none is missed.
   struct file_walk {
     rocksdb::ColumnFamilyHandle* family = nullptr;
     span_set keys{};
@@ -127,8 +127,8 @@ private:
   /// what is in it.
   io_status flush() {
     auto status = note_files(".log");
-    // Only a flush that finds a change begins a new log. So we make one, which
-    // deletes nothing, and flush its family first.
+    // RocksDB starts a new WAL only when it flushes a non-empty memtable. So
+    // write a dummy deletion, and flush its column family first.
     if (status.ok())
       status = db_.Delete({}, handles_.node, fact_key({}));
     if (status.ok())
@@ -137,11 +137,12 @@ private:
     return status_of(status);
   }
 
-  /// Takes the deletions down to the last level. Only there do their keys go.
+  /// Compacts tombstones down to the last level, the only level where their
+  /// keys are dropped too.
   io_status compact_erased(std::atomic<bool>& stop) {
     const auto levels = files_by_level(db_, handles_.data);
-    // If the last level is another one now, an automatic compaction may have
-    // moved old rows beyond the reach of ours. Then we start again.
+    // If a new last level has appeared, an automatic compaction may have moved
+    // old rows below the levels that we compacted. Start again in that case.
     if (plan_.empty() && levels.size() > planned_levels_) {
       planned_levels_ = levels.size();
       const auto spans = plan_purge(
@@ -159,7 +160,7 @@ private:
     if (auto room = check_room(bytes_in(span, levels)); !room.ok())
       return room;
     rocksdb::CompactRangeOptions how;
-    // A file of the last level has old rows if a frozen state needed them.
+    // Last-level files may hold old row versions that a snapshot once needed.
     how.bottommost_level_compaction
       = rocksdb::BottommostLevelCompaction::kForce;
     how.exclusive_manual_compaction = false;
@@ -195,15 +196,15 @@ private:
     else if (status.IsAborted()
              || (status.IsInvalidArgument()
                  && levels != files_by_level(db_, walk.family)))
-      out = progress::waiting; // for a frozen state, or another compaction
+      out = progress::waiting; // blocked by a snapshot or another compaction
     else
       return status_of(status);
     return {};
   }
 
-  /// The files of level 0 overlap, so `job` gets all of them. They stay there
-  /// while they are small, because moving them rewrites the next level too.
-  /// Returns the bytes to rewrite, at most.
+  /// Adds all level 0 files to `job`, because they overlap. If they are small,
+  /// the output stays in level 0, which avoids rewriting the next level too.
+  /// Returns an upper bound of the bytes to rewrite.
   std::uint64_t take_level_0(std::span<const std::vector<key_span>> levels,
                              file_rewrite& job) {
     job.files.clear();
@@ -218,7 +219,8 @@ private:
       all_keys, levels.first(std::min<std::size_t>(level + 1, levels.size())));
   }
 
-  /// The new files exist beside the old ones, and the log must find room too.
+  /// Requires twice `bytes` of free space: the new files coexist with the old
+  /// ones, and the WAL needs space too.
   [[nodiscard]] io_status check_room(std::uint64_t bytes) const {
     if (2 * bytes <= free_bytes())
       return {};
@@ -235,7 +237,8 @@ private:
     return status_of(status.ok() ? replace_manifest() : status);
   }
 
-  /// The MANIFEST still has keys of the files that its last change removed.
+  /// Forces a new MANIFEST, because the current one still contains the boundary
+  /// keys of the SST files that were removed last.
   rocksdb::Status replace_manifest() {
     auto status = note_files("MANIFEST-");
     if (status.ok())
@@ -265,7 +268,8 @@ private:
     return !old_files_.empty();
   }
 
-  /// Unsynced: if the marks get lost, the node purges once more.
+  /// Records the purge as complete. No sync is needed: if the write is lost,
+  /// the node just purges again.
   io_status write_marks() {
     std::lock_guard lock{table_.mutex()};
     rocksdb::WriteBatch batch;
@@ -276,7 +280,8 @@ private:
     return status_of(db_.Write({}, &batch));
   }
 
-  /// Adds files to those that must be in use or gone when the purge ends.
+  /// Records the files whose names start or end with `affix`. The purge
+  /// finishes only when each of them is deleted or is a live SST file.
   rocksdb::Status note_files(std::string_view affix) {
     std::vector<std::string> names;
     const auto status = db_.GetEnv()->GetChildren(db_.GetName(), &names);
@@ -286,7 +291,7 @@ private:
     return status;
   }
 
-  /// Unlimited if the file system does not say.
+  /// Returns the maximum value if the file system does not report free space.
   [[nodiscard]] std::uint64_t free_bytes() const {
     std::uint64_t free = 0;
     return db_.GetEnv()->GetFreeSpace(db_.GetName(), &free).ok()
@@ -300,7 +305,7 @@ private:
   rocksdb::DB& db_;
   shard_table& table_;
   std::vector<started_task> tasks_;
-  std::uint64_t sequence_; // of RocksDB's last change, when the purge began
+  std::uint64_t sequence_; // RocksDB's sequence number when the purge began
   stale_rows stale_;
   phase phase_ = phase::flush;
   std::deque<key_span> plan_;
@@ -321,7 +326,8 @@ std::vector<purge_state> purge_store::states() const {
   std::vector<purge_state> found;
   for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
     const shard_id shard{i};
-    // In this order, so that no change in between can hide a pending purge.
+    // Read in this order, so that concurrent changes cannot hide a pending
+    // purge.
     const auto key = raft_keys{shard}.replica();
     const bool has_replica = has_log_rows(handles_, key, key + '\0');
     const auto applied = table_.applied(shard);
@@ -363,7 +369,8 @@ io_status purge_store::begin(const std::vector<purge_task>& ready) {
     std::lock_guard lock{table_.mutex()};
     // The replica may have been dropped since the task was found.
     task.through = std::min(task.through, table_.applied(task.shard));
-    // Raft never installs a snapshot that the replica has overtaken.
+    // Discard a staged snapshot that is older than the replica's own state.
+    // Raft would never install it.
     if (const auto* copy = table_.staged(task.shard);
         copy != nullptr && copy->meta.index < task.through)
       table_.give_up_staging(task.shard);
@@ -371,7 +378,8 @@ io_status purge_store::begin(const std::vector<purge_task>& ready) {
     rows.add(std::exchange(table_.stale()[task.shard.value()], {}));
     for (auto* set : {&rows.erased, &rows.overwritten})
       set->coarsen(limits::stale_spans_max);
-    // Only the mark remembers a replica that was dropped before a restart.
+    // A replica dropped before the last restart is known only from its
+    // persisted `purge_mark`.
     if (read_purge_mark(handles_, task.shard).dropped)
       rows.add_shard(task.shard);
     stale.add(rows);

@@ -1,6 +1,6 @@
-// Takes removed text out of the node's files. RocksDB never changes a file: a
-// deleted or overwritten row stays on disk until a compaction happens to meet
-// it (docs/reference/storage_format.md, "Purges").
+// Purges deleted text from the node's disk. SST files are immutable, so a
+// deleted or overwritten row would otherwise remain until a compaction happens
+// to process it (docs/reference/storage_format.md, "Purges").
 #pragma once
 
 #include "model/ids.hpp"
@@ -32,45 +32,48 @@ struct purge_state {
 /// A shard whose files on this node have yet to be rewritten.
 struct purge_task {
   shard_id shard{};
-  /// The log must be cut up to this entry first. 0: there is no need.
+  /// The Raft log must first be compacted up to this index, unless it is 0.
   log_index through{};
 
   bool operator==(const purge_task&) const = default;
 };
 
-/// All functions may wait for the disk. Any thread may call `states`. Only one
-/// thread may call the others: the purger.
+/// All functions may block on disk. Any thread may call `states`; only the
+/// purge thread may call the other functions.
 class purge_store {
 public:
-  /// The other stores share `table`. All four must outlive this store.
+  /// All arguments must outlive this store. The other stores share `table`.
   purge_store(const rocks_handles& handles, shard_table& table,
               state_store& state, snapshot_store& snapshots);
   ~purge_store();
 
-  /// One item for each replica of this node, and for each former replica that
-  /// is still in its files.
+  /// Returns one item per replica on this node, including dropped replicas
+  /// whose rows have not been purged yet.
   [[nodiscard]] std::vector<purge_state> states() const;
 
   [[nodiscard]] std::vector<purge_task> tasks() const;
 
-  /// Whether the log is cut, and no older copy of the tables is being received.
+  /// Whether the Raft log is compacted far enough, and no snapshot from before
+  /// the deletion is being received.
   [[nodiscard]] bool is_ready(const purge_task& task) const;
 
-  /// Begins to purge the shards of these tasks: at least one, all ready, in the
-  /// order of `tasks`. After a crash or a failure they are tasks again.
+  /// Starts a purge. `ready` must be a non-empty list of ready tasks, in the
+  /// order of `tasks()`. After a crash or failure, `tasks()` returns them
+  /// again.
   io_status begin(const std::vector<purge_task>& ready);
 
-  /// After `begin`: the messages of this shard whose earlier words must go.
+  /// Returns the shard's messages whose old text must also be purged from the
+  /// search index. Call this after `begin`.
   [[nodiscard]] std::vector<message_span> stale_messages(shard_id shard) const;
 
   enum class progress : std::uint8_t {
     working, // call `step` again
-    waiting, // for a frozen state, a backup or a reader: call it again later
+    waiting, // blocked by a snapshot, backup or reader: call `step` later
     done,
   };
 
-  /// Rewrites up to limits::purge_step_bytes, while reads and writes go on.
-  /// Fails soon after `stop` is set, or if the disk has no room for the step.
+  /// Rewrites up to limits::purge_step_bytes, without blocking reads or writes.
+  /// Fails soon after `stop` is set, or if the disk lacks space for the step.
   io_status step(std::atomic<bool>& stop, progress& out);
 
 private:
@@ -81,7 +84,8 @@ private:
   state_store& state_;
   snapshot_store& snapshots_;
   std::unique_ptr<run> run_;
-  /// What `begin` has taken from the table. It stays if the purge fails.
+  /// The key ranges that `begin` took from `table_`. They are kept for a retry
+  /// if the purge fails.
   std::map<shard_id, stale_rows> unfinished_;
 };
 

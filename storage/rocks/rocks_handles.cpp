@@ -1,5 +1,4 @@
-// What all stores share: opens RocksDB with its settings and the reasons for
-// them, reads rows, and reports errors.
+// Configures and opens RocksDB, reads rows, and reports errors for all stores.
 #include "storage/rocks/rocks_handles.hpp"
 
 #include "model/limits/jobs.hpp"
@@ -30,8 +29,8 @@ rocksdb::CompressionType fast_compression() {
   return has_lz4 ? rocksdb::kLZ4Compression : rocksdb::kNoCompression;
 }
 
-/// RocksDB 9 would write format 6, which RocksDB 7 cannot read. A folder must
-/// not depend on the RocksDB that Caucus was built with.
+/// Pins the SST format, so that data directories are portable between builds.
+/// RocksDB 9 defaults to format 6, which RocksDB 7 cannot read.
 rocksdb::BlockBasedTableOptions portable_table_options() {
   rocksdb::BlockBasedTableOptions table;
   table.format_version = 5;
@@ -43,13 +42,13 @@ rocksdb::BlockBasedTableOptions
 table_options(const std::shared_ptr<rocksdb::Cache>& cache) {
   auto table = portable_table_options();
   table.block_cache = cache;
-  // Keep filters and indexes in the cache, or their memory grows with the
-  // number of messages. Every look-up needs those of level 0: they stay.
+  // Keep filters and indexes in the block cache, or their memory use would grow
+  // with the data. Pin those of level 0, which every lookup needs.
   table.cache_index_and_filter_blocks = true;
   table.cache_index_and_filter_blocks_with_high_priority = true;
   table.pin_l0_filter_and_index_blocks_in_cache = true;
-  // Split them into parts of a few KB. Whole ones grow to megabytes, push each
-  // other out of the cache, and must be read again for each look-up.
+  // Partition filters and indexes into blocks of a few KB. Unpartitioned, they
+  // grow to megabytes, thrash the cache, and are reread for each lookup.
   table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
   table.partition_filters = true;
   table.metadata_block_size = 4096;
@@ -60,7 +59,8 @@ rocksdb::ColumnFamilyOptions large_family_options() {
   rocksdb::ColumnFamilyOptions options;
   options.max_write_buffer_number = 3;
   options.target_file_size_base = limits::table_file_bytes;
-  options.max_compaction_bytes = 1600 * mib; // as with files of the usual size
+  // Same as with the default file size.
+  options.max_compaction_bytes = 1600 * mib;
   return options;
 }
 
@@ -68,7 +68,8 @@ rocksdb::ColumnFamilyOptions large_family_options() {
 rocksdb::ColumnFamilyOptions
 raft_options(const std::shared_ptr<rocksdb::Cache>& cache) {
   auto options = large_family_options();
-  // Most entries are deleted before they reach a lower level.
+  // Skip compression: most entries are deleted before they reach a deeper
+  // level.
   options.compression = rocksdb::kNoCompression;
   options.compaction_filter = &stale_row_filter();
   options.table_factory.reset(
@@ -76,15 +77,15 @@ raft_options(const std::shared_ptr<rocksdb::Cache>& cache) {
   return options;
 }
 
-/// For the tables.
+/// Options for the `data` column family, which holds the shards' tables.
 rocksdb::ColumnFamilyOptions
 data_options(const std::shared_ptr<rocksdb::Cache>& cache,
              const rocksdb::CompactionFilter* filter) {
   auto options = large_family_options();
   options.compression = fast_compression();
   options.level_compaction_dynamic_level_bytes = true;
-  // Every new message looks for its `cid`, which almost never exists. Bloom
-  // filters answer this without reading a block, for files and memtables.
+  // Each new message looks up its idempotency key, which almost never exists.
+  // Bloom filters on SST files and memtables avoid a block read for that miss.
   auto table = table_options(cache);
   table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(bloom_bits_per_key));
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
@@ -94,7 +95,7 @@ data_options(const std::shared_ptr<rocksdb::Cache>& cache,
   return options;
 }
 
-/// For the node's own values: only a few rows.
+/// Options for the node's metadata, which is only a few rows.
 rocksdb::ColumnFamilyOptions node_options() {
   rocksdb::ColumnFamilyOptions options;
   options.write_buffer_size = mib;
@@ -114,28 +115,30 @@ rocksdb::DBOptions rocks_db_options(rocksdb::Env* env, std::size_t open_files) {
   options.sst_file_manager.reset(rocksdb::NewSstFileManager(options.env));
   options.create_if_missing = true;
   options.create_missing_column_families = true;
-  // After a crash the tables contain all writes up to some point, in all column
-  // families: an applied index never exists without the log before it. An
-  // incomplete record at the log's end is normal then, not damage.
+  // Recover all column families to the same point in time, so that the applied
+  // index is never ahead of the Raft log. A torn record at the end of the WAL
+  // is normal after a crash, and is not treated as corruption.
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
-  // Limits the replay at start (about 100 MB/s) and the space of old logs.
+  // Bounds the WAL's disk usage and its replay at startup (about 100 MB/s).
   options.max_total_wal_size = 64 * mib;
   // One flush and one compaction at a time. More would slow the I/O threads.
   options.max_background_jobs = 2;
-  // Without a limit every table file stays open. Then a socket or, far worse,
-  // the next log file finds no free descriptor: that ends the node.
+  // Without a limit, every SST file stays open and file descriptors can run
+  // out. Opening a socket would then fail, or worse, opening the next WAL,
+  // which is fatal.
   options.max_open_files = static_cast<int>(open_files);
-  // Deletes old files and frees memtables on other threads than the applier's.
+  // Delete old files and free memtables in the background, not on the state
+  // machine's thread.
   options.avoid_unnecessary_blocking_io = true;
-  // Looks for unused files after every flush, instead of every 6 hours. A start
-  // can leave an old log behind, and a purge waits until it is gone.
+  // Scan for obsolete files after every flush instead of every 6 hours. Startup
+  // can leave an old WAL behind, and a purge waits until it is deleted.
   options.delete_obsolete_files_period_micros = 0;
-  // The MANIFEST has the first and last key of each table file, and the keys of
-  // the directory contain names. So each change begins a new one, which forgets
-  // the files that are gone.
+  // The MANIFEST holds the first and last key of each SST file, and user
+  // directory keys contain names. Start a new MANIFEST on every change, so that
+  // the keys of deleted files do not linger.
   options.max_manifest_file_size = 1;
-  // Write large files back in small steps. Otherwise a sync of the log may wait
-  // for hundreds of megabytes.
+  // Sync large files incrementally. Otherwise a WAL sync may have to wait for
+  // hundreds of megabytes of dirty pages.
   options.bytes_per_sync = mib;
   // Reading the properties of every file makes the start seconds slower.
   options.skip_stats_update_on_db_open = true;
@@ -191,7 +194,7 @@ void rocks_handles::close() {
   for (auto* family : {raft, data, node})
     if (family != nullptr)
       db->DestroyColumnFamilyHandle(family).PermitUncheckedError();
-  db->Close().PermitUncheckedError(); // nobody can act on an error
+  db->Close().PermitUncheckedError(); // an error cannot be handled here
   delete std::exchange(db, nullptr);
 }
 

@@ -1,5 +1,5 @@
-// What all stores share: the settings and handles of RocksDB, and functions
-// that read rows. Includes no RocksDB header.
+// The RocksDB options, handles and row read functions that all stores share.
+// This file includes no RocksDB header.
 #pragma once
 
 #include "storage/format/keys.hpp"
@@ -31,11 +31,11 @@ struct DBOptions;
 
 namespace caucus::storage {
 
-/// Work on the tables since the start, for /metrics.
+/// Table reads and writes since startup, for /metrics.
 struct row_counts {
-  std::atomic<std::uint64_t> rows_read{0}; // also look-ups that found nothing
+  std::atomic<std::uint64_t> rows_read{0}; // includes lookup misses
   std::atomic<std::uint64_t> bytes_read{0};
-  std::atomic<std::uint64_t> rows_written{0}; // also deleted ones
+  std::atomic<std::uint64_t> rows_written{0}; // includes deletions
   std::atomic<std::uint64_t> bytes_written{0};
 
   void add_read(std::size_t rows, std::size_t bytes) noexcept {
@@ -58,7 +58,7 @@ struct rocks_handles {
   rocksdb::ColumnFamilyHandle* raft = nullptr;
   rocksdb::ColumnFamilyHandle* data = nullptr;
   rocksdb::ColumnFamilyHandle* node = nullptr;
-  /// True with RocksDB's MemEnv, which cannot sync and need not.
+  /// True with RocksDB's MemEnv, which neither supports nor needs syncing.
   bool in_memory = false;
   mutable row_counts counts;
 };
@@ -66,14 +66,15 @@ struct rocks_handles {
 /// Options of the column families `raft`, `data` and `node`.
 using family_options = std::array<rocksdb::ColumnFamilyOptions, 3>;
 
-/// The caller owns `filter`, which must outlive the database. It sees the rows
-/// of the tables. `cache_percent` scales the write buffers.
+/// `filter` is the compaction filter for the `data` column family. The caller
+/// owns it, and it must outlive the database. `cache_percent` scales the write
+/// buffers.
 [[nodiscard]] family_options
 rocks_family_options(const std::shared_ptr<rocksdb::Cache>& cache,
                      const rocksdb::CompactionFilter* filter,
                      std::size_t cache_percent);
 
-/// `open_files` limits how many table files stay open.
+/// `open_files` limits the number of open SST files.
 [[nodiscard]] rocksdb::DBOptions rocks_db_options(rocksdb::Env* env,
                                                   std::size_t open_files);
 
@@ -85,10 +86,9 @@ rocksdb::Status open_rocks(const rocksdb::DBOptions& options,
 
 [[nodiscard]] io_status status_of(const rocksdb::Status& status);
 
-/// Writes one line to stderr, with advice for the operator, and aborts. Used by
-/// reads that have no way to return an error. A damaged row must not look like
-/// an absent one: the client would be told that its history has no such
-/// message.
+/// Writes one line with advice for the operator to stderr, and aborts. Used by
+/// reads that cannot return an error. A corrupt row must not be treated as
+/// missing, or clients would silently get incomplete history.
 [[noreturn]] void fatal(std::string_view problem) noexcept;
 
 // -- rows of any column family ------------------------------------------------
@@ -113,8 +113,8 @@ using row_visitor
   = std::function<bool(std::string_view key, std::string_view value)>;
 
 struct visit_options {
-  const rocksdb::Snapshot* as_of = nullptr; // null: the current state
-  bool fill_cache = true; // false: these rows are not needed again soon
+  const rocksdb::Snapshot* as_of = nullptr; // null reads the current state
+  bool fill_cache = true;                   // set to false for one-off scans
 };
 
 /// Calls `visit` for the rows in [begin, end), in order, until it returns
@@ -125,7 +125,7 @@ io_status visit_rows(const rocks_handles& handles,
                      const row_visitor& visit, visit_options options = {});
 
 // -- the tables --------------------------------------------------------------
-// A row that cannot be read ends the process.
+// These functions abort the process if a row cannot be read.
 
 template <class Row>
 void decode_or_end(std::string_view value, Row& row) {
@@ -143,20 +143,20 @@ std::optional<Row> find_row(const rocks_handles& handles,
   return row;
 }
 
-/// Like `visit_rows`.
+/// Like `visit_rows` on the `data` column family, but aborts on a read error.
 void scan_rows(const rocks_handles& handles, const std::string& begin,
                const std::string& end, const row_visitor& visit,
                const rocksdb::Snapshot* as_of = nullptr);
 
-/// Has the applied index 0 if the node has no tables of the shard.
+/// The result's applied index is 0 if the node has no data for the shard.
 [[nodiscard]] shard_state read_shard_state(const rocks_handles& handles,
                                            shard_id shard,
                                            const rocksdb::Snapshot* as_of);
 
-/// Reads at most `limit` rows whose keys start with `prefix`, which `end_of`
-/// must accept. Starts after the row whose key ends with `after`, if that
-/// is not empty. `take(rest, row)` gets the rest of the key and returns the
-/// item, or nothing to skip the row.
+/// Reads up to `limit` rows whose keys start with `prefix`, which must be valid
+/// for `end_of`. If `after` is not empty, starts after the key `prefix +
+/// after`. `take(key_suffix, row)` returns the result item, or nullopt to skip
+/// the row.
 template <class Row, class Take>
 auto read_page(const rocks_handles& handles, const std::string& prefix,
                std::string_view after, std::size_t limit, Take take) {
@@ -165,7 +165,7 @@ auto read_page(const rocks_handles& handles, const std::string& prefix,
     items;
   auto begin = prefix;
   if (!after.empty())
-    begin.append(after).push_back('\0'); // the first possible key after it
+    begin.append(after).push_back('\0'); // the first key after `after`
   if (limit > 0)
     scan_rows(handles, begin, end_of(prefix),
               [&](std::string_view key, std::string_view value) {

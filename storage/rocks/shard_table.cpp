@@ -1,4 +1,4 @@
-// Knows the current tables and the applied index of each shard.
+// Tracks each shard's current data generation and applied index.
 #include "storage/rocks/shard_table.hpp"
 
 #include <algorithm>
@@ -15,7 +15,9 @@ io_status shard_table::load(const rocks_handles& handles) {
       return {"the applied index of shard " + std::to_string(i) + ": "
                 + status.error,
               status.damaged};
-    if (state) // the last process has taken its list with it
+    // Stale key ranges are not persisted, so after a restart the next purge
+    // must cover the whole shard.
+    if (state)
       stale_[i].add_shard(shard);
     set(shard, std::move(state).value_or(shard_state{}));
     filter(shard).note_unknown_changes(applied(shard));
@@ -39,7 +41,7 @@ void shard_table::dropped(shard_id shard) {
   tracker_.note_replacement(shard);
   set_log_seconds(shard, 0);
   std::erase_if(outdated_, [shard](const auto& one) {
-    return one.first == shard; // already deleted, and the number may come again
+    return one.first == shard; // already deleted; generations may be reused
   });
   // A chunk of a new snapshot may still be written after the deletion.
   give_up_staging(shard);

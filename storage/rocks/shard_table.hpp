@@ -1,5 +1,5 @@
-// Knows the current tables and the applied index of each shard. The log, state
-// and snapshot stores share it.
+// Tracks each shard's current data generation and applied index. The log, state
+// and snapshot stores share this object.
 #pragma once
 
 #include "model/limits.hpp"
@@ -28,8 +28,9 @@ struct staged_tables {
 };
 
 /// Readers need no lock. To change a shard's state row, hold `mutex` from
-/// before you read the state until you have called `set`. `apply` always does
-/// so. The log store does when it installs a snapshot or deletes a replica.
+/// reading the state until after calling `set`. `state_writer::apply` always
+/// does so, as does the log store when it installs a snapshot or drops a
+/// replica.
 class shard_table {
 public:
   /// Reads every shard's state row. Call it once, before all other functions.
@@ -47,7 +48,7 @@ public:
     return log_index{applied_[shard.value()].load(std::memory_order_acquire)};
   }
 
-  /// The log's own time after the last `apply`. 0: none since the start.
+  /// The shard's `log_clock` time, or 0 if nothing was applied since startup.
   [[nodiscard]] std::uint32_t log_seconds(shard_id shard) const noexcept {
     return log_seconds_[shard.value()].load(std::memory_order_relaxed);
   }
@@ -55,8 +56,9 @@ public:
     log_seconds_[shard.value()].store(now, std::memory_order_relaxed);
   }
 
-  /// Returns `f(keys)` for the current tables. Calls it again if a snapshot has
-  /// replaced them in the meantime: the old ones may be gone.
+  /// Returns `f(keys)` for the shard's current tables. Retries if a snapshot
+  /// was installed during the call, because the old tables may have been
+  /// deleted.
   template <class F>
   auto stable(shard_id shard, F f) const {
     const auto& now = generation_[shard.value()];
@@ -82,15 +84,16 @@ public:
 
   /// Call it when the shard and all its tables were deleted.
   void dropped(shard_id shard);
-  /// How often that has happened since the start.
+  /// How often the shard has been dropped since startup.
   [[nodiscard]] std::uint64_t drops(shard_id shard) const {
     return drops_[shard.value()];
   }
 
-  /// By shard: what the next purge must rewrite.
+  /// The key ranges that the next purge must rewrite, indexed by shard.
   [[nodiscard]] std::span<stale_rows> stale() noexcept { return stale_; }
 
-  /// Rises when rows change without `apply`, whose caches are then invalid.
+  /// Incremented by each snapshot install or replica drop, which invalidates
+  /// the state machine's caches.
   [[nodiscard]] std::uint64_t replacements() const noexcept {
     return replacements_;
   }
@@ -100,15 +103,17 @@ public:
 
   /// Starts to receive a snapshot. Gives its tables an unused generation.
   void begin_staging(shard_id shard, const snapshot_meta& meta);
-  /// Discards received tables, complete or not: `take_outdated` returns them.
+  /// Discards a staged snapshot, complete or not. Its tables are queued for
+  /// deletion (see `take_outdated`).
   void give_up_staging(shard_id shard);
   /// The snapshot that is being received or waits to be installed. Null if
   /// there is none.
   [[nodiscard]] staged_tables* staged(shard_id shard);
-  /// Call it when the state row that names the staged tables was written.
+  /// Call this after writing the state row that makes the staged tables
+  /// current.
   void installed(shard_id shard);
 
-  /// Marks tables on disk that nobody needs any more.
+  /// Queues an obsolete generation of tables for deletion.
   void outdate(shard_id shard, data_generation generation);
   [[nodiscard]] std::vector<std::pair<shard_id, data_generation>>
   take_outdated();

@@ -1,7 +1,6 @@
-// Copies the tables of a whole shard between nodes. The sender reads them from
-// a RocksDB snapshot, which keeps them as they were. The receiver writes them
-// under a new generation, which nobody reads until log_write::install makes it
-// current.
+// Transfers a shard's tables between nodes. The sender reads from a RocksDB
+// snapshot. The receiver writes under a new generation, which stays invisible
+// until log_write::install makes it current.
 #include "storage/rocks/snapshot_store.hpp"
 
 #include "model/limits.hpp"
@@ -28,7 +27,7 @@ struct snapshot_store::frozen {
   mono_ms since = 0;
   mono_ms used = 0; // last offered or read
   mono_ms read = 0;
-  std::atomic<bool> done = false; // somebody has read all of it
+  std::atomic<bool> done = false; // a follower has read the last chunk
 };
 
 std::shared_ptr<snapshot_store::frozen> snapshot_store::freeze(shard_id shard,
@@ -58,8 +57,8 @@ snapshot_meta snapshot_store::offer(shard_id shard, log_index at_least,
   return made->meta;
 }
 
-/// Drops the finished snapshot that was used least recently. Finished ones are
-/// kept only for late readers, so they must not prevent new ones.
+/// Evicts the least recently used snapshot that has been fully read. Such
+/// snapshots are kept only for late readers, and must not block new transfers.
 bool snapshot_store::forget_a_done_one() {
   auto oldest = frozen_.end();
   for (auto one = frozen_.begin(); one != frozen_.end(); ++one)
@@ -187,8 +186,8 @@ std::optional<snapshot_meta> snapshot_store::staged(shard_id shard) {
 }
 
 io_status snapshot_store::sweep() {
-  // Hold the mutex: if a shard is dropped and created again, it starts with the
-  // first generation again, which this must not delete.
+  // Hold the mutex throughout. A shard that is dropped and recreated reuses the
+  // first generation number, and its new tables must not be deleted.
   std::lock_guard lock{table_.mutex()};
   const auto outdated = table_.take_outdated();
   if (outdated.empty())

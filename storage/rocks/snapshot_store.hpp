@@ -1,6 +1,6 @@
-// Copies the tables of a whole shard to a node that needs a replica. One node
-// freezes them and reads them in chunks. The other one stages the chunks and
-// then installs them (docs/reference/storage_format.md, "Snapshots").
+// Transfers Raft snapshots. The sender freezes a shard's tables with a RocksDB
+// snapshot and reads them in chunks. The receiver stages the chunks and then
+// installs them (docs/reference/storage_format.md, "Snapshots").
 #pragma once
 
 #include "model/log/log.hpp"
@@ -21,9 +21,9 @@ namespace caucus::storage {
 struct rocks_handles;
 class shard_table;
 
-/// Rows of a frozen state, in the order of their keys.
+/// One chunk of a snapshot's rows, in key order.
 struct chunk_rows {
-  /// For each row its key, without shard and generation, and its value.
+  /// The encoded key-value pairs. Keys omit the shard and generation prefix.
   std::string rows;
   /// The key of the last row. Empty if there is no row.
   std::string last;
@@ -31,41 +31,39 @@ struct chunk_rows {
   bool complete = false;
 };
 
-/// Thread safe. If the disk fails, reads end the process and writes return an
-/// error, as in `state_store`.
+/// Thread safe. On a disk error, reads abort the process and writes return an
+/// error.
 class snapshot_store {
 public:
-  /// The other stores share `table`. It and `handles` must outlive this store.
+  /// Both arguments must outlive this store. The other stores share `table`.
   snapshot_store(const rocks_handles& handles, shard_table& table)
     : handles_(handles), table_(table) {}
 
   // -- sending side -----------------------------------------------------------
-  // For the node that has the tables.
 
-  /// Returns the state that another replica can get, for raft_peer's
-  /// snapshot_source. Freezes the shard at its applied index. If an earlier
-  /// frozen state is at `at_least` or above, returns that one, so that a copy
-  /// can continue after the offer is repeated. At limits::snapshot_frozen_max
-  /// states, it first drops one that was read to its end. If there is none, it
-  /// freezes nothing, and `read` will return false. Reads one row and writes
-  /// nothing.
+  /// Takes a snapshot of the shard at its applied index, for raft_peer's
+  /// snapshot_source. Reuses an existing snapshot whose index is `at_least` or
+  /// higher, so that a repeated offer does not restart a transfer.
+  ///
+  /// At limits::snapshot_frozen_max snapshots, a fully read one is evicted
+  /// first. If there is none, no snapshot is kept, and `read` will return
+  /// false. Reads one row and writes nothing.
   snapshot_meta offer(shard_id shard, log_index at_least, mono_ms now);
 
-  /// The index of the shard's frozen state, if any. Keep the log after that
-  /// index: do not compact it while there is such a state.
+  /// Returns the index of the shard's outgoing snapshot, if any. While the
+  /// snapshot exists, do not compact the Raft log beyond that index.
   [[nodiscard]] std::optional<log_index> held(shard_id shard);
 
-  /// Reads about limits::snapshot_chunk_bytes of rows after the key `after`
-  /// (empty: from the start). False if the state is no longer frozen.
+  /// Reads about limits::snapshot_chunk_bytes of rows after the key `after`, or
+  /// from the start if it is empty. Returns false if the snapshot was released.
   bool read(shard_id shard, log_index index, std::string_view after,
             mono_ms now, chunk_rows& out);
 
-  /// Drops frozen states that nobody has used for limits::snapshot_idle_max, or
-  /// that are older than limits::snapshot_age_max.
+  /// Releases snapshots that have been unused for limits::snapshot_idle_max, or
+  /// that are older than limits::snapshot_age_max and are not being read.
   void expire(mono_ms now);
 
   // -- receiving side ---------------------------------------------------------
-  // For the node that needs the tables.
 
   /// Starts to receive the snapshot `meta`, into new tables. Discards what was
   /// received for this shard before.
@@ -73,8 +71,8 @@ public:
 
   enum class staging { good, malformed, given_up };
 
-  /// Writes the rows of a chunk, without a sync. `given_up`: the snapshot was
-  /// discarded in the meantime, for example with its shard.
+  /// Writes a chunk's rows without syncing. Sets `how` to `given_up` if the
+  /// snapshot has been discarded, for example because its replica was dropped.
   io_status stage(shard_id shard, std::string_view rows, staging& how);
 
   /// Discards the snapshot that was received last, complete or not.
@@ -90,11 +88,11 @@ public:
   /// Deletes replaced and discarded tables from disk. Fast if there are none.
   io_status sweep();
 
-  /// Call it at the start. Finds tables that a crash has left unused, so that
+  /// Call this at startup. Finds tables that a crash has orphaned, so that
   /// `sweep` deletes them.
   io_status find_leftovers();
 
-  /// Counted since the start, for /metrics.
+  /// Snapshot transfer counters since startup, for /metrics.
   struct copy_counts {
     std::atomic<std::uint64_t> begun{0};
     std::atomic<std::uint64_t> chunks_read{0};

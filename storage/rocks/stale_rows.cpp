@@ -1,4 +1,4 @@
-// Finds the stale rows in a batch of apply, and keeps their keys.
+// Finds the rows that a state machine batch makes stale, for the next purge.
 //
 // The state machine does not report what it removed. This file infers that from
 // writes to the tables `job_queue`, `former`, `change` and `message`, so review
@@ -18,7 +18,8 @@ namespace caucus::storage {
 
 namespace {
 
-/// False for the rows that an edit or a deletion writes beside its message.
+/// Whether this write may have overwritten user text. False for the bookkeeping
+/// rows that an edit or deletion writes in addition to the message.
 bool may_replace_text(data_table table, std::string_view value) {
   if (dedupe_row row; table == data_table::dedupe) // see `forget_hash`
     return decode(value, row) && row.body_hash == 0;
@@ -29,7 +30,8 @@ bool may_replace_text(data_table table, std::string_view value) {
          || entry.as<click_entry>() != nullptr;
 }
 
-/// The key of the conversation whose id follows the head of `key`.
+/// Returns the `conversation` row key for a key whose first component is a
+/// conversation id.
 std::string conversation_key_of(const std::string& key) {
   const auto [shard, generation] = *generation_of(key);
   const data_keys keys{shard, generation};
@@ -37,8 +39,8 @@ std::string conversation_key_of(const std::string& key) {
   return keys.conversation(rest.substr(0, rest.find('\0')));
 }
 
-/// `rest` follows the head of a message's key. The end of a range may lack the
-/// seq: then it is `default_seq`.
+/// Parses a message key without its shard, generation and table prefix. A range
+/// bound may lack the seq, in which case `default_seq` is used.
 message_span::position parse_message_key(std::string_view rest,
                                          std::uint64_t default_seq) {
   const auto conv = rest.substr(0, rest.find('\0'));
@@ -60,7 +62,8 @@ void span_set::add(std::string first, std::string last) {
 void span_set::coarsen(std::size_t count_max) {
   if (spans_.size() <= count_max)
     return;
-  // By the number of bytes that both ends of the gap begin with.
+  // Order the gaps by the common prefix length of their two ends. A longer
+  // prefix means a narrower gap.
   std::multimap<std::ptrdiff_t, std::pair<std::string, std::string>> gaps;
   for (auto next = std::next(spans_.begin()); next != spans_.end(); ++next) {
     const auto& from = std::prev(next)->second;
@@ -112,16 +115,17 @@ void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard) {
     set.add(first, last);
     set.coarsen(limits::stale_spans_max);
   };
-  // Any erased row counts. It may be a copy of text that is removed later, as
-  // the chunks of a streamed message are.
+  // Track every deleted row. It may hold a copy of text that a user deletes
+  // later, as the chunks of a streamed message do.
   for (const auto& [begin, end] : batch.erased())
     if (owners_of(*table_of(begin)).purge != purged::never)
       note(&stale_rows::erased, begin, end);
   std::bitset<limits::raft_group_count> removes_text;
   for (const auto& [key, value] : batch.changes())
     if (const auto table = *table_of(key); table == data_table::job_queue)
-      removes_text.set(shard_in(key));    // `note_removed_text` writes this row
-    else if (table == data_table::former) // a new row may hide the deletion
+      removes_text.set(shard_in(key)); // `note_removed_text` writes this row
+    else if (table == data_table::former)
+      // Track a deleted conversation even if the same batch has recreated it.
       note(&stale_rows::erased, conversation_key_of(key),
            conversation_key_of(key));
     else if (!value && owners_of(table).purge != purged::never)
@@ -135,7 +139,8 @@ void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard) {
         && may_replace_text(*table_of(key), *value))
       note(&stale_rows::overwritten, key, key);
     else if (!value && table_of(key) == data_table::message)
-      // An expired notice may have had the group's earlier title.
+      // An expired system message may have held the group's former title, so
+      // purge the old versions of the conversation row too.
       note(&stale_rows::overwritten, conversation_key_of(key),
            conversation_key_of(key));
 }

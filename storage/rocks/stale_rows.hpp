@@ -1,5 +1,5 @@
-// Remembers which rows may have removed text in their older versions, so that a
-// purge rewrites only their files.
+// Tracks the rows whose old versions may contain deleted text, so that a purge
+// rewrites only the SST files that hold them.
 #pragma once
 
 #include "model/ids.hpp"
@@ -14,13 +14,13 @@ namespace caucus::storage {
 class apply_view;
 class data_keys;
 
-/// A set of keys, kept as spans that include both of their ends.
+/// A set of keys, stored as inclusive ranges.
 class span_set {
 public:
   void add(std::string first, std::string last);
 
-  /// If there are more spans than `count_max`, joins the closest neighbours
-  /// until half are left. The set then has more keys, and loses none.
+  /// If there are more than `count_max` ranges, merges the closest neighbours
+  /// until about half of `count_max` remain. The result is a superset.
   void coarsen(std::size_t count_max);
 
   [[nodiscard]] bool overlaps(std::string_view first,
@@ -33,7 +33,7 @@ private:
   std::map<std::string, std::string, std::less<>> spans_;
 };
 
-/// Messages in the order of their keys, with both ends. The default has all.
+/// An inclusive range of messages in key order. The default covers all of them.
 struct message_span {
   struct position {
     std::string conv;
@@ -44,20 +44,20 @@ struct message_span {
   position last{"\x7f", 0};
 };
 
-/// What has happened to rows since the last purge.
+/// The key ranges that were deleted or overwritten since the last purge.
 struct stale_rows {
-  span_set erased;      // their keys may have text too
-  span_set overwritten; // only their values have
+  span_set erased;      // both keys and values may contain deleted text
+  span_set overwritten; // only the old values may contain deleted text
 
   void add(const stale_rows& other);
-  /// For when the node cannot know which rows are stale.
+  /// Marks the whole shard as stale. Used when the exact rows are unknown.
   void add_shard(shard_id shard);
 
-  /// The messages among these rows, in the tables that `keys` belong to.
+  /// Returns the stale ranges of the `message` table in the shard of `keys`.
   [[nodiscard]] std::vector<message_span> messages(const data_keys& keys) const;
 };
 
-/// Adds the rows that a batch of apply has made stale.
+/// Records the rows that a state machine batch has made stale.
 void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard);
 
 } // namespace caucus::storage

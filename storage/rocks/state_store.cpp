@@ -19,7 +19,7 @@ namespace caucus::storage {
 
 namespace {
 
-/// Sets the field of a row that is in its key.
+/// Fills in a row's id field, which is stored in the key instead of the value.
 template <class Row, class Id>
 std::optional<Row> with_id(std::optional<Row> row, Id Row::*field,
                            const Id& id) {
@@ -28,7 +28,7 @@ std::optional<Row> with_id(std::optional<Row> row, Id Row::*field,
   return row;
 }
 
-/// For `read_page`: sets this field of each row to the end of its key.
+/// Returns a `read_page` callback that fills in `field` from the key suffix.
 template <class Row, class Id>
 auto with_name(Id Row::*field) {
   return [field](std::string name, Row& row) {
@@ -37,7 +37,8 @@ auto with_name(Id Row::*field) {
   };
 }
 
-/// For tables whose keys end with a user and whose rows say nothing more.
+/// A `read_page` callback for tables with empty rows and a user id as key
+/// suffix.
 template <class Row>
 std::optional<user_id> name_only(std::string name, const Row&) {
   return user_id{std::move(name)};
@@ -70,8 +71,9 @@ void scan_numbered(const rocks_handles& handles, const std::string& begin,
   handles.counts.add_read(rows, bytes);
 }
 
-/// Gives an open message its text so far. Reads share no snapshot: if rows are
-/// missing, the message may just have been closed or deleted.
+/// Fills in the current text of an open streamed message. The reads share no
+/// snapshot, so missing rows may mean that the message was just closed or
+/// deleted. The message is then read again.
 void load_open_text(const rocks_handles& handles, const data_keys& keys,
                     const conv_id& conv, conv_entry& entry) {
   const auto seq = entry.seq;
@@ -98,7 +100,7 @@ struct entry_scan {
   std::size_t limit;
   std::size_t bytes_max = SIZE_MAX;
   std::vector<conv_entry> found{};
-  std::size_t bytes = 0; // of `found`
+  std::size_t bytes = 0; // total size of `found`
 
   /// Adds the rows with a seq in [begin, end). Stops at `limit` rows, or after
   /// the one that exceeds `bytes_max`.
@@ -125,16 +127,16 @@ struct entry_scan {
       bytes += message->body.size();
   }
 
-  /// Finds the last rows of [begin, end), ascending. Stepping back is slow,
-  /// because each step in a memtable is a new search. So this reads the last
-  /// `limit` seqs forwards, and steps back only for those that are no rows
-  /// here.
+  /// Reads the last rows of [begin, end), in ascending order. Reverse iteration
+  /// is slow, because each step in a memtable is a new search. So this reads
+  /// the last `limit` seqs forwards, and iterates backwards only to make up for
+  /// the seqs that have no row in this table.
   void read_newest(message_seq begin, message_seq end) {
     message_seq middle{
       end.value()
       - std::min<std::uint64_t>(limit, end.value() - begin.value())};
     read(middle, end, false);
-    if (bytes > bytes_max) { // the newest ones may be missing
+    if (bytes > bytes_max) { // the scan may have stopped before the newest row
       found.clear();
       bytes = 0;
       middle = end;
@@ -410,7 +412,8 @@ bool state_store::may_add(const user_id& adder, const user_row& user,
     return has_own_room;
   const auto& pool = limits::added_conversations;
   const auto used = counts.added + pending;
-  if (pool.allows(used, used) // even if the adder has added all of them
+  // Fast path: allowed even if `adder` made all the additions so far.
+  if (pool.allows(used, used)
       || pool.allows(added_by(adder, user) + pending, used))
     return true;
   return has_own_room
@@ -525,7 +528,7 @@ std::vector<user_id> state_store::blockers_of(const user_id& user,
   });
 }
 
-// -- invite links, hooks and reports ------------------------------------------
+// -- invite links, incoming webhooks and reports ------------------------------
 
 std::optional<invite_row> state_store::invite(std::string_view id) {
   return find<data_table::invite>(shard_of_invite(id), id);
@@ -563,7 +566,8 @@ std::vector<file_row> state_store::released_files(shard_id shard,
   for (const auto& position :
        positions(shard, {data_table::released_file}, {}, limit)) {
     const auto id = last_file_of(position);
-    // After a repair the row may be missing, and the key must still go.
+    // After a repair, the file row may be missing. Return a placeholder, so
+    // that the index key is still deleted.
     files.push_back(file(id).value_or(file_row{id}));
     files.back().released_by
       = log_index{last_number_of(position.substr(0, sizeof(log_index)))};
@@ -699,7 +703,7 @@ cluster_map state_store::cluster() {
         });
       return true;
     });
-    // Every change of these rows also changes the version.
+    // Retry after a concurrent update: every update changes the map version.
   } while (map.version != table_.stable(control_shard, version));
   return map;
 }

@@ -1,4 +1,4 @@
-// Reads the tables that result from the committed log.
+// Read access to the state machine's tables.
 #pragma once
 
 #include "model/accounts/token_rule.hpp"
@@ -24,16 +24,17 @@ struct rocks_handles;
 class change_tracker;
 class shard_table;
 
-/// An open message.
+/// A streamed message that is still open.
 struct stream_item {
-  std::string position{}; // in its shard's table
+  std::string position{}; // pagination cursor within the shard
   conv_id conv{};
   message_seq seq{};
   user_id author{};
   std::uint64_t appends = 0;
 };
 
-/// A conversation with a new message that its members' shards may not know yet.
+/// A conversation with a new message whose push notifications may not yet be
+/// queued in its members' shards.
 struct unpushed_item {
   conv_id conv{};
   message_seq seq{};
@@ -50,51 +51,53 @@ struct push_item {
 /// The keys of a table that start with `scope` and then `prefix`.
 struct key_range {
   data_table table{};
-  std::string scope{}; // for example an owner's name and a zero byte
+  std::string scope{}; // for example, a user id and a zero byte
   std::string prefix{};
-  std::optional<shard_id> shard{}; // present: no other shard has such keys
+  std::optional<shard_id> shard{}; // if set, only this shard has such keys
 };
 
 /// The tables of all shards on this node. Any thread may read, and sees the
 /// results of every `state_writer::apply` that returned before the read began.
 class state_store {
 public:
-  /// The other stores share `table`. It and `handles` must outlive this store.
+  /// Both arguments must outlive this store. The other stores share `table`.
   state_store(const rocks_handles& handles, shard_table& table)
     : handles_(handles), table_(table) {}
 
   [[nodiscard]] change_tracker& tracker() noexcept;
 
-  /// False: no entry after `after` has changed the conversation, its members or
-  /// its open messages. Reads nothing from disk.
+  /// Returns false only if no Raft log entry after `after` has changed the
+  /// conversation, its members or its open streams. Does not read from disk.
   [[nodiscard]] bool may_have_changed(const conv_id& conv, log_index after);
-  /// The same for the conversations that the user has left.
+  /// Returns false only if the user has left no conversation after `after`.
   [[nodiscard]] bool may_have_left(const user_id& user, log_index after);
 
   // -- reads: empty if the row does not exist ---------------------------------
 
-  /// The first `limit` positions in the range that follow `after`. A position
-  /// is a key without its table and the range's `scope`.
+  /// Returns the first `limit` positions in the range after `after`. A position
+  /// is a key without its table prefix and the range's `scope`.
   std::vector<std::string> positions(shard_id shard, const key_range& range,
                                      std::string_view after, std::size_t limit);
   std::optional<conversation_row> conversation(const conv_id& conv);
-  /// The row as it is `seen_by` the user. Empty unless the user is a member.
+  /// Returns the conversation as visible to the user (see `seen_by`), or
+  /// nullopt if the user is not a member.
   std::optional<conversation_row> conversation_for(const conv_id& conv,
                                                    const user_id& user);
   std::optional<member_row> member(const conv_id& conv, const user_id& user);
-  /// Empty: there is none.
+  /// Returns an empty string if the user has no draft.
   std::string draft(const conv_id& conv, const user_id& user);
-  /// The action that the user has chosen in a poll. Empty: none.
+  /// Returns the action id that the user chose in a poll, or an empty string.
   std::string vote(const conv_id& conv, message_seq poll, const user_id& user);
-  /// The mute or removal of somebody who is not in the group.
+  /// Returns the timeout and ban state of a user who is not in the group.
   std::optional<mute_row> mute(const conv_id& conv, const user_id& user);
   /// Members sorted by name, starting after `after`, at most `limit`.
   std::vector<member_row> members(const conv_id& conv, std::string_view after,
                                   std::size_t limit);
-  /// Messages and notices with a seq in (after, before), ascending, at most
-  /// `limit`: the last ones of the range if `newest`, otherwise the first ones.
-  /// Stops after the one with which the rows have more than `bytes_max`. This
-  /// and the next three never return an entry before `first_seq`.
+  /// Returns up to `limit` user and system messages with a seq in (after,
+  /// before), in ascending order. Takes them from the end of the range if
+  /// `newest`, and otherwise from the start. Stops once the total size exceeds
+  /// `bytes_max`. Like `changes`, `message` and `entry`, it never returns an
+  /// entry before `first_seq`.
   std::vector<conv_entry> messages(const conv_id& conv, message_seq after,
                                    message_seq before, std::size_t limit,
                                    bool newest,
@@ -103,22 +106,23 @@ public:
   /// before).
   std::vector<conv_entry> changes(const conv_id& conv, message_seq after,
                                   message_seq before, std::size_t limit);
-  /// Up to `limit` seqs in [begin, end) of the replies in the thread `root`:
-  /// the first ones, or the last ones `backwards`.
+  /// Returns up to `limit` seqs in [begin, end) of the replies in the thread
+  /// `root`. If `backwards`, starts at the end of the range and descends.
   std::vector<message_seq> replies(const conv_id& conv, message_seq root,
                                    message_seq begin, message_seq end,
                                    std::size_t limit, bool backwards);
-  /// A message or a notice.
+  /// Reads a user message or a system message.
   std::optional<conv_entry> message(const conversation_row& conv,
                                     message_seq seq);
-  /// An entry of any kind.
+  /// Reads a conversation entry of any kind, including edits and reactions.
   std::optional<conv_entry> entry(const conversation_row& conv,
                                   message_seq seq);
   /// How many of the messages whose `ordinal` is in (after, last] were deleted.
   std::uint64_t deleted_between(const conv_id& conv, std::uint64_t after,
                                 std::uint64_t last);
 
-  /// The shard's open messages after this position.
+  /// Lists the shard's open streamed messages, starting after the cursor
+  /// `after`.
   std::vector<stream_item> streams(shard_id shard, std::string_view after,
                                    std::size_t limit);
   std::optional<user_row> user(const user_id& user);
@@ -129,22 +133,22 @@ public:
   std::vector<membership_row> conversations_of(const user_id& user,
                                                std::string_view after,
                                                std::size_t limit);
-  /// The same for those that the user has left.
+  /// The conversations that a user has left, sorted by id, after `after`.
   std::vector<membership_row> conversations_left_by(const user_id& user,
                                                     std::string_view after,
                                                     std::size_t limit);
   std::optional<membership_row> membership(const user_id& user,
                                            const conv_id& conv);
-  /// The membership that says that the user has left the conversation.
+  /// Returns the tombstone of the membership if the user has left `conv`.
   std::optional<membership_row> left(const user_id& user, const conv_id& conv);
-  /// Whether `adder` may put the user into one more conversation. The limits
-  /// are in model/limits/shares.hpp. `pending`: the adder's groups that are not
-  /// yet in the user's list.
+  /// Whether `adder` may add the user to one more conversation under the quotas
+  /// in model/limits/shares.hpp. `pending` counts the adder's additions that
+  /// have not yet reached the user's conversation list.
   bool may_add(const user_id& adder, const user_row& user,
                std::size_t pending = 0);
-  /// The groups in the user's list that count against the share of `adder`.
+  /// Counts the user's groups that are charged to the quota of `adder`.
   std::size_t added_by(const user_id& adder, const user_row& user);
-  /// Waiting outbox rows of a shard with row > `after`, in ascending order.
+  /// Returns a shard's pending outbox rows after `after`, in ascending order.
   std::vector<outbox_row> outbox(shard_id shard, std::uint64_t after,
                                  std::size_t limit);
   /// Rows of a shard's event feed from the position `from` on, in order.
@@ -153,20 +157,20 @@ public:
   feed_bounds bounds_of_feed(shard_id shard);
   job_queue jobs(shard_id shard);
   std::optional<job_row> job(shard_id shard, std::uint64_t number);
-  /// A shard's own time (`log_clock`). 0 until it applies an entry.
+  /// The shard's `log_clock` time. 0 until the shard applies an entry.
   [[nodiscard]] std::uint32_t log_seconds(shard_id shard);
-  /// The wall clock of the last entry that has moved that time. 0: none has.
+  /// The wall-clock time of the last entry that advanced `log_clock`, or 0.
   [[nodiscard]] unix_ms last_entry_ms(shard_id shard);
   /// A user's contacts, sorted by name, starting after `after`.
   std::vector<user_id> contacts_of(const user_id& user, std::string_view after,
                                    std::size_t limit);
-  /// The users who watch a user now, sorted by name.
+  /// The users who have `user` as a contact and so get its presence, sorted.
   std::vector<user_id> watchers_of(const user_id& user, std::size_t limit);
   /// Users of a shard who are not `offline`, sorted by name, after `after`.
   std::vector<user_id> online_users(shard_id shard, std::string_view after,
                                     std::size_t limit);
 
-  // -- blocks: all from the shard of `user`, and sorted by name ---------------
+  // -- blocks: read from the shard of `user`; lists are sorted by id ----------
 
   bool blocks(const user_id& user, const user_id& other);
   bool is_blocked_by(const user_id& user, const user_id& other);
@@ -174,21 +178,21 @@ public:
                                  std::size_t limit);
   std::vector<user_id> blockers_of(const user_id& user, std::size_t limit);
 
-  // -- invite links, hooks and reports ----------------------------------------
+  // -- invite links, incoming webhooks and reports ----------------------------
 
   std::optional<invite_row> invite(std::string_view id);
   std::optional<hook_row> hook(std::string_view id);
-  /// Whether one of these service keys was revoked.
+  /// Whether any of these API keys has been revoked.
   bool is_fenced(shard_id shard, const key_list& provenance);
-  /// `position` comes from `positions`.
+  /// Reads the report at a key position that `positions()` has returned.
   std::optional<report_row> report(shard_id shard, const std::string& position);
 
   // -- files ------------------------------------------------------------------
 
   std::optional<file_row> file(const file_id& id);
-  /// The files that wait for the collector, by `released_by`.
+  /// The deleted files that await garbage collection, ordered by `released_by`.
   std::vector<file_row> released_files(shard_id shard, std::size_t limit);
-  /// Whether `expire_files` would release one.
+  /// Whether `expire_files` would find an expired file.
   bool has_expired_files(shard_id shard, unix_ms now_ms);
 
   // -- push notifications -----------------------------------------------------
@@ -199,19 +203,19 @@ public:
   std::optional<push_row> queued_push(const user_id& user, const conv_id& conv);
   pushed_row pushed(const user_id& user, const conv_id& conv);
   unix_ms pushes_since(const user_id& user);
-  /// Members with a device, sorted by name, starting after `after`.
+  /// Members with a push device, sorted by id, starting after `after`.
   std::vector<user_id> reachable(const conv_id& conv, const user_id& after,
                                  std::size_t limit);
   std::vector<unpushed_item> unpushed(shard_id shard, const conv_id& after,
                                       std::size_t limit);
-  /// Sorted by user, then by conversation. Starts after the pair in `after`.
+  /// Returns queued push tasks after `after`, sorted by user and conversation.
   std::vector<push_item> pushes(shard_id shard, const push_item& after,
                                 std::size_t limit);
 
   // -- the control group ------------------------------------------------------
 
-  /// The cluster map as of the last entry of the control group applied here.
-  /// Its version is 0 if this node has no replica of that group.
+  /// The cluster map according to this node's control group replica. Its
+  /// version is 0 if the node has no such replica.
   cluster_map cluster();
   std::optional<std::string> setting(std::string_view name);
   [[nodiscard]] log_index applied(shard_id shard);

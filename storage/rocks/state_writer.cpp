@@ -1,5 +1,5 @@
-// Turns committed entries into rows. After a crash, the log provides the
-// entries again whose rows were lost.
+// Applies committed Raft log entries to the tables. Writes are not synced:
+// after a crash, lost rows are rebuilt by replaying the Raft log.
 #include "storage/rocks/state_writer.hpp"
 
 #include "model/limits.hpp"
@@ -53,8 +53,8 @@ public:
   io_status apply(std::span<const apply_request> requests,
                   std::vector<std::vector<applied_entry>>& out) {
     out.assign(requests.size(), {});
-    // Otherwise a snapshot could be installed after we read the shard's state
-    // and before we write it back.
+    // The lock prevents a snapshot install between reading a shard's state and
+    // writing it back.
     std::lock_guard lock{table_.mutex()};
     if (std::exchange(replacements_seen_, table_.replacements())
         != table_.replacements())
@@ -118,7 +118,8 @@ private:
     return {};
   }
 
-  /// For `sync` and for the search index.
+  /// Records which conversations changed, for client `sync` and the search
+  /// index.
   void note_changes(const std::map<shard_id, shard_state>& states) {
     static const auto name_offset
       = data_keys{shard_id{}}.begin_of(data_table::conversation).size();
@@ -137,7 +138,8 @@ private:
     }
   }
 
-  /// An entry of a newer version is no damage, and needs no repair.
+  /// Distinguishes a corrupt entry from one written by a newer version, which
+  /// needs an upgrade instead of a repair.
   static io_status unreadable(const apply_request& request, log_index index,
                               version_number version) {
     if (version <= this_program().highest)

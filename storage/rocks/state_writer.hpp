@@ -21,17 +21,18 @@ struct apply_request {
   std::vector<log_entry> entries{};
 };
 
-/// The results of one entry. Barriers and changes have none.
+/// The results of one Raft log entry. No-op and configuration entries have
+/// none.
 struct applied_entry {
   log_index index{};
   std::vector<apply_result> results{}; // one per command of the batch
 };
 
-/// Only one thread at a time may use it: the applier.
+/// Not thread safe: only the state machine's thread may use it.
 class state_writer {
 public:
-  /// The stores share `table`. It and `handles` must outlive this object.
-  /// `cache_percent` scales the caches of rows.
+  /// `handles` and the shared `table` must outlive this object. `cache_percent`
+  /// scales the row caches.
   state_writer(const rocks_handles& handles, shard_table& table,
                std::size_t cache_percent = 100);
   ~state_writer();

@@ -1,4 +1,4 @@
-// Ends a repair or a restore when the disk fails.
+// Aborts a repair or restore by throwing if a disk operation failed.
 #pragma once
 
 #include "storage/rocks/log_store.hpp"

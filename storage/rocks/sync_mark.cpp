@@ -25,7 +25,7 @@ void sync_mark::write(std::uint64_t sequence) {
   byte_writer row{row_};
   row.u64(sequence);
   row.u64(~sequence); // detects a torn write
-  // If the write fails, the old mark stays, and is still true.
+  // Ignore write errors: the previous number is still a valid lower bound.
   if (file_.raw() >= 0)
     (void)!::pwrite(file_.raw(), row_.data(), row_.size(), 0);
 }

@@ -10,20 +10,20 @@
 
 namespace caucus::storage {
 
-/// Stores in `caucus.synced`, beside RocksDB's files, up to which change
-/// RocksDB's log was synced. RocksDB stops its replay at damage in the newest
-/// log, as after a power cut, and silently ignores synced changes after that.
-/// The mark reveals the loss. The mark itself is not synced: after a power cut
-/// it may be too low, never too high.
+/// Records the last synced WAL sequence number in `caucus.synced`, next to
+/// RocksDB's files. RocksDB treats corruption in the newest WAL like a torn
+/// write: it stops replaying, and silently drops later synced writes. Comparing
+/// with this file reveals the loss. The file itself is not synced, so after a
+/// power loss its number may be too low, but never too high.
 class sync_mark {
 public:
   static constexpr const char* file_name = "caucus.synced";
 
-  /// Creates the file if it is missing. Returns the number that an earlier run
-  /// wrote, or 0 if there is none. Without this call `write` uses no file.
+  /// Opens or creates the file. Returns the sequence number from an earlier
+  /// run, or 0. Without this call, `write` keeps the number only in memory.
   std::uint64_t open(const std::filesystem::path& dir);
 
-  /// Records that all changes up to `sequence` are on disk. For one thread.
+  /// Records that all writes up to `sequence` are on disk. Not thread safe.
   void write(std::uint64_t sequence);
 
   /// The argument of the last `write`, or 0. Thread safe.

@@ -1,4 +1,5 @@
-// Wraps RocksDB's file system, because no listener hears of a new WAL in time.
+// Wraps RocksDB's file system, because no event listener is notified of a new
+// WAL early enough.
 #include "storage/rocks/wal_order.hpp"
 
 #include <rocksdb/env.h>
@@ -41,7 +42,7 @@ public:
   }
 
 private:
-  /// RocksDB begins one WAL at a time, and holds back all writes meanwhile.
+  /// Needs no lock: RocksDB creates one WAL at a time, with all writes paused.
   std::weak_ptr<rocksdb::FSWritableFile> current_;
 };
 

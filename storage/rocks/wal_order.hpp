@@ -9,12 +9,13 @@ class Env;
 
 namespace caucus::storage {
 
-/// When RocksDB begins a WAL, it notes that idle column families need no older
-/// one, but syncs the older one only later. If it wrote a MANIFEST in between,
-/// the store would not open after a power cut: "SST file is ahead of WALs".
+/// When RocksDB starts a new WAL, it records that idle column families need no
+/// older WAL, but syncs the older WAL only later. If it writes a MANIFEST in
+/// between, the database fails to open after a power loss with "SST file is
+/// ahead of WALs".
 ///
-/// Returns `below`, with that sync. `below` must outlive the result, and the
-/// result the store.
+/// Returns a wrapper around `below` that syncs the older WAL first. `below`
+/// must outlive the wrapper, and the wrapper must outlive the database.
 [[nodiscard]] std::unique_ptr<rocksdb::Env> with_wal_order(rocksdb::Env* below);
 
 } // namespace caucus::storage

@@ -1,5 +1,6 @@
-// Merges the ranges of many conversations by time. A range is looked up only
-// when the page reaches its newest message, so a common word needs few lookups.
+// Merges search results from many conversations by time. The index splits each
+// conversation into seq ranges, and a range is queried only when the page
+// reaches its newest message, so a common word needs few lookups.
 #include "storage/search/finder.hpp"
 
 #include "model/limits/search.hpp"
@@ -10,7 +11,7 @@ namespace caucus::search {
 
 namespace {
 
-/// Comes just before the positions of all messages of this time.
+/// Returns a sort key just before those of all messages sent at `time`.
 std::string position_of_time(unix_ms time) {
   std::string position;
   append_big_endian(position, ~static_cast<std::uint64_t>(time), 8);
@@ -24,7 +25,7 @@ std::string position_of_message(const conv_id& conv, candidate message) {
   return position;
 }
 
-/// Comes just before the positions of all messages in the range.
+/// Returns a sort key just before those of all messages in the range.
 std::string position_of_range(const conv_id& conv, const seq_range& span) {
   auto position = position_of_message(
     conv,
@@ -33,7 +34,8 @@ std::string position_of_range(const conv_id& conv, const seq_range& span) {
   return position;
 }
 
-/// The first pages of a lookup are mostly seeks, and further ones are scanned.
+/// Converts an index lookup into a rate-limit cost, in rows. The first SQLite
+/// pages are mostly cheap seeks; further pages are scanned, and cost more.
 std::size_t rows_for(const lookup& found) {
   constexpr std::size_t seek_pages = 200;
   const auto seeks = std::min(found.pages, seek_pages);
@@ -54,7 +56,8 @@ public:
         return {.is_complete = false, .work = result_.work};
       take_next();
     }
-    // The budget starts here, so that every page gets further than the last.
+    // Start the work budget only after skipping to the cursor, so that every
+    // page makes progress.
     const auto units_max = result_.work.units() + limits::search_page_units;
     while (!queue_.empty())
       if ((result_.work.units() > units_max && !result_.stopped_at.empty())
@@ -65,7 +68,7 @@ public:
   }
 
 private:
-  /// What is left of a range. It has no candidates before its lookup.
+  /// The unchecked candidates of one seq range. Empty until it is looked up.
   struct source {
     conv_id conv;
     std::uint64_t range_number = 0;
@@ -75,7 +78,8 @@ private:
   void queue_ranges() {
     std::map<shard_id, std::vector<conv_id>> by_shard;
     for (const auto& conv : asked_.convs)
-      // A client may name any conversation, and must learn nothing about it.
+      // A single conversation id may come from the client. Check membership
+      // before using the index, so that nothing leaks to a non-member.
       if (asked_.convs.size() > 1 || find_readable(conv))
         by_shard[shard_of(conv)].push_back(conv);
     auto budget = limits::search_catch_up_messages;
@@ -92,8 +96,8 @@ private:
     result_.work.messages += limits::search_catch_up_messages - budget;
   }
 
-  /// Looks up the next range, or checks the next candidate. False: the page is
-  /// full.
+  /// Looks up the next seq range, or verifies the next candidate. Returns false
+  /// if the page is full.
   bool take_next() {
     auto next = queue_.extract(queue_.begin());
     auto& [id, range_number, candidates] = next.mapped();
@@ -122,7 +126,8 @@ private:
     auto found = index_.find(conv.conv, number, asked_.wanted.terms());
     result_.is_complete &= found.is_complete;
     result_.work.rows += rows_for(found);
-    // Otherwise a page's cursor could tell that a hidden message has the word.
+    // Drop hidden messages now, or the page cursor could reveal that one of
+    // them contains the search term.
     std::erase_if(found.candidates, [&](const candidate& message) {
       return message.seq < conv.first_seq
              || message.sent_ms < asked_.wanted.filter().since_ms;
@@ -130,7 +135,7 @@ private:
     return std::move(found.candidates);
   }
 
-  /// False: it matches, but the page is full.
+  /// Returns false if the message matches but the page is full.
   bool check_candidate(const conversation_row& conv, message_seq seq,
                        const std::string& position) {
     constexpr std::size_t compared_bytes_per_row = 128;
@@ -147,7 +152,8 @@ private:
                     position);
   }
 
-  /// Empty unless the user is a member. Has only what reading needs.
+  /// Returns nullopt unless the user is a member. Only `conv` and `first_seq`
+  /// are set in the cached row.
   const std::optional<conversation_row>& find_readable(const conv_id& conv) {
     const auto [known, is_new] = readable_.try_emplace(conv);
     if (!is_new)
@@ -162,7 +168,7 @@ private:
   node_index& index_;
   const request& asked_;
   const match_sink& sink_;
-  std::map<std::string, source> queue_; // by the next position
+  std::map<std::string, source> queue_; // keyed by each source's next position
   std::map<conv_id, std::optional<conversation_row>> readable_;
   outcome result_;
 };

@@ -1,4 +1,4 @@
-// Finds one page of a search in this node's shards.
+// Finds one page of search results in this node's shards.
 #pragma once
 
 #include "storage/search/node_index.hpp"
@@ -6,28 +6,29 @@
 
 namespace caucus::search {
 
-/// A position is some bytes. Ascending positions are the newest message first.
+/// A search request. Results are ordered by position: an opaque byte string
+/// that sorts the newest message first.
 struct request {
   pattern wanted;
   user_id user{};
-  std::vector<conv_id> convs{}; // those without `user` are skipped
-  std::string after{};          // a position, or empty
+  std::vector<conv_id> convs{}; // skipped unless `user` is a member
+  std::string after{};          // position to resume after, or empty
 };
 
 struct outcome {
-  /// The page covers all positions up to this one. Empty: it got to the end.
+  /// The cursor for the next page. Empty if the search has reached the end.
   std::string stopped_at{};
   bool is_complete = true;
   reading work{};
 };
 
-/// Takes a message and its position. False: the page is full without it. It
-/// must accept the first one.
+/// Receives a matching message and its position. Returns false if the message
+/// does not fit on the page. It must accept the first message.
 using match_sink
   = std::function<bool(frame::matched_message, const std::string&)>;
 
-/// Gives the matching messages to `sink`, the newest first. The index only
-/// proposes them: membership and text come from the store. Blocks.
+/// Passes the matching messages to `sink`, newest first. The index only yields
+/// candidates; membership and text are verified against the database. Blocks.
 [[nodiscard]] outcome find_messages(storage::state_store& store,
                                     node_index& index, request asked,
                                     const match_sink& sink);

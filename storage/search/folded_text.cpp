@@ -1,5 +1,5 @@
-// Folds a text, with libunistring. If you change the result, raise
-// `index_format` in index_file.cpp.
+// Normalises text for search, using libunistring. If you change the output,
+// increment `index_format` in index_file.cpp.
 #include "storage/search/folded_text.hpp"
 
 #include "support/folding.hpp"
@@ -20,11 +20,12 @@ namespace caucus::search {
 
 namespace {
 
-/// Where this changes, a part of a word may begin.
+/// A character class. A change of class may start a subword, as in camel case.
 enum class shape : std::uint8_t { other, lower, upper, digit, hidden_blank };
 
 struct folded_character {
-  std::vector<std::pair<char32_t, letter_kind>> letters{}; // none: an accent
+  // Empty for an accent.
+  std::vector<std::pair<char32_t, letter_kind>> letters{};
   shape form = shape::other;
 };
 
@@ -38,7 +39,7 @@ bool is_word_character(ucs4_t point) {
 }
 
 shape shape_of(ucs4_t point) {
-  if (point == 0x200B || point == 0x200C) // as in Khmer and Persian
+  if (point == 0x200B || point == 0x200C) // zero-width breaks (Khmer, Persian)
     return shape::hidden_blank;
   if (has_category(point, UC_CATEGORY_MASK_Nd))
     return shape::digit;
@@ -47,7 +48,8 @@ shape shape_of(ucs4_t point) {
   return has_category(point, UC_CATEGORY_MASK_Ll) ? shape::lower : shape::other;
 }
 
-/// Phones and editors replace these signs while people type.
+/// Maps typographic spaces, dashes and quotes to ASCII, because phones and
+/// editors substitute them automatically.
 char32_t unify_sign(char32_t point) {
   if (uc_is_property_white_space(point))
     return U' ';
@@ -61,10 +63,11 @@ char32_t unify_sign(char32_t point) {
                                               : point;
 }
 
-/// Unlike the directory's keys, an index may depend on the version of Unicode.
-/// So this folds all scripts.
+/// Case-folds and decomposes a character of any script. Unlike the replicated
+/// user directory keys, the local search index may depend on the Unicode
+/// version.
 std::u32string decompose(ucs4_t point) {
-  constexpr std::size_t parts_max = 4; // one ligature is a whole sentence
+  constexpr std::size_t parts_max = 4; // some ligatures expand to a phrase
   const bool is_lone_jamo = point >= 0x3131 && point <= 0x318E;
   if (is_lone_jamo || has_category(point, UC_CATEGORY_MASK_So))
     return {static_cast<char32_t>(point)};
@@ -100,8 +103,8 @@ folded_character fold_character(ucs4_t point) {
   return result;
 }
 
-/// Valid until the next call. Folding is slow, and texts use few characters,
-/// apart from Han and Hangul, which need no folding.
+/// The result is valid until the next call. Folding is slow, and most scripts
+/// have few characters, so results are cached. Han and Hangul need no folding.
 const folded_character& fold_with_cache(ucs4_t point) {
   if ((point >= 0x3400 && point <= 0x9FFF)
       || (point >= 0xAC00 && point <= 0xD7A3)) {
@@ -118,8 +121,8 @@ const folded_character& fold_with_cache(ucs4_t point) {
   return cache[point] = fold_character(point);
 }
 
-/// Joins blanks, and the parts of a syllable: "ハ" must not find "パ". False:
-/// the letter needs a position of its own.
+/// Collapses repeated spaces, and recomposes syllables so that "ハ" does not
+/// match "パ". Returns false if `next` must be appended as a separate letter.
 bool join_with_last(std::u32string& letters, char32_t next, letter_kind kind) {
   if (letters.empty())
     return false;
@@ -131,16 +134,18 @@ bool join_with_last(std::u32string& letters, char32_t next, letter_kind kind) {
   return syllable != 0;
 }
 
-/// "getHTTPServer2" has the parts "get", "HTTP", "Server" and "2".
+/// Detects subword boundaries: "getHTTPServer2" splits into "get", "HTTP",
+/// "Server" and "2".
 bool begins_part(shape before, shape current, shape after) {
   if (current == shape::lower)
-    return before == shape::other; // behind a script without case
+    return before == shape::other; // after a letter of a caseless script
   if (current == shape::upper && after == shape::lower)
     return true;
   return current != before;
 }
 
-/// Many short parts are a key or a hash, and each would be a term of the index.
+/// Does not split a word with many short subwords. It is probably a token or a
+/// hash, and each subword would become an index term.
 void unmark_if_random(std::span<letter_info> word) {
   constexpr std::ptrdiff_t parts_max = 8;
   constexpr std::ptrdiff_t part_letters_min = 4; // on average
@@ -155,12 +160,14 @@ void mark_beginnings(folded_text& text, const std::vector<shape>& shapes) {
   for (std::size_t start = 0, end = 1; start < size; start = end++) {
     text.infos[start].may_begin_match = true;
     for (; text.continues_word(end); ++end)
-      if (text.infos[end].start != text.infos[end - 1].start) // not in "Æ"
+      // Never split inside one source character, such as "Æ".
+      if (text.infos[end].start != text.infos[end - 1].start)
         text.infos[end].may_begin_match
           |= begins_part(shapes[end - 1], shapes[end],
                          end + 1 < size ? shapes[end + 1] : shape::other);
     unmark_if_random({&text.infos[start], end - start});
-    for (auto part = end - 1; part-- > start;) // backwards: a stem has no stems
+    // Iterate backwards, so that a stem is not stemmed again.
+    for (auto part = end - 1; part-- > start;)
       if (text.infos[part].may_begin_match)
         for (const auto stem : find_stems({&text.letters[part], end - part}))
           text.infos[part + stem].may_begin_match = true;
@@ -188,7 +195,7 @@ folded_text::folded_text(std::string_view text) {
         shapes.push_back(folded.form);
       }
     if (!infos.empty())
-      infos.back().end = end; // with its accents
+      infos.back().end = end; // include combining accents
     previous = folded.form;
   }
   mark_beginnings(*this, shapes);

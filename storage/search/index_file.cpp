@@ -1,5 +1,5 @@
-// One shard's index: an FTS5 table without content for each part, and small
-// tables that say what is in them.
+// One shard's search index: a contentless FTS5 table per partition, plus small
+// metadata tables that record what each partition covers.
 #include "storage/search/index_file.hpp"
 
 #include "model/limits/search.hpp"
@@ -10,10 +10,11 @@ namespace caucus::search {
 
 namespace {
 
-/// A file with another number is built again.
+/// An index file with a different format version is rebuilt.
 constexpr std::int64_t index_format = 4;
 
-/// With these, a power cut loses the last transactions but damages nothing.
+/// With these settings, a power loss may lose the last transactions, but does
+/// not corrupt the file.
 constexpr auto index_settings = R"(
   PRAGMA locking_mode = EXCLUSIVE;
   PRAGMA synchronous = OFF; -- while the file is still empty
@@ -46,13 +47,14 @@ constexpr auto from_sql(std::int64_t number) {
   return static_cast<std::uint64_t>(number);
 }
 
-/// Stands before each term of the range. Terms start with a letter.
+/// Returns the prefix that scopes terms to one seq range of a conversation. It
+/// is unambiguous, because terms start with a letter.
 std::string scope_of(std::int64_t conv_key, std::uint64_t range_number) {
   return std::to_string(conv_key) + 'b' + std::to_string(range_number);
 }
 
-/// Starts with the time, so that FTS5 sorts the messages. Other ranges may use
-/// the same rowid, because they share no term with this one.
+/// The timestamp is in the high bits, so FTS5 returns messages in time order.
+/// Different seq ranges may share a rowid, because they share no terms.
 std::int64_t rowid_of(candidate message) {
   return to_sql(from_sql(message.sent_ms) * seq_range_size
                 + message.seq.value() % seq_range_size);
@@ -65,7 +67,7 @@ sqlite_connection& index_file::open() {
     close();
   if (db_)
     return *db_;
-  std::error_code ignored; // opening fails then
+  std::error_code ignored; // opening the file below reports any failure
   std::filesystem::create_directory(path_.parent_path(), ignored);
   auto& db = db_.emplace(path_);
   db.run_script(index_settings);
@@ -76,7 +78,7 @@ sqlite_connection& index_file::open() {
     db.run_script("BEGIN; PRAGMA user_version = " + std::to_string(index_format)
                   + ';' + index_schema + "COMMIT");
   else if (format != std::vector{index_format} && db.error().empty()) {
-    // An upgrade is no failure. The rescan after each start fills the new file.
+    // A format change is not an error. The startup rescan fills the new file.
     if (remove())
       return open();
     db_.emplace(path_).fail(
@@ -157,7 +159,7 @@ void index_file::add(const std::map<conv_id, additions>& batch) {
     return;
   auto& db = open();
   db.run("BEGIN");
-  // FTS5 writes a segment whenever a rowid does not rise.
+  // Sort by rowid: FTS5 flushes a segment whenever the rowid does not increase.
   std::map<std::int64_t, std::map<std::int64_t, std::string>> rows_by_part;
   for (const auto& [conv, added] : batch) {
     db.run("INSERT INTO conversations (conv, seq, id) VALUES (?1, ?2, ?3) "
@@ -270,7 +272,7 @@ void index_file::close() {
 
 bool index_file::remove() {
   db_.reset();
-  // The main file goes last, so that `exists` is true while any is left.
+  // Delete the main file last, so that `exists` is true while any file remains.
   for (const auto* ending : {"-wal", "-journal", ""}) {
     std::error_code problem;
     std::filesystem::remove(path_.string() + ending, problem);

@@ -1,5 +1,6 @@
-// One shard's index on disk (docs/internals/decisions/0064-search.md). It names
-// the messages that have a word, or had it since the last purge.
+// One shard's search index on disk (docs/internals/decisions/0064-search.md).
+// It maps each word to the messages that contain it, or have contained it since
+// the last purge.
 #pragma once
 
 #include "model/ids.hpp"
@@ -13,13 +14,13 @@
 
 namespace caucus::search {
 
-/// A range is a run of this many seqs of one conversation. Each has terms of
-/// its own, so a lookup never steps over messages outside the range.
+/// The index splits each conversation into ranges of this many seqs. Terms are
+/// scoped to their range, so a lookup never scans messages outside it.
 inline constexpr std::uint64_t seq_range_size = 4096;
 
 struct seq_range {
   std::uint64_t number = 0; // seq / seq_range_size
-  unix_ms oldest_ms = 0;    // of its messages
+  unix_ms oldest_ms = 0; // timestamps of the range's oldest and newest message
   unix_ms newest_ms = 0;
 };
 
@@ -30,33 +31,33 @@ struct candidate {
 };
 
 struct lookup {
-  std::vector<candidate> candidates{}; // by time, then by seq
-  std::size_t pages = 0;               // that SQLite has read
+  std::vector<candidate> candidates{}; // sorted by time, then by seq
+  std::size_t pages = 0;               // SQLite pages read
   bool is_complete = false;
 };
 
-/// The last entry of a conversation that the index has seen.
+/// The last indexed entry of a conversation.
 struct watermark {
   message_seq seq{};
-  message_id id{}; // 0: unknown
+  message_id id{}; // 0 if unknown
 };
 
-/// Messages below the watermark whose words a purge has dropped: those in
-/// (after, last]. They are in one range.
+/// The messages in (after, last], which must be reindexed because a purge
+/// dropped their partition. A gap lies within one seq range.
 struct gap {
   message_seq after{};
   message_seq last{};
 };
 
-/// What one transaction adds to a conversation.
+/// The index updates for one conversation in one transaction.
 struct additions {
   watermark through{};
   std::vector<std::pair<candidate, std::vector<std::string>>> terms{};
-  std::vector<gap> gaps{}; // what is left of those that it has worked on
+  std::vector<gap> gaps{}; // the remainder of each gap being reindexed
 };
 
-/// Opens the file when it is needed, and creates it with the first `add`. After
-/// a failure every call does nothing until `remove`. For one thread at a time.
+/// Opens the SQLite file on demand, and creates it on the first `add`. After a
+/// failure, all calls are no-ops until `remove`. Not thread safe.
 class index_file {
 public:
   explicit index_file(std::filesystem::path path) : path_(std::move(path)) {}
@@ -65,38 +66,41 @@ public:
   [[nodiscard]] std::vector<seq_range> ranges_of(const conv_id& conv);
   [[nodiscard]] std::vector<gap> gaps_of(const conv_id& conv);
   [[nodiscard]] bool has_gaps();
-  /// The messages of a range that have all of `pattern::terms`.
+  /// Returns the messages in a seq range that have all of `pattern::terms`.
   [[nodiscard]] lookup find(const conv_id& conv, std::uint64_t range_number,
                             const std::vector<std::string>& terms);
 
-  /// A crash keeps all of the batch or nothing.
+  /// Writes the batch atomically.
   void add(const std::map<conv_id, additions>& batch);
 
-  /// The parts that have words of these messages. A part has whole ranges.
+  /// Returns the index partitions that contain these messages. A partition is
+  /// one FTS5 table, and holds whole seq ranges.
   [[nodiscard]] std::set<std::int64_t>
   parts_of(std::span<const storage::message_span> messages);
-  /// Overwrites the part's words, and turns its ranges into gaps.
-  /// Returns their conversations.
+  /// Securely deletes a partition, and marks its seq ranges for reindexing.
+  /// Returns the affected conversations.
   std::set<std::string> drop_part(std::int64_t part);
-  /// Until this call, the files may still have the words of dropped parts.
+  /// Checkpoints and truncates SQLite's WAL. Until then, the words of dropped
+  /// partitions may remain on disk.
   void empty_log();
 
   /// Frees the memory and the two file descriptors until the next call.
   void close();
-  /// Deletes the file, and forgets a failure. False: the file is still there.
+  /// Deletes the file and clears any error. Returns false if deletion failed.
   bool remove();
 
   [[nodiscard]] bool exists() const;
-  /// Empty: all calls have succeeded.
+  /// Returns the first error, or an empty string if all calls have succeeded.
   [[nodiscard]] std::string error() const { return db_ ? db_->error() : ""; }
   void fail(std::string reason) { open().fail(std::move(reason)); }
 
 private:
   sqlite_connection& open();
-  /// Returns the part of each range, by the range's number.
+  /// Extends the time bounds of the seq ranges that get new messages. Returns
+  /// each range's partition, keyed by range number.
   std::map<std::uint64_t, std::int64_t> widen_ranges(std::int64_t conv_key,
                                                      const additions& added);
-  /// Gives a new range a part that has room.
+  /// Returns a seq range's partition. A new range gets one that is not full.
   std::int64_t choose_part(std::int64_t conv_key, std::uint64_t range_number);
 
   std::filesystem::path path_;

@@ -1,4 +1,4 @@
-// Shares the indexes between threads, and replaces those that have failed.
+// Synchronises access to the search indexes, and rebuilds those that fail.
 #include "storage/search/node_index.hpp"
 
 #include "storage/search/shard_index.hpp"
@@ -11,12 +11,12 @@ struct node_index::slot {
   shard_id shard;
   shard_index index;
   std::mutex mutex{};
-  bool has_failed = false; // since it last was up to date
+  bool has_failed = false; // the index has failed since it last caught up
   unsigned rounds_to_rest = 0;
   std::atomic<bool> is_behind{true};
 };
 
-/// Holds the lock of a slot, and cleans up before it lets go.
+/// Locks one shard's index. Before unlocking, discards the index if it failed.
 class node_index::locked_slot {
 public:
   locked_slot(node_index& owner, shard_id shard)
@@ -66,7 +66,7 @@ private:
 node_index::node_index(storage::state_store& store, index_options options)
   : store_(store), options_(std::move(options)) {
   store_.tracker().enable();
-  index_file{path_of("new")}.remove(); // if 1.0.0-rc.1 crashed in a purge
+  index_file{path_of("new")}.remove(); // left by a crashed 1.0.0-rc.1 purge
   for (std::uint16_t i = 0; i < limits::shard_count; ++i)
     slots_.emplace_back(
       new slot{shard_id{i}, {store, shard_id{i}, path_of(std::to_string(i))}});
@@ -130,7 +130,7 @@ lookup node_index::find(const conv_id& conv, std::uint64_t range_number,
 bool node_index::purge(shard_id shard,
                        std::span<const storage::message_span> messages,
                        const std::atomic<bool>& stop) {
-  // Deleting the file purges it too, so that is the answer to every problem.
+  // On any problem, delete the whole index file, which also purges it.
   bool is_stuck = false;
   const auto change = [&](auto work) {
     const locked_slot locked{*this, shard};
@@ -145,7 +145,8 @@ bool node_index::purge(shard_id shard,
   };
   std::set<std::int64_t> parts;
   change([&](shard_index& index) { parts = index.file().parts_of(messages); });
-  // The newest goes first, because it takes the ranges of the next one.
+  // Rebuild the newest partition first. It may have spare capacity, and would
+  // otherwise receive reindexed messages only to be dropped afterwards.
   for (auto part = parts.rbegin(); part != parts.rend() && !stop; ++part) {
     change([&](shard_index& index) { index.drop_part(*part); });
     while (!stop && refill(shard))

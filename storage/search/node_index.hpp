@@ -1,4 +1,4 @@
-// The indexes of all shards on this node.
+// The search indexes of all shards on this node.
 #pragma once
 
 #include "storage/search/index_file.hpp"
@@ -13,18 +13,19 @@ class state_store;
 
 namespace caucus::search {
 
-/// The folder of the indexes, inside the node's data folder.
+/// The data directory's subdirectory for the search indexes.
 inline constexpr std::string_view folder_name = "search";
 
 struct index_options {
   std::filesystem::path folder{};
-  /// An index needs two files. Further indexes are closed after each use.
+  /// Each index needs two file descriptors. Indexes beyond this limit are
+  /// closed after each use.
   std::size_t open_files_max = SIZE_MAX;
-  /// While this is false, the indexes do not grow.
+  /// Whether the disk has free space. Indexing pauses while this is false.
   std::function<bool()> has_room = [] { return true; };
-  /// While this is false, there are no indexes.
+  /// Whether search is enabled. The indexes are deleted while this is false.
   std::function<bool()> is_on = [] { return true; };
-  /// An index was deleted for this reason, and will be built again.
+  /// Called with the error when a failed index is deleted, to be rebuilt.
   std::function<void(shard_id, const std::string&)> on_failure
     = [](shard_id, const std::string&) {};
 };
@@ -34,44 +35,47 @@ struct seq_range_list {
   bool is_complete = false;
 };
 
-/// All functions block. Each group below has one thread, and they share each
-/// index under a lock that is held for one transaction or lookup.
+/// The functions block. Each section below is called by one thread. The threads
+/// share a lock per index, which is held for one transaction or lookup.
 class node_index {
 public:
   /// `store` must outlive the index.
   node_index(storage::state_store& store, index_options options);
   ~node_index();
 
-  // -- the indexer ------------------------------------------------------------
+  // -- indexing thread --------------------------------------------------------
 
-  /// Picks up the changes since the last round.
+  /// Starts an indexing round with the conversations changed since the last
+  /// one.
   void begin_round();
-  /// Writes one transaction. Shards take turns. False: the round is over.
+  /// Writes one transaction, choosing shards round-robin. Returns false when
+  /// the round is complete.
   bool step();
 
-  // -- the reader of searches -------------------------------------------------
+  // -- query thread -----------------------------------------------------------
 
-  /// Indexes what is new in these conversations of `shard`, as far as `budget`
-  /// allows (see `shard_index`), and returns their ranges.
+  /// Indexes the new messages of these conversations, as far as `budget` allows
+  /// (see `shard_index`), and returns their indexed seq ranges.
   [[nodiscard]] seq_range_list list_ranges(shard_id shard,
                                            std::span<const conv_id> convs,
                                            std::size_t& budget);
-  /// As `index_file::find`.
+  /// See `index_file::find`.
   [[nodiscard]] lookup find(const conv_id& conv, std::uint64_t range_number,
                             const std::vector<std::string>& terms);
 
-  // -- the purger -------------------------------------------------------------
+  // -- purge thread -----------------------------------------------------------
 
-  /// Builds the parts again that have these messages, one after the other.
-  /// Without room it deletes the whole index. False: removed words may still be
-  /// on disk, because `stop` was set or a file cannot be deleted.
+  /// Rebuilds the index partitions that contain these messages, one at a time.
+  /// If disk space is low, deletes the whole index instead. Returns false if
+  /// deleted words may remain, because `stop` was set or a file deletion
+  /// failed.
   [[nodiscard]] bool purge(shard_id shard,
                            std::span<const storage::message_span> messages,
                            const std::atomic<bool>& stop);
 
   // -- any thread, without blocking -------------------------------------------
 
-  /// The shards whose indexes have work left.
+  /// Counts the shards whose index is not up to date.
   [[nodiscard]] std::size_t shards_behind() const;
   /// How many indexes were deleted because they failed.
   [[nodiscard]] std::uint64_t failures() const { return failures_; }
@@ -80,7 +84,8 @@ private:
   struct slot;
   class locked_slot;
 
-  /// Writes one transaction. False: no gap is left that it could fill.
+  /// Reindexes one batch of messages from dropped partitions. Returns false if
+  /// none is left or the index cannot be written.
   bool refill(shard_id shard);
   [[nodiscard]] std::filesystem::path path_of(std::string_view name) const;
 

@@ -12,7 +12,7 @@ namespace caucus::search {
 
 namespace {
 
-/// The text, and then the name of each file.
+/// Returns the message text, followed by each attachment's name.
 std::vector<std::string> searchable_texts(const message_entry& message) {
   std::vector texts{message.is_open()
                       ? std::string{}
@@ -26,18 +26,20 @@ bool is_one_of(char32_t letter, std::u32string_view letters) {
   return letters.find(letter) != letters.npos;
 }
 
-/// A match passes over this many signs in a row, as in "***a*** ***b***".
+/// The most consecutive formatting characters and spaces that a match may skip,
+/// as in "***a*** ***b***".
 constexpr std::size_t gap_size_max = 7;
 
-/// Whether the page may hide this sign: "**OPS**-12", or a hook's "4\*5".
+/// Whether this is Markdown syntax that the web client may hide, as in
+/// "**OPS**-12", or the backslash in an incoming webhook's "4\*5".
 bool is_formatting(const folded_text& text, std::size_t position) {
   return text.letters[position] == U'\\'
            ? text.is(position + 1, letter_kind::sign)
            : is_one_of(text.letters[position], U"*_~`");
 }
 
-/// "山田 太郎" is also written "山田太郎". Korean does have blanks between
-/// words.
+/// Whether spaces next to this letter are optional: "山田 太郎" is also written
+/// "山田太郎". Korean is excluded, because it separates words with spaces.
 bool needs_no_blank(char32_t letter) {
   return is_unspaced(letter) && (letter < U'가' || letter > U'힣');
 }
@@ -49,9 +51,9 @@ bool is_dot_in_number(std::u32string_view text, std::size_t position) {
          && is_one_of(text[position + 1], digits);
 }
 
-// -- terms. The first letter keeps words and authors apart --------------------
+// -- index terms: the first letter distinguishes words, authors and files -----
 
-/// The rest of the word, or two letters of a script without blanks.
+/// Returns the rest of the word, or a bigram for scripts without spaces.
 std::u32string_view word_at(const folded_text& text, std::size_t start) {
   const auto kind = text.infos[start].kind;
   const auto size_max
@@ -67,7 +69,8 @@ std::string word_term(std::u32string_view word) {
                                  limits::search_term_bytes_max);
 }
 
-/// A pair of letters spans each gap that a match may pass over.
+/// Returns the index term at `start`. Bigrams skip spaces and formatting
+/// characters, because matching does too.
 std::string indexed_term(const folded_text& text, std::size_t start) {
   if (text.is(start, letter_kind::unspaced)) {
     auto next = start + 1;
@@ -87,15 +90,15 @@ std::string author_term(const user_id& author) {
 constexpr auto any_author_term = "u*";
 constexpr auto files_term = "f";
 
-/// Where a phrase is in the text of a search: [start, end).
+/// A phrase's range in the search query: [start, end).
 struct phrase_span {
   std::size_t start = 0;
   std::size_t end = 0;
-  bool is_closed = false; // by a quote
+  bool is_closed = false; // the phrase ends with a closing quote
 };
 
-/// Takes no parts of words: those depend on case, which may differ in the
-/// message.
+/// Adds a query phrase's index terms. Words are not split into subwords,
+/// because that depends on letter case, which may differ in the message.
 void add_wanted_terms(std::vector<std::string>& terms, const folded_text& text,
                       const phrase_span& span) {
   for (auto i = span.start; i < span.end; ++i) {
@@ -116,8 +119,8 @@ void add_wanted_terms(std::vector<std::string>& terms, const folded_text& text,
 
 // -- phrases ------------------------------------------------------------------
 
-/// Leaves out what the sentence has added to a word: punctuation, and the
-/// Arabic article. A final star adds nothing either, because the word may go on
+/// Strips sentence punctuation and the Arabic definite article from a query
+/// word. A trailing `*` is stripped too, because words match as prefixes
 /// anyway.
 phrase_span trim_word(const folded_text& text, phrase_span span) {
   auto first_letter = span.start;
@@ -139,7 +142,8 @@ phrase_span trim_word(const folded_text& text, phrase_span span) {
   return span;
 }
 
-/// A quote that is still open runs to the end: the person is typing.
+/// An unclosed quote extends to the end of the query, since the user may still
+/// be typing.
 std::vector<phrase_span> split_phrases(const folded_text& wanted) {
   const auto& text = wanted.letters;
   std::vector<phrase_span> spans;
@@ -160,12 +164,12 @@ std::vector<phrase_span> split_phrases(const folded_text& wanted) {
   return spans;
 }
 
-/// Looks for phrases in one text.
+/// Matches query phrases against one string.
 struct phrase_finder {
   folded_text text;
   std::size_t comparisons = 0;
 
-  /// The position behind the phrase, if that begins at `position`.
+  /// Returns the end of the match if the phrase matches at `position`.
   std::optional<std::size_t> find_end(const phrase& wanted,
                                       std::size_t position) {
     const auto start = position;
@@ -176,7 +180,7 @@ struct phrase_finder {
       if (position == text.letters.size() || text.letters[position++] != letter)
         return std::nullopt;
     }
-    // 1.2.3 is not a part of 4.1.2.3, but 2026 is a part of 28.12.2026.
+    // The query 1.2.3 must not match 4.1.2.3, but 2026 must match 28.12.2026.
     const auto number_goes_on = [&](std::size_t dot) {
       return wanted.has_dotted_number && is_dot_in_number(text.letters, dot);
     };
@@ -187,7 +191,8 @@ struct phrase_finder {
     return position;
   }
 
-  /// Passes over signs that people do not read, up to the letter `wanted`.
+  /// Skips formatting characters and optional spaces, up to the letter
+  /// `wanted`.
   std::size_t skip_gap(std::size_t start, char32_t wanted, bool is_exact) {
     const auto previous = text.letters[start - 1];
     const auto is_skipped = [&](std::size_t position) {
@@ -208,7 +213,8 @@ struct phrase_finder {
   }
 };
 
-/// Joins places that overlap or touch. They must come in their order.
+/// Adds a match range, merging it with an overlapping or adjacent one. Ranges
+/// must be added in order.
 void add_place(std::vector<frame::match_place>& places,
                const frame::match_place& place) {
   if (!places.empty() && places.back().file == place.file
@@ -249,7 +255,7 @@ pattern::pattern(std::string_view text, frame::search_filter filter)
   }
   if (phrases_.empty() && filter_ == frame::search_filter{})
     return;
-  // Long words are rare, so they exclude the most messages.
+  // Keep the longest terms: long words are rare, and so the most selective.
   std::ranges::stable_sort(terms_, [](const auto& left, const auto& right) {
     return left.size() > right.size();
   });
@@ -258,7 +264,8 @@ pattern::pattern(std::string_view text, frame::search_filter filter)
     terms_.push_back(author_term(filter_.from));
   if (filter_.has_files)
     terms_.emplace_back(files_term);
-  if (terms_.empty()) // only a time, or signs such as "->"
+  // The query has only a time filter, or punctuation such as "->".
+  if (terms_.empty())
     terms_.emplace_back(any_author_term);
 }
 
@@ -276,7 +283,7 @@ pattern::match(const conv_entry& entry, reading* work) const {
   for (const auto& source : searchable_texts(*message)) {
     phrase_finder finder{folded_text{source}};
     const auto& infos = finder.text.infos;
-    std::size_t word_end = 0; // only rises, so a long word is walked once
+    std::size_t word_end = 0; // monotonic, so a long word is scanned once
     for (std::size_t start = 0; start < infos.size(); ++start)
       for (std::size_t i = 0;
            infos[start].may_begin_match && i < phrases_.size(); ++i)

@@ -6,33 +6,33 @@
 
 namespace caucus::search {
 
-/// What the index keeps of a message: a term for each word or part of a word,
-/// one for the author, and one if it has files. Empty for other entries.
+/// Returns a message's index terms: one per word or subword, one for the
+/// author, and one if it has attachments. Other entry types have no terms.
 [[nodiscard]] std::vector<std::string> terms_of(const conv_entry& entry);
 
-/// What was typed without a blank, or in quotes.
+/// One element of a search query: a word, or a quoted string.
 struct phrase {
-  std::u32string letters{}; // folded
+  std::u32string letters{}; // normalised by `folded_text`
   bool is_exact = false;    // in quotes
   bool has_dotted_number = false;
 };
 
-/// What somebody searches for. Each of its phrases must be in the message's
-/// `body.text`, or in a file's name.
+/// A parsed search query. Each of its phrases must occur in the message's
+/// `body.text` or in an attachment's name.
 class pattern {
 public:
   pattern(std::string_view text, frame::search_filter filter);
 
   [[nodiscard]] const frame::search_filter& filter() const { return filter_; }
 
-  /// Each is among the `terms_of` every matching message. A final `*` stands
-  /// for any ending. Empty: there is no phrase and no filter, and nothing
-  /// matches.
+  /// The index terms that every matching message has. A trailing `*` means a
+  /// prefix match. Empty if the query has no phrase and no filter, in which
+  /// case nothing matches.
   [[nodiscard]] const std::vector<std::string>& terms() const { return terms_; }
 
-  /// The places that match, in their order. Absent: the entry does not match.
-  /// The caller compares the time.
-  /// Adds its price to `work`, if that is given.
+  /// Returns the matching text ranges in order, or nullopt if the entry does
+  /// not match. The caller applies the time filter. Adds the rate-limit cost to
+  /// `work`, if given.
   [[nodiscard]] std::optional<std::vector<frame::match_place>>
   match(const conv_entry& entry, reading* work = nullptr) const;
 

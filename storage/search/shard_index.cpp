@@ -1,6 +1,6 @@
-// Reads what follows a conversation's watermark, and adds its words. Whatever
-// removes text needs no code here: searches check the store, and a purge drops
-// the parts that had the words.
+// Indexes each conversation's entries after its last indexed seq (watermark).
+// Deletions need no handling here: searches verify candidates against the
+// database, and a purge drops the partitions that contain deleted words.
 #include "storage/search/shard_index.hpp"
 
 #include "model/snowflake.hpp"
@@ -15,14 +15,14 @@ constexpr std::size_t conversations_per_read = 256;
 constexpr std::size_t short_message_bytes = 128;
 constexpr std::size_t short_message_terms = 16;
 
-/// Collects one transaction.
+/// Collects the index updates for one transaction.
 struct batch_reader {
   storage::state_store& store;
   index_file& file;
   std::size_t& budget;
   std::map<conv_id, additions> batch{};
 
-  /// Returns whether it has reached the conversation's head.
+  /// Returns whether indexing has reached the conversation's latest seq.
   bool read_conversation(const conv_id& conv) {
     if (!fill_gaps(conv))
       return false;
@@ -38,7 +38,8 @@ struct batch_reader {
     return through.seq >= row->head;
   }
 
-  /// False: the budget was too small.
+  /// Reindexes messages whose partition was dropped by a purge. Returns false
+  /// if the budget ran out.
   bool fill_gaps(const conv_id& conv) {
     for (auto [after, last] : file.gaps_of(conv)) {
       if (budget == 0)
@@ -63,7 +64,8 @@ struct batch_reader {
     return true;
   }
 
-  /// False if somebody has put an older copy in the place of the store.
+  /// Whether the last indexed entry is in the conversation. False if the
+  /// database has been replaced by an older copy.
   bool is_in_log(watermark through, const conversation_row& conv) {
     if (through.id == message_id{} || through.id == conv.last_id)
       return through.seq <= conv.head;
@@ -95,8 +97,9 @@ struct batch_reader {
     return through;
   }
 
-  /// An edit has paid only for its own text: not for that of a later edit, and
-  /// not for the names of files, which the index has already.
+  /// Indexes an edit. Its rate-limit cost covers only its own text, so skip it
+  /// if a later edit has replaced that text, and omit the attachment names,
+  /// which are already indexed.
   void add_edit(const conversation_row& conv, const edit_entry& edit,
                 unix_ms edited_ms) {
     auto target = store.message(conv, edit.target);

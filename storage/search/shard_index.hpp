@@ -1,4 +1,4 @@
-// Keeps one shard's index up to date with the shard's tables.
+// Keeps one shard's search index in sync with the shard's tables.
 #pragma once
 
 #include "storage/rocks/change_tracker.hpp"
@@ -9,11 +9,11 @@
 
 namespace caucus::search {
 
-/// Knows which conversations may have entries beyond their watermarks: at first
-/// all. For one thread at a time.
+/// Tracks which conversations may have unindexed entries; at startup, all of
+/// them may. Not thread safe.
 ///
-/// A `budget` counts short messages, and a long one counts as several. A call
-/// subtracts its work, and stops at 0.
+/// A `budget` is measured in short messages, and a long message counts as
+/// several. Each call subtracts its work, and stops at 0.
 class shard_index {
 public:
   /// `store` must outlive the index.
@@ -24,7 +24,7 @@ public:
   [[nodiscard]] index_file& file() noexcept { return file_; }
 
   void note_changes(storage::shard_changes changes);
-  /// Plans a rescan: a comparison of all conversations with their watermarks.
+  /// Schedules a rescan, which checks every conversation for unindexed entries.
   void plan_rescan() noexcept { needs_rescan_ = true; }
 
   [[nodiscard]] bool is_rescanning() const noexcept {
@@ -34,13 +34,13 @@ public:
     return is_rescanning() || !pending_.empty();
   }
 
-  /// Drops a part of the file, and plans to index its messages again.
+  /// Drops an index partition, and schedules its messages for reindexing.
   void drop_part(std::int64_t part) { pending_.merge(file_.drop_part(part)); }
 
-  /// Does the next part of the work, in one transaction.
+  /// Indexes the next batch of pending entries in one transaction.
   void step(std::size_t budget);
 
-  /// Indexes these conversations now. False: the budget was too small.
+  /// Indexes these conversations now. Returns false if the budget ran out.
   bool catch_up(std::span<const conv_id> convs, std::size_t& budget);
 
 private:
@@ -51,7 +51,7 @@ private:
   index_file file_;
   std::set<std::string> pending_;
   bool needs_rescan_ = true;
-  std::optional<std::string> rescanned_through_; // empty: none is under way
+  std::optional<std::string> rescanned_through_; // set during a rescan
 };
 
 } // namespace caucus::search

@@ -1,4 +1,4 @@
-// The few calls of SQLite that the index needs.
+// A minimal SQLite wrapper for the search index.
 #include "storage/search/sqlite.hpp"
 
 #include <sqlite3.h>
@@ -6,7 +6,7 @@
 namespace caucus::search {
 
 sqlite_connection::sqlite_connection(const std::filesystem::path& path) {
-  // These statistics take a global lock for each allocation.
+  // Disable memory statistics, which take a global lock on each allocation.
   [[maybe_unused]] static const int configured
     = sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
   if (!check(sqlite3_open_v2(path.c_str(), &db_,
@@ -83,7 +83,7 @@ void sqlite_connection::fail(std::string reason) {
     error_ = std::move(reason);
 }
 
-/// Not `sqlite3_errmsg`: it may quote people's words, and this goes to the log.
+/// Avoids `sqlite3_errmsg`, which may quote message text: errors are logged.
 bool sqlite_connection::check(int code) {
   if (code != SQLITE_OK)
     fail(sqlite3_errstr(code));

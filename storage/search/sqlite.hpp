@@ -1,4 +1,4 @@
-// The few calls of SQLite that the index needs.
+// A minimal SQLite wrapper for the search index.
 #pragma once
 
 #include <cstdint>
@@ -31,13 +31,14 @@ public:
 
   void run_script(const std::string& sql);
 
-  /// Returns the columns of all rows, row after row. Keeps `sql` prepared.
-  /// Gives up after `pages_max` pages: it then returns nothing, without error.
+  /// Returns all result values in row-major order, and caches the prepared
+  /// statement. After reading `pages_max` pages, aborts the query and returns
+  /// an empty result without an error.
   std::vector<std::int64_t> run(const std::string& sql,
                                 std::initializer_list<argument> arguments = {},
                                 std::size_t pages_max = SIZE_MAX);
 
-  /// Returns the texts in a result of one column.
+  /// Runs a single-column query and returns its distinct strings.
   std::set<std::string> read_texts(const std::string& sql);
 
   /// How many pages the last `run` has read.
@@ -47,7 +48,7 @@ public:
     return statements_.size();
   }
 
-  /// Empty: all calls have succeeded.
+  /// Returns the first error, or an empty string if all calls have succeeded.
   [[nodiscard]] const std::string& error() const noexcept { return error_; }
   void fail(std::string reason);
 
