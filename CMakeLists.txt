@@ -82,7 +82,7 @@ caucus_library(redis PUBLIC caucus_net caucus_auth caucus_web CAF::core
                PRIVATE Boost::headers PkgConfig::hiredis CLI11::CLI11
                        spdlog::spdlog)
 caucus_executable(caucusd node)
-# Sanitizers bring their own allocator (docs/internals/decisions/0102).
+# Sanitizers bring their own allocator (docs/internals/decisions/0023).
 if(mimalloc_LIBRARY AND NOT CAUCUS_SANITIZE)
   target_link_libraries(caucusd PRIVATE "${mimalloc_LIBRARY}")
 endif()

@@ -1,5 +1,5 @@
 // Encrypts `sync` cursors, because their Raft log positions would reveal other
-// users' activity (docs/internals/decisions/0100-one-cursor.md).
+// users' activity (docs/internals/decisions/0100-sync-cursor.md).
 #pragma once
 
 #include "auth/key_ring.hpp"

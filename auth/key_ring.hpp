@@ -1,5 +1,5 @@
 // The signing keys in `token.key`: the cluster's initial key, plus one per
-// rotation (docs/internals/decisions/0105-replacing-secrets.md).
+// rotation (docs/internals/decisions/0093-credentials-and-keys.md).
 #pragma once
 
 #include "model/time.hpp"

@@ -90,7 +90,7 @@ foreach(program npm bash flock)
   endif()
 endforeach()
 
-# Optional: mimalloc makes caucusd slightly faster (docs/internals/decisions/0102).
+# Optional: mimalloc makes caucusd slightly faster (docs/internals/decisions/0023).
 find_library(mimalloc_LIBRARY mimalloc)
 
 # Optional: without liburing, `caucus probe sockets --by uring` fails with an error. It is linked

@@ -1,5 +1,5 @@
 // The cluster version: which commands, fields and limits the nodes of a cluster
-// may use (docs/internals/decisions/0045-a-cluster-version.md).
+// may use (docs/internals/decisions/0045-versions-and-formats.md).
 #pragma once
 
 #include "support/version_marks.hpp"

@@ -1,4 +1,4 @@
-// The nodes that the web client can use: the one that served it, and others for failover (decision 0051).
+// The nodes that the web client can use: the one that served it, and others for failover (decision 0118).
 
 import { BASE } from "./base_url.js";
 import { fetchJson } from "./client/http.js";

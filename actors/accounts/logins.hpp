@@ -1,4 +1,4 @@
-// Issues session tokens, and lists and revokes sessions (decision 0124).
+// Issues session tokens, and lists and revokes sessions (decision 0016).
 #pragma once
 
 #include "actors/accounts/account_steps.hpp"

@@ -11,7 +11,7 @@ namespace caucus {
 /// to the client or to a continuation. The connection actor does the sending.
 ///
 /// Every call must be idempotent, because it is retried after a failover
-/// (docs/internals/decisions/0008-retry-at-the-origin.md). For example, a
+/// (docs/internals/decisions/0008-retries-and-ordering.md). For example, a
 /// message has an idempotency key, and a read position only moves forward.
 class client_calls {
 public:

@@ -1,4 +1,4 @@
-// Decides how long receipts are batched, and who receives them (decision 0098).
+// Decides how long receipts are batched, and who receives them (decision 0001).
 #pragma once
 
 #include "model/conversations/message.hpp"

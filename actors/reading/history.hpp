@@ -1,5 +1,5 @@
 // Reads pages of a conversation, for history, threads, pins and `sync`
-// (docs/internals/decisions/0043-history-counts-messages.md).
+// (docs/internals/decisions/0014-conversation-log.md).
 #pragma once
 
 #include "actors/reading/page_budget.hpp"

@@ -1,4 +1,4 @@
-// Propagates a user block to the shards that enforce it (decision 0057).
+// Propagates a user block to the shards that enforce it (decision 0114).
 #pragma once
 
 #include "actors/services/requests.hpp"

@@ -1,5 +1,5 @@
 // The <caucus-chat> custom element. It loads the server's embed.html in an iframe, and talks to it with the
-// `postMessage` protocol described in web/embed.js. See element.d.ts for usage, and decision 0120 for the rationale.
+// `postMessage` protocol described in web/embed.js. See element.d.ts for usage, and decision 0059 for the rationale.
 
 /** Each CSS variable `--caucus-NAME` is passed to the iframe as the option NAME. */
 const VARIABLES = ["accent", "background", "panel", "text", "font"];

@@ -1,6 +1,6 @@
 // Decides whether an empty node waits, joins a cluster, or bootstraps a new
 // cluster with other nodes
-// (docs/internals/decisions/0103-nodes-found-a-cluster-together.md).
+// (docs/internals/decisions/0103-bootstrap-and-self-healing.md).
 #pragma once
 
 #include "cluster/bootstrap/greeting.hpp"

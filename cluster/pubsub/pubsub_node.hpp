@@ -1,5 +1,5 @@
 // One node's side of the pub/sub protocol, which determines the nodes that
-// receive a frame (docs/internals/decisions/0049-frames-go-to-subscribers.md).
+// receive a frame (docs/internals/decisions/0049-pub-sub.md).
 #pragma once
 
 #include "cluster/pubsub/channel_registry.hpp"

@@ -1,5 +1,5 @@
 // Invite links: stored rows and validity rules
-// (docs/internals/decisions/0055-invite-links-and-reports.md).
+// (docs/internals/decisions/0068-access-control.md).
 #pragma once
 
 #include "model/accounts/registration.hpp"

@@ -1,6 +1,6 @@
 // Tracks the access that each API key has granted, so that an operator can
 // revoke that access if the key is stolen
-// (docs/internals/decisions/0037-what-a-key-has-made.md).
+// (docs/internals/decisions/0033-privileges-and-audit.md).
 #pragma once
 
 #include "model/time.hpp"

@@ -1,5 +1,5 @@
 // A user's list of active sessions, called logins in the protocol
-// (decision 0124).
+// (decision 0016).
 #pragma once
 
 #include "model/time.hpp"

@@ -1,4 +1,4 @@
-// The stored state of an account deletion (decision 0066).
+// The stored state of an account deletion (decision 0034).
 #pragma once
 
 #include "model/time.hpp"

@@ -1,5 +1,5 @@
 // The stored form of an incoming webhook token or an invite code
-// (docs/internals/decisions/0093-signed-and-stored-credentials.md).
+// (docs/internals/decisions/0093-credentials-and-keys.md).
 #pragma once
 
 #include "support/version_marks.hpp"

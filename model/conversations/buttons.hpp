@@ -1,5 +1,5 @@
 // Message buttons, for approvals and polls
-// (docs/internals/decisions/0121-buttons.md).
+// (docs/internals/decisions/0121-approvals-and-polls.md).
 //
 // These structs are stored on disk, so new fields must be appended and have a
 // default (support/codec.hpp).

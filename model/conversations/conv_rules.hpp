@@ -1,6 +1,6 @@
 // Rules shared by the state machine and the conversation actor, which evaluates
 // them without a Raft commit. All other conversation rules exist only in the
-// state machine (decision 0042).
+// state machine (decision 0014).
 #pragma once
 
 #include "model/conversations/entry.hpp"

@@ -1,4 +1,4 @@
-// Mentions in messages (docs/internals/decisions/0113-mentions.md).
+// Mentions in messages (docs/internals/decisions/0114-threads-and-mentions.md).
 #pragma once
 
 #include "model/conversations/entry.hpp"

@@ -1,5 +1,5 @@
 // The `sync` cursor: the Raft log positions up to which a client has synced its
-// conversations (docs/internals/decisions/0100-one-cursor.md).
+// conversations (docs/internals/decisions/0100-sync-cursor.md).
 #pragma once
 
 #include "model/error.hpp"

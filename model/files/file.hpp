@@ -1,5 +1,5 @@
 // Uploaded files: ids, stored rows and message attachments
-// (docs/internals/decisions/0061-the-life-of-a-file.md).
+// (docs/internals/decisions/0061-file-storage.md).
 //
 // These structs are stored on disk, so new fields must be appended and have a
 // default (support/codec.hpp).

@@ -1,5 +1,5 @@
 // Incoming webhooks: stored rows and validity rules
-// (docs/internals/decisions/0072-incoming-hooks.md).
+// (docs/internals/decisions/0070-webhooks.md).
 #pragma once
 
 #include "model/accounts/stored_secret.hpp"

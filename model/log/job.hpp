@@ -1,6 +1,6 @@
 // Background jobs, for work that is too large for one Raft command. A job is
 // stored as a row in its shard, and each step is a separate Raft command
-// (docs/internals/decisions/0034-long-jobs.md).
+// (docs/internals/decisions/0034-background-work.md).
 //
 // These structs are stored on disk, so new fields must be appended and have a
 // default (support/codec.hpp).

@@ -1,4 +1,4 @@
-// Raft commands for account deletion (decision 0066), in execution order. A
+// Raft commands for account deletion (decision 0034), in execution order. A
 // "sweep" scans one shard for the deleted user's data. See command.hpp for the
 // compatibility rules.
 #pragma once

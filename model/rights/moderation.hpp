@@ -1,5 +1,5 @@
 // Rules for read-only conversations, member timeouts and hidden history
-// (docs/internals/decisions/0069-moderation.md).
+// (docs/internals/decisions/0014-conversation-log.md).
 #pragma once
 
 #include "model/conversations/message.hpp"

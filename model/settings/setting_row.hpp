@@ -1,5 +1,5 @@
 // The server's settings, as the control group stores them
-// (docs/internals/decisions/0080-settings.md).
+// (docs/internals/decisions/0080-settings-and-options.md).
 #pragma once
 
 #include "support/version_marks.hpp"

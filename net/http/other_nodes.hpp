@@ -1,5 +1,5 @@
 // Decides which nodes the web client may fail over to, and which nodes' web
-// clients may fail over to this node (decision 0051).
+// clients may fail over to this node (decision 0118).
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // Authorisation rules for password resets and role changes
-// (docs/internals/decisions/0054-operators-who-are-people.md), and validation
+// (docs/internals/decisions/0033-privileges-and-audit.md), and validation
 // of 2FA codes.
 #pragma once
 

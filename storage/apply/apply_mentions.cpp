@@ -1,5 +1,5 @@
 // Tracks unread mentions in `mentioned_by`, and all mentions in the `mention`
-// table. `@everyone` and `@here` write no per-member rows (decision 0113).
+// table. `@everyone` and `@here` write no per-member rows (decision 0114).
 #include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
 #include "model/limits/commands.hpp"

@@ -1,4 +1,4 @@
-// Applies the commands for a user's own preferences (decisions 0057, 0115).
+// Applies the commands for a user's own preferences (decision 0114).
 #include "model/frames/cost.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"

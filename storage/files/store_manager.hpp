@@ -1,6 +1,6 @@
 // Locates the cluster's file store, checks that all nodes share it, and
 // migrates files between stores. See
-// docs/internals/decisions/0063-where-files-are.md.
+// docs/internals/decisions/0061-file-storage.md.
 #pragma once
 
 #include "storage/files/guarded_store.hpp"

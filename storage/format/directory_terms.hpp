@@ -1,5 +1,5 @@
 // The index terms for searching the user and group directory
-// (docs/internals/decisions/0056-the-directory.md).
+// (docs/internals/decisions/0064-search.md).
 //
 // The user `zoe7` with the name "Zoë van Dam" has the terms "zoe van dam", "van
 // dam", "dam" and "zoe7". An extra term, " zoe van dam", matches the empty

@@ -1,6 +1,6 @@
 // The cascading delete rules used in table_list.hpp: what happens to a table's
 // rows when the conversation, message or user that owns them is deleted
-// (docs/internals/decisions/0092-a-table-names-its-owners.md). For example,
+// (docs/internals/decisions/0035-deletion-and-purges.md). For example,
 //
 //   .conversation = erased,
 //   .person = by_sweep.except("in direct conversations")

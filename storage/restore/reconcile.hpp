@@ -1,4 +1,4 @@
-// Reconciles shards restored from different points in time (decision 0108).
+// Reconciles shards restored from different points in time (decision 0109).
 #pragma once
 
 #include "model/log/removal_commands.hpp"

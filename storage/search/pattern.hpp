@@ -1,5 +1,5 @@
 // Decides whether a message matches a search, and where
-// (docs/internals/decisions/0082-search-finds-a-string.md).
+// (docs/internals/decisions/0064-search.md).
 #pragma once
 
 #include "model/frames/search_ops.hpp"

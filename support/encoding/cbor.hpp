@@ -1,5 +1,5 @@
 // Converts between JSON and CBOR (RFC 8949, section 6). Internally, the server
-// uses only JSON: docs/internals/decisions/0018*.
+// uses only JSON: docs/internals/decisions/0047*.
 #pragma once
 
 #include "support/bytes.hpp"

@@ -1,4 +1,4 @@
-// Translates UI strings (decision 0119). As in gettext, the English string is the key. The bundler extracts the strings
+// Translates UI strings (decision 0059). As in gettext, the English string is the key. The bundler extracts the strings
 // from calls to `t`, `tc` and `tn`, so they must be literals.
 
 import { CATALOGUES } from "./catalogues.js";

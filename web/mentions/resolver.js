@@ -1,4 +1,4 @@
-// Resolves the @mentions in a message to user ids when it is sent or edited (decision 0113).
+// Resolves the @mentions in a message to user ids when it is sent or edited (decision 0114).
 
 import { isLargeGroup } from "../client/conversation.js";
 import { t } from "../i18n/i18n.js";

@@ -1,4 +1,4 @@
-// Parses a message's Markdown without ever hiding a typed letter or digit (decision 0081). The result is a tree of
+// Parses a message's Markdown without ever hiding a typed letter or digit (decision 0059). The result is a tree of
 // plain objects, never HTML:
 //
 //   {text, user?}           text, or a mention if `user` is set

@@ -1,5 +1,5 @@
 // A virtualised list: renders only the rows near the viewport, and replaces the others with padding
-// (docs/internals/decisions/0117-a-light-page.md).
+// (docs/internals/decisions/0059-web-client.md).
 
 import { reconcile } from "./dom.js";
 

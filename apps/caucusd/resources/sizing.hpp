@@ -1,4 +1,4 @@
-// Chooses a node's thread counts and cache sizes (decision 0110).
+// Chooses a node's thread counts and cache sizes (decision 0080).
 #pragma once
 
 #include "apps/caucusd/resources/resources.hpp"

@@ -37,7 +37,7 @@ struct recovery {
 
 /// Creates the data directory `to` for a single-node cluster with a new cluster
 /// id and the first source's node number. Each Raft group is restored from the
-/// source with the newest log, including uncommitted entries (decision 0108).
+/// source with the newest log, including uncommitted entries (decision 0109).
 /// Webhooks receive some events again. Blocks, and never modifies the sources.
 ///
 /// Writes to `to`.part, which is renamed on success and deleted on failure.

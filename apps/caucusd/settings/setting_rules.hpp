@@ -1,5 +1,5 @@
 // Determines whether a setting's stored value or a node's option takes effect
-// (docs/internals/decisions/0080-settings.md).
+// (docs/internals/decisions/0080-settings-and-options.md).
 #pragma once
 
 #include "apps/caucusd/settings/setting_table.hpp"

@@ -16,7 +16,7 @@ const PATH = "**/api/v1/admin/cluster";
 let node;
 let browser;
 
-/** Creates the same token as `caucus admin token` (decisions/0010-admin-tokens.md). */
+/** Creates the same token as `caucus admin token` (decisions/0033-privileges-and-audit.md). */
 async function adminToken() {
   const part = object => Buffer.from(JSON.stringify(object)).toString("base64url");
   const now = Math.floor(Date.now() / 1000);

@@ -1,4 +1,4 @@
-// Tests that the web client fails over to another node when its node is down (decision 0051).
+// Tests that the web client fails over to another node when its node is down (decision 0118).
 
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";

@@ -1,4 +1,4 @@
-// Checks the invariant of decision 0081 with random text: every letter and digit that a user types
+// Checks the invariant of decision 0059 with random text: every letter and digit that a user types
 // is displayed.
 
 import assert from "node:assert/strict";

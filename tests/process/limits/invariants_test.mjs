@@ -282,7 +282,7 @@ async function play(list, { together }) {
     ...(await newScene(needsGroup && { open: true, author: by, stream, withAllRanks: false })),
   };
   // Advance the read position first, because later commands may overtake a receipt that advances it
-  // (decision 0098).
+  // (decision 0001).
   if (["mark.read", "mark.delivered"].includes(list[0].op) && by === "owner")
     await clients.owner.ask("mark.read", { conv: plain.conv, seq: plain.seq });
   const uploader = { by, as: isAboutUser ? plain.user : undefined };

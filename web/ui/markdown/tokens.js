@@ -1,4 +1,4 @@
-// Configures markdown-it for chat: punctuation counts as formatting only where that is unambiguous (decision 0081).
+// Configures markdown-it for chat: punctuation counts as formatting only where that is unambiguous (decision 0059).
 
 import MarkdownIt from "markdown-it";
 

@@ -1,4 +1,4 @@
-"""Chooses the node for each HTTP request, and fails over when that node is down or hangs (decision 0110)."""
+"""Chooses the node for each HTTP request, and fails over when that node is down or hangs (decision 0118)."""
 
 import asyncio
 import contextlib
