@@ -1,6 +1,6 @@
 // A badge that shows admins the number of open abuse reports.
 
-import { t } from "../i18n/i18n.js";
+import { numberText, t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { ADMIN_URL } from "./admin_page.js";
 
@@ -16,7 +16,7 @@ export function reportBadge(store, signal) {
     const answer = !mayCount ? { count: 0 } : !document.hidden && (await client.countReports().catch(() => null));
     if (!answer) return;
     badge.hidden = answer.count === 0;
-    badge.textContent = answer.more ? `${answer.count}+` : answer.count;
+    badge.textContent = numberText(answer.count) + (answer.more ? "+" : "");
   }
   const timer = setInterval(load, POLL_MS);
   signal.addEventListener("abort", () => clearInterval(timer));

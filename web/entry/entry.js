@@ -119,17 +119,34 @@ class Entry {
 
   async #login() {
     const [server, reason] = await Promise.all([
-      serverInfo().catch(() => ({ registration: "open" })),
+      serverInfo().catch(() => null),
       this.#expired && accountNoticeFor(this.#expired),
     ]);
     const notice = reason ?? expiredText();
-    return loginView({
-      server,
+    const view = loginView({
+      server: server ?? { registration: "open" },
       onSession: this.#finish,
       activation: activationOf(location.hash),
       signOnProblem: this.#signOnProblem,
       ...(this.#expired && { user: this.#expired.user, notice }),
     });
+    if (!server) this.#refreshWhenOnline(view);
+    return view;
+  }
+
+  /** Replaces a login form that was rendered offline, and so lacks the server's SSO and
+   * registration settings. A form that the user has started to fill in is kept. */
+  #refreshWhenOnline(view) {
+    let isInUse = false;
+    for (const type of ["input", "click"])
+      view.addEventListener(type, () => {
+        isInUse = true;
+      });
+    const refresh = async () => {
+      const fresh = await this.#login();
+      if (view.isConnected && !isInUse) this.#show(fresh);
+    };
+    addEventListener("online", refresh, { once: true, signal: this.#done.signal });
   }
 
   async #setup(code) {

@@ -2,7 +2,7 @@
 
 import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
-import { boxOf, factsOf, fileNameOf, kindOf } from "./kinds.js";
+import { boxOf, factsOf, fileNameOf, isAvif, kindOf } from "./kinds.js";
 import { downloadLink, linkedImage, linkedPlayer } from "./linked.js";
 import { previewImageOf } from "./preview.js";
 import { showViewer } from "./viewer.js";
@@ -28,7 +28,8 @@ function picture(file, message, store) {
         onClick: () => showViewer(store, message, file.id),
       },
       message.seq && linkedImage(file.thumbnail ?? file.id, store),
-      icon("warning"),
+      // Shown if the image does not load, which is expected for AVIF: only the viewer displays it.
+      icon(isAvif(file) && !file.thumbnail ? "eye" : "warning"),
     ),
     file,
   );

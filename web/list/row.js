@@ -1,7 +1,7 @@
 // One row in the conversation list, with its options menu.
 
 import { levelText } from "../alerts/level_menu.js";
-import { t, tc, tn } from "../i18n/i18n.js";
+import { numberText, t, tc, tn } from "../i18n/i18n.js";
 import { avatarOf } from "../ui/avatar.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { authoredText, listTime, typingText } from "../ui/format.js";
@@ -114,7 +114,7 @@ export function rowOf(one, store) {
             h(
               "span",
               { class: "badge", "aria-label": tn("{count} unread", "{count} unread", unread) },
-              unread > 99 ? "99+" : unread,
+              unread > 99 ? `${numberText(99)}+` : numberText(unread),
             ),
         ),
       ),

@@ -1,7 +1,7 @@
 // The timeline's floating buttons, which jump to the first unread message, the next mention or the latest message.
 
 import { messageSeqOf } from "../client/mentions.js";
-import { t, tn } from "../i18n/i18n.js";
+import { numberText, t, tn } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 
 /** Maximum number of mentions that the "next mention" button tracks. */
@@ -52,7 +52,7 @@ export class JumpButtons {
     this.#drawUnread(one, isSeen, inView);
     this.mention.classList.toggle("shown", this.#unseenMentions.length > 0);
     this.newest.classList.toggle("shown", !this.#list.position.follows);
-    this.#count.textContent = one.unread || "";
+    this.#count.textContent = one.unread ? numberText(one.unread) : "";
     this.newest.ariaLabel = one.unread
       ? tn("Go to the newest message, {count} unread", "Go to the newest message, {count} unread", one.unread)
       : this.newest.title;

@@ -76,9 +76,13 @@ function targetOf(href) {
   }
 }
 
-/** Returns the real host of a URL with user info, such as https://bank.example@evil.example. Otherwise undefined. */
-export function hostAfterLogin(href) {
-  return /^https?:\/\/[^/\\?#]*@([^/\\?#]*)/i.exec(href)?.[1];
+/** Returns the real host of a URL that could mislead readers, or undefined. Such a URL has
+ * credentials (https://bank.example@evil.example), or non-ASCII letters in its host, which can
+ * imitate Latin letters. Those hosts are returned in Punycode. */
+export function disguisedHostOf(href) {
+  if (!/^https?:\/\/[^/\\?#]*[@\P{ASCII}]/u.test(href.toLowerCase())) return undefined;
+  const target = targetOf(href);
+  return target === href ? undefined : target; // an invalid URL has no host
 }
 
 /** Strips characters that are easy to overlook: combining marks, invisible characters and narrow spaces. */

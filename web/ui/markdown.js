@@ -8,7 +8,7 @@ import { replaceEmojiCodes } from "../emoji/table.js";
 import { filesText } from "../files/kinds.js";
 import { orElse } from "./dom.js";
 import { beginningOf, textOf, unsupportedText } from "./format.js";
-import { hiddenTargetOf, hostAfterLogin, visibleForm } from "./links.js";
+import { disguisedHostOf, hiddenTargetOf, visibleForm } from "./links.js";
 import { BLOCK_MARK } from "./markdown/code_blocks.js";
 import { findMarks, readTokens } from "./markdown/tokens.js";
 import { MENTION_SCOPES, MENTIONS_MAX } from "./mentions.js";
@@ -107,7 +107,7 @@ class TreeBuilder {
     if (tag === "a" && !href)
       // An empty target indicates code rather than a link, as in handlers[0]().
       this.#undoElement("[", "]()");
-    else if (tag === "a" && children.length === 0) children.push({ text: href }, ...targetNodes(hostAfterLogin(href)));
+    else if (tag === "a" && children.length === 0) children.push({ text: href }, ...targetNodes(disguisedHostOf(href)));
     else if (markup === "autolink")
       // An autolink's label is its whole URL, so the surrounding text need not be checked.
       children.push(...targetNodes(hiddenTargetOf(href, visibleForm(flatten(children)))));
@@ -160,7 +160,7 @@ class TreeBuilder {
       else if (++this.#marks > MARKS_MAX) this.#addText(text);
       else
         this.#siblings.push(
-          user ? { text, user } : { tag: "a", href, children: [{ text }, ...targetNodes(hostAfterLogin(href))] },
+          user ? { text, user } : { tag: "a", href, children: [{ text }, ...targetNodes(disguisedHostOf(href))] },
         );
     }
   }

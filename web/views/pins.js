@@ -2,7 +2,7 @@
 // opens the list of all pinned messages.
 
 import { filesOf } from "../files/message_files.js";
-import { t } from "../i18n/i18n.js";
+import { numberText, t } from "../i18n/i18n.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
 import { authoredText, fullTimeOf, hueOf } from "../ui/format.js";
@@ -82,7 +82,7 @@ export function pinsView(store) {
     bar.hidden = messages.length === 0;
     if (!bar.hidden)
       newest.textContent = authoredText(store.profiles.authorOf(messages[0]), store.summaryOf(messages[0]));
-    count.textContent = messages.length;
+    count.textContent = numberText(messages.length);
   }
   return { element: h("div", {}, bar), draw };
 }

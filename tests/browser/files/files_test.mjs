@@ -99,6 +99,14 @@ withClub("files", ["--max-file", "2MB"], club => {
     assert.deepEqual((await receive(conv)).bytes, photo.buffer);
   });
 
+  it("an AVIF image without a thumbnail is not marked as broken", async () => {
+    const { conv, page } = await openGroup();
+    const image = new Blob([await readImage("animated.avif")], { type: "image/avif" });
+    const file = await benOverHttp().upload(conv, image, { name: "animated.avif" });
+    await benOverHttp().send(conv, { text: "look" }, { files: [file] });
+    await page.locator(".picture .icon-eye").waitFor();
+  });
+
   it("animated images keep their frames, but not their EXIF data", async () => {
     const { conv, ann, page } = await openGroup();
     for (const format of ["webp", "png", "avif"]) {

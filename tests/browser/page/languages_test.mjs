@@ -196,6 +196,14 @@ withClub("translations", [], club => {
     await page.getByText("Esta página está pensada para insertarse").waitFor();
   });
 
+  it("badges use the digits of the user's locale", async () => {
+    const conv = await club.group("ann", "Digits", ["ben"]);
+    await club.say("ann", conv, "hello");
+    const { page } = await club.visit("ben", "#/", { locale: "ar-EG" });
+    await page.locator(".row", { hasText: "Digits" }).locator(".badge", { hasText: "١" }).waitFor();
+    await page.goto("about:blank");
+  });
+
   it("errors, push notifications and the offline start are in the user's language", async () => {
     const conv = await club.group("ann", "Tee", ["ben"]);
     const ben = await club.visit("ben", `#/c/${conv}`, { locale: "de", serviceWorkers: "allow" });

@@ -115,4 +115,20 @@ withNode("active sessions", scene => {
     assert(!(await page.evaluate(() => JSON.stringify(localStorage))).includes(token));
     await scene.leave(ben);
   });
+
+  it("the login page loads the server's settings on reconnect", { timeout: LIMIT_MS }, async () => {
+    const cleo = await Person.arrive(scene.browser, scene.node.url, "cleo");
+    const { page } = cleo;
+    await cleo.register();
+    await page.context().setOffline(true);
+    await cleo.choose("Log out");
+    await page.getByRole("tab", { name: "Register" }).waitFor();
+    await page.route("**/api/v1/register", route =>
+      route.fulfill({ json: { registration: "closed", oidc: { label: "Example" } } }),
+    );
+    await page.context().setOffline(false);
+    await page.getByRole("button", { name: "Continue with Example" }).waitFor();
+    assert.equal(await page.getByRole("tab", { name: "Register" }).count(), 0);
+    await scene.leave(cleo);
+  });
 });

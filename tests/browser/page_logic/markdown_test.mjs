@@ -175,6 +175,12 @@ test("a link that names another host also shows where it leads", () => {
   check("[www.a.org](http://www.a.org/x)", "<a http://www.a.org/x|www.a.org>");
 });
 
+test("a bare URL with look-alike letters shows its host in Punycode", () => {
+  assert.equal(plain("https://\u0430pple.com/a"), "https://\u0430pple.com/a (xn--pple-43d.com)");
+  assert.equal(plain("www.\u0430pple.com"), "www.\u0430pple.com (www.xn--pple-43d.com)");
+  assert.equal(plain("https://a.org/Köln"), "https://a.org/Köln");
+});
+
 test("a URL that is split up or has credentials also shows its real host", () => {
   for (const text of [
     "[bank](E)[.](E)[example](E)",
