@@ -86,7 +86,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     release();
     await picture.locator(LOADED).waitFor();
     assert.deepEqual(await look(), [213, 320, 'url("data']);
-    await ann.row("You: Picture").waitFor();
+    await ann.row("You: Image").waitFor();
     const { width, height, bytes } = await receive(conv);
     assert.deepEqual([width, height, bytes.includes(SECRET)], [600, 900, false]);
 
