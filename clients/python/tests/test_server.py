@@ -72,6 +72,12 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.caucus.upload("a:1", b"tea", name="x"), "b")
         self.assertEqual([one.content for one in self.asked if one.method == "PATCH"], [b"tea", b"tea", b"ea"])
 
+    async def test_a_gap_reports_the_length_of_the_stream(self) -> None:
+        self.answers = [httpx.Response(409, json={"code": "gap", "err": {"code": "gap", "length": 3}})]
+        with self.assertRaises(CaucusError) as caught:
+            await self.caucus.append("a:1", 1, 9, "x")
+        self.assertEqual(caught.exception.length, 3)
+
     async def test_names_the_key_the_user_and_the_ids(self) -> None:
         self.answers = [{"ok": {"seq": 1}}, {"ok": {"user": "a+b@c.d"}}]
         await self.caucus.as_user("ann").send("a:order|1", {"text": "hi"}, cid="c")

@@ -33,7 +33,7 @@ def error_of(response: httpx.Response) -> CaucusError:
         text,
         retry=(response.status_code == 429 or response.status_code >= 500) and code != "quota_exceeded",
         retry_after=float(wait) if wait.isdecimal() else 0,
-        length=problem.get("length"),
+        length=problem.get("err", problem).get("length"),
         reason=problem.get("reason"),
     )
 
