@@ -458,8 +458,8 @@ std::string database::counters() {
   append_numbers(
     out,
     {{"caucus_rows_read_total", "Database rows read.", rows.rows_read},
-     {"caucus_row_bytes_read_total",
-      "Bytes of database rows written or deleted.", rows.bytes_read},
+     {"caucus_row_bytes_read_total", "Bytes of database rows read.",
+      rows.bytes_read},
      {"caucus_rows_written_total", "Database rows written or deleted.",
       rows.rows_written},
      {"caucus_row_bytes_written_total",
