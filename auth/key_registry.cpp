@@ -41,7 +41,7 @@ token_facts facts_of(const service_key& key) noexcept {
   return {stable_hash(key.hash), 0, key.created_ms, key_issuer()};
 }
 
-token_rule rule_against(const std::vector<service_key>& keys) {
+token_rule revocation_rule_for(const std::vector<service_key>& keys) {
   token_rule rule;
   rule.issuer = key_issuer();
   for (const auto& key : keys)

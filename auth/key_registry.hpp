@@ -29,7 +29,8 @@ inline constexpr std::string_view key_prefix = "ck_";
 
 /// Returns a revocation rule for exactly these API keys. Other keys with the
 /// same name stay valid.
-[[nodiscard]] token_rule rule_against(const std::vector<service_key>& keys);
+[[nodiscard]] token_rule
+revocation_rule_for(const std::vector<service_key>& keys);
 
 /// Authenticates API keys and tracks the day of their last use. Thread safe.
 class key_registry {

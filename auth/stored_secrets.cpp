@@ -48,14 +48,14 @@ std::string make_invite_code(const token_authority& tokens,
   }
 }
 
-stored_secret hide_secret(const token_authority& tokens,
-                          std::string_view text) {
+stored_secret encrypt_secret(const token_authority& tokens,
+                             std::string_view text) {
   return {hash_of_key(text), tokens.encrypt(text)};
 }
 
-void reveal_secret(const token_authority& tokens,
-                   const std::optional<stored_secret>& stored,
-                   std::string& text) {
+void decrypt_secret(const token_authority& tokens,
+                    const std::optional<stored_secret>& stored,
+                    std::string& text) {
   if (stored)
     text = tokens.decrypt(stored->box).value_or(text);
 }

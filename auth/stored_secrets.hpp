@@ -19,14 +19,14 @@ namespace caucus::auth {
                                            const invite_row& link,
                                            const std::string& cid);
 
-[[nodiscard]] stored_secret hide_secret(const token_authority& tokens,
-                                        std::string_view text);
+[[nodiscard]] stored_secret encrypt_secret(const token_authority& tokens,
+                                           std::string_view text);
 
 /// Decrypts `stored` into `text`. Leaves `text` unchanged if `stored` is empty
 /// or the cluster's `token.key` was lost.
-void reveal_secret(const token_authority& tokens,
-                   const std::optional<stored_secret>& stored,
-                   std::string& text);
+void decrypt_secret(const token_authority& tokens,
+                    const std::optional<stored_secret>& stored,
+                    std::string& text);
 
 /// Compares `text` with the stored secret in constant time. Rows written by
 /// 1.0.0-rc.1 have only the plaintext secret, `clear`.

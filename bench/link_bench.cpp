@@ -50,17 +50,19 @@ public:
                return made;
              }) {
     lock_down(system_);
-    keeper_ = spawn_link_manager(
+    link_manager_ = spawn_link_manager(
       system_, parts_.deps([this] { return spawn_dialer(system_); }));
-    gate_ = spawn_gate(
-      system_, [parts = gate_parts{keeper_, parts_.join}] { return parts; });
+    gate_
+      = spawn_gate(system_, [parts = gate_parts{link_manager_, parts_.join}] {
+          return parts;
+        });
     port_ = open_gate(system_, gate_, options).value();
   }
 
   ~linked_node() {
     close_gate(system_, gate_, port_);
     caf::anon_send_exit(gate_, caf::exit_reason::user_shutdown);
-    caf::anon_send_exit(keeper_, caf::exit_reason::user_shutdown);
+    caf::anon_send_exit(link_manager_, caf::exit_reason::user_shutdown);
     for (const auto& each : all_)
       caf::anon_send_exit(each, caf::exit_reason::kill);
     system_.await_all_actors_done();
@@ -74,7 +76,7 @@ public:
   [[nodiscard]] std::string address() const {
     return "127.0.0.1:" + std::to_string(port_);
   }
-  void learn(const cluster_map& map) { caf::anon_send(keeper_, map); }
+  void learn(const cluster_map& map) { caf::anon_send(link_manager_, map); }
 
   /// Waits until the link is up. Returns an empty handle after `up_max`.
   link_actor link_to(node_id peer) {
@@ -82,7 +84,7 @@ public:
     const auto end = std::chrono::steady_clock::now() + up_max;
     while (std::chrono::steady_clock::now() < end) {
       bool up = false;
-      self->request(keeper_, up_max, read_links_status{})
+      self->request(link_manager_, up_max, read_links_status{})
         .receive(
           [&](const std::vector<link_report>& rows) {
             for (const auto& row : rows)
@@ -116,7 +118,7 @@ private:
   config config_;
   caf::actor_system system_;
   test::link_node parts_;
-  link_manager_actor keeper_;
+  link_manager_actor link_manager_;
   gate_actor gate_;
   std::uint16_t port_ = 0;
 };

@@ -16,12 +16,13 @@ void lease_ids_by_actor(benchmark::State& state) {
   event_log events;
   test::deterministic services;
   // Responds immediately, because this benchmark does not measure the disk.
-  const auto keeper = services.system().spawn(
+  const auto mark_writer = services.system().spawn(
     []() -> high_water_mark_writer_actor::behavior_type {
       return {[](std::int64_t horizon_ms) { return horizon_ms; }};
     });
-  const auto sequencer = services.keep(spawn_sequencer(
-    services.system(), {node_id{1}, [] { return now; }, 0, keeper, &events}));
+  const auto sequencer = services.keep(
+    spawn_sequencer(services.system(),
+                    {node_id{1}, [] { return now; }, 0, mark_writer, &events}));
   message_id floor;
   for (auto _ : state) {
     const auto lease

@@ -36,14 +36,14 @@ public:
       began_ = start{now, facts.connections};
     }
     if (facts.connections == 0
-        || now - began_->at >= in_ms(limits::drain_patience))
+        || now - began_->at >= in_ms(limits::client_drain_timeout))
       gone_ = true;
     constexpr std::size_t steps = limits::drain_spread / limits::control_tick;
     const auto share = (began_->connections + steps - 1) / steps;
     return std::min(std::max<std::size_t>(share, 1), facts.connections);
   }
 
-  /// True if all clients have left, or limits::drain_patience has passed.
+  /// True if all clients have left, or limits::client_drain_timeout has passed.
   [[nodiscard]] bool gone() const noexcept { return gone_; }
 
 private:

@@ -38,7 +38,7 @@ struct duty_facts {
   unix_ms now = 0;
   std::vector<service_key> used_keys{}; // API key use reported by nodes
   program_format program = this_program();
-  node_programs programs{};
+  node_formats programs{};
   std::string settings{}; // new value of `setting_server`, if any
 };
 

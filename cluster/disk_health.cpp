@@ -46,18 +46,19 @@ void disk_health::check_latency(const disk_facts& seen, mono_ms now) noexcept {
 
 void disk_health::check_free_space(std::uint64_t free) noexcept {
   const auto quarter = min_free_ / 4;
-  const auto refuses = room_ != disk_room::enough;
+  const auto refuses = space_level_ != disk_space_level::enough;
   const auto floor = std::min(quarter, limits::free_bytes_min);
-  if (free < floor + (room_ == disk_room::exhausted ? floor / 4 : 0))
-    room_ = disk_room::exhausted;
+  if (free
+      < floor + (space_level_ == disk_space_level::exhausted ? floor / 4 : 0))
+    space_level_ = disk_space_level::exhausted;
   else if (free < min_free_ + (refuses ? quarter : 0))
-    room_ = disk_room::low;
+    space_level_ = disk_space_level::low;
   else
-    room_ = disk_room::enough;
+    space_level_ = disk_space_level::enough;
 }
 
 lead_obstacle disk_health::obstacle() const noexcept {
-  if (room_ != disk_room::enough)
+  if (space_level_ != disk_space_level::enough)
     return lead_obstacle::low_disk;
   return slow_ ? lead_obstacle::slow_disk : lead_obstacle::none;
 }

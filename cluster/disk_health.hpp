@@ -32,7 +32,7 @@ constexpr auto added_values(lead_obstacle) {
 using lead_obstacles = std::map<node_id, lead_obstacle>;
 
 /// How much free space is left on a node's disk.
-enum class disk_room : std::uint8_t {
+enum class disk_space_level : std::uint8_t {
   enough,
   low,       // below --min-free: leaders reject commands that add data
   exhausted, // see limits::free_bytes_min: the node writes nothing
@@ -66,7 +66,9 @@ public:
   void look(const disk_facts& seen, mono_ms now) noexcept;
 
   [[nodiscard]] lead_obstacle obstacle() const noexcept;
-  [[nodiscard]] disk_room room() const noexcept { return room_; }
+  [[nodiscard]] disk_space_level space_level() const noexcept {
+    return space_level_;
+  }
 
 private:
   void check_latency(const disk_facts& seen, mono_ms now) noexcept;
@@ -77,7 +79,7 @@ private:
   mono_ms slow_at_ = 0; // when the last slow write was seen
   mono_ms well_at_ = std::numeric_limits<mono_ms>::min() / 2;
   mono_ms recovery_ = 0; // time without slow writes needed to recover
-  disk_room room_ = disk_room::enough;
+  disk_space_level space_level_ = disk_space_level::enough;
 };
 
 } // namespace caucus::cluster

@@ -38,8 +38,8 @@ std::size_t placed_on(const cluster_map& map, node_id node) {
   return count;
 }
 
-std::size_t count_zone_mates(const cluster_map& map, node_id node,
-                             std::span<const node_id> others) {
+std::size_t count_in_same_zone(const cluster_map& map, node_id node,
+                               std::span<const node_id> others) {
   const auto* own = find_node(map, node);
   if (own == nullptr || own->zone.empty())
     return 0;
@@ -55,7 +55,7 @@ bool replaces(const cluster_map& heard, const cluster_map& known) {
          && (known.cluster == cluster_id{} || heard.cluster == known.cluster);
 }
 
-bool may_speak(const cluster_map& map, node_id node) {
+bool accepts_messages_from(const cluster_map& map, node_id node) {
   const auto* row = find_node(map, node);
   return row == nullptr || row->state != node_state::removed;
 }

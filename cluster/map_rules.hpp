@@ -26,8 +26,9 @@ namespace caucus::cluster {
 
 /// Counts the nodes in `others` that share a zone with `node`, excluding `node`
 /// itself. Returns 0 if `node` has no zone.
-[[nodiscard]] std::size_t count_zone_mates(const cluster_map& map, node_id node,
-                                           std::span<const node_id> others);
+[[nodiscard]] std::size_t count_in_same_zone(const cluster_map& map,
+                                             node_id node,
+                                             std::span<const node_id> others);
 
 /// Whether the received map `heard` is newer than `known` and belongs to the
 /// same cluster. A node that has no map yet (version 0) accepts the map of any
@@ -36,6 +37,6 @@ namespace caucus::cluster {
 
 /// Whether to accept messages from `node`. Only removed nodes are rejected,
 /// because an unknown node may have joined after this map was created.
-[[nodiscard]] bool may_speak(const cluster_map& map, node_id node);
+[[nodiscard]] bool accepts_messages_from(const cluster_map& map, node_id node);
 
 } // namespace caucus::cluster

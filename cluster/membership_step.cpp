@@ -64,7 +64,7 @@ std::optional<step> remove_unneeded(const raft_group_view& group,
   for (const auto& one : group.members) {
     if (one.id == group.self || !surplus(group, facts, one))
       continue;
-    const auto removed = !may_speak(facts.map, node_of(one.id));
+    const auto removed = !accepts_messages_from(facts.map, node_of(one.id));
     if (!one.voter || (removed && can_lose(group, facts, one.id)))
       return without(group, one.id);
   }
@@ -96,7 +96,7 @@ std::optional<step> remove_replaced(const raft_group_view& group,
     return std::nullopt;
   const auto gone = std::ranges::max(unwanted, {}, [&](replica_id id) {
     return std::tuple{!facts.reachable(node_of(id)),
-                      count_zone_mates(facts.map, node_of(id), voters),
+                      count_in_same_zone(facts.map, node_of(id), voters),
                       id != group.self};
   });
   const bool is_replaced

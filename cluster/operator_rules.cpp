@@ -71,7 +71,7 @@ refusal may_remove_dead(const operator_facts& facts) {
 
 } // namespace
 
-refusal judge(admin_op op, const operator_facts& facts) {
+refusal validate_admin_op(admin_op op, const operator_facts& facts) {
   const auto* row = find_node(facts.map, facts.node);
   if (row == nullptr)
     return {errc::node_not_found, "there is no " + node_label(facts.node)};

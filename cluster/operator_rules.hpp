@@ -72,6 +72,7 @@ struct refusal {
 ///   otherwise a shard may still need the node's data. Checking the planned
 ///   placement is not enough, because the old node still holds the data while a
 ///   replica moves.
-[[nodiscard]] refusal judge(admin_op op, const operator_facts& facts);
+[[nodiscard]] refusal validate_admin_op(admin_op op,
+                                        const operator_facts& facts);
 
 } // namespace caucus::cluster

@@ -82,7 +82,7 @@ private:
     for (auto node : active_) {
       if (is_overdue(node))
         continue;
-      const auto mates = count_zone_mates(now_, node, counted);
+      const auto mates = count_in_same_zone(now_, node, counted);
       zones += mates == 0 ? 1 : 0;
       seats += mates < limits::control_replicas_large / 2 ? 1 : 0;
       counted.push_back(node);
@@ -160,7 +160,7 @@ private:
     std::optional<node_id> worst;
     const auto rank = [&](node_id node) {
       return std::tuple{!is_reachable(node), is_overdue(node),
-                        count_zone_mates(now_, node, row), load_.at(node)};
+                        count_in_same_zone(now_, node, row), load_.at(node)};
     };
     for (auto node : row) // ties go to the last node, to keep the leader
       if (active(node) && (!worst || rank(node) >= rank(*worst)))
@@ -173,7 +173,7 @@ private:
     std::optional<node_id> best;
     const auto rank = [&](node_id node) {
       return std::tuple{!can_take_copy(node), is_overdue(node),
-                        count_zone_mates(now_, node, row), load_.at(node)};
+                        count_in_same_zone(now_, node, row), load_.at(node)};
     };
     for (auto node : active_)
       if (!has(row, node) && (!best || rank(node) < rank(*best)))
@@ -228,14 +228,14 @@ private:
   /// replica. `less` means that the move improves zone diversity.
   [[nodiscard]] std::strong_ordering
   compare_crowding(const nodes& row, node_id from, node_id to) const {
-    return count_zone_mates(now_, to, all_but(row, from))
-           <=> count_zone_mates(now_, from, row);
+    return count_in_same_zone(now_, to, all_but(row, from))
+           <=> count_in_same_zone(now_, from, row);
   }
 
   void spread_over_zones(nodes& row) {
     for (;;) {
       const auto from = find_worst(row);
-      if (count_zone_mates(now_, from, row) == 0)
+      if (count_in_same_zone(now_, from, row) == 0)
         return;
       const auto to = find_target(all_but(row, from));
       if (!to || !can_take_copy(*to) || compare_crowding(row, from, *to) >= 0)

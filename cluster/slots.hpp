@@ -14,7 +14,7 @@ namespace caucus::cluster {
 
 /// Allows at most limits::moves_at_a_time Raft groups to move replicas at once,
 /// because a move competes with clients for disk I/O. A group that makes no
-/// progress for limits::move_patience loses its slot to the longest-waiting
+/// progress for limits::move_timeout loses its slot to the longest-waiting
 /// group, so stuck groups cannot starve the others. A nearly empty group needs
 /// no slot (limits::small_move_entries_max).
 class move_slots {
@@ -34,7 +34,7 @@ public:
       const auto longest = std::ranges::min_element(
         inside_, {}, [](const auto& one) { return one.second.since; });
       if (waiting_.front().group != group
-          || now - longest->second.since < in_ms(limits::move_patience))
+          || now - longest->second.since < in_ms(limits::move_timeout))
         return false;
       inside_.erase(longest);
     }
@@ -72,7 +72,7 @@ private:
     else
       waiting_.push_back({group, now});
     std::erase_if(waiting_, [now](const waiter& one) {
-      return now - one.asked_at >= in_ms(limits::move_patience);
+      return now - one.asked_at >= in_ms(limits::move_timeout);
     });
   }
 

@@ -32,14 +32,14 @@ std::string find_link_refusal(link_end one, link_end other) {
   return {};
 }
 
-version_number highest_version(const node_programs& programs) {
+version_number highest_version(const node_formats& programs) {
   version_number highest = 0;
   for (const auto& [node, program] : programs)
     highest = std::max(highest, program.highest);
   return highest;
 }
 
-refusal validate_upgrade(const cluster_map& map, const node_programs& programs,
+refusal validate_upgrade(const cluster_map& map, const node_formats& programs,
                          const std::function<bool(node_id)>& is_up) {
   const auto wanted = highest_version(programs);
   for (const auto& row : map.nodes) {

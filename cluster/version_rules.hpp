@@ -23,16 +23,16 @@ struct link_end {
 
 /// The formats that each node's binary supports. Contains only the nodes that
 /// have reported since their cluster link came up.
-using node_programs = std::map<node_id, program_format>;
+using node_formats = std::map<node_id, program_format>;
 
 /// The highest cluster version that any of these nodes supports.
-[[nodiscard]] version_number highest_version(const node_programs& programs);
+[[nodiscard]] version_number highest_version(const node_formats& programs);
 
 /// Checks whether the cluster version may be raised to `highest_version`. Every
 /// node must be up and support that version, because a node that is down might
 /// return with an older binary.
 [[nodiscard]] refusal
-validate_upgrade(const cluster_map& map, const node_programs& programs,
+validate_upgrade(const cluster_map& map, const node_formats& programs,
                  const std::function<bool(node_id)>& is_up);
 
 } // namespace caucus::cluster

@@ -51,7 +51,7 @@ namespace caucus {
 
 /// The storage key of the sequencer's high-water mark: a time later than that
 /// of every message id issued by this node, as decimal Unix milliseconds.
-inline constexpr std::string_view fact_sequencer_horizon
+inline constexpr std::string_view fact_sequencer_high_water_mark
   = "sequencer_horizon_ms";
 
 } // namespace caucus

@@ -106,7 +106,8 @@ account_task make_login_token(account_steps& steps,
       = code == errc::upgrade_pending && !row.lists_all_logins;
     if (serial)
       who.token.serial = *serial;
-    else if (retryable(code) && services.status.room == disk_room::exhausted)
+    else if (retryable(code)
+             && services.status.space_level == disk_space_level::exhausted)
       who = make_full_disk_claims(before, row.tokens, now);
     else if (!is_leader_behind)
       co_return serial.error();

@@ -50,8 +50,9 @@ task<password_queue::turn> password_queue::wait_for_turn(const requester& who,
   const job own{
     who, mono_now(self_) + in_ms(limits::password_turn_time), is_guess, {}};
   const auto dropped
-    = who.has_token ? users_.push(stable_hash(who.user), own)
-                    : strangers_.push(net::ip_prefix_of(who.from.address), own);
+    = who.has_token
+        ? users_.push(stable_hash(who.user), own)
+        : unauthenticated_.push(net::ip_prefix_of(who.from.address), own);
   if (dropped)
     dropped->start.fail(error_with(errc::unavailable));
   take_turns();
@@ -64,9 +65,9 @@ void password_queue::end_turn(const turn& ended) {
 }
 
 void password_queue::take_turns() {
-  while (!idle_.empty() && !(strangers_.empty() && users_.empty())) {
-    auto& first = strangers_turn_ ? strangers_ : users_;
-    auto& second = strangers_turn_ ? users_ : strangers_;
+  while (!idle_.empty() && !(unauthenticated_.empty() && users_.empty())) {
+    auto& first = unauthenticated_next_ ? unauthenticated_ : users_;
+    auto& second = unauthenticated_next_ ? users_ : unauthenticated_;
     start_or_refuse(*(first.empty() ? second : first).pop());
   }
 }
@@ -80,7 +81,7 @@ void password_queue::start_or_refuse(const job& next) {
     = next.is_guess ? wrong_.wait(who.user, who.from.address, now) : 0;
   if (wait_ms != 0)
     return next.start.succeed(turn{{}, wait_ms});
-  strangers_turn_ = who.has_token;
+  unauthenticated_next_ = who.has_token;
   const turn granted{idle_.back()};
   idle_.pop_back();
   next.start.succeed(granted);

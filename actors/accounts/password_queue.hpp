@@ -61,9 +61,9 @@ private:
   services_ptr services_;
   std::vector<hasher_actor> idle_;
   wrong_passwords wrong_;
-  queue strangers_{limits::passwords_waiting_max}; // by IP prefix
-  queue users_{limits::passwords_waiting_max};     // by user
-  bool strangers_turn_ = true;
+  queue unauthenticated_{limits::passwords_waiting_max}; // by IP prefix
+  queue users_{limits::passwords_waiting_max};           // by user
+  bool unauthenticated_next_ = true;
 };
 
 } // namespace caucus

@@ -302,7 +302,7 @@ private:
     throw_if_stopping();
     if (!is_regular)
       return;
-    if (!services_.status.has_room_for_uploads
+    if (!services_.status.has_space_for_uploads
         && is_on_same_disk(deps_.target->url(), deps_.token_key))
       throw std::runtime_error{
         "the backup would fill the disk that holds the data directory"};

@@ -133,7 +133,7 @@ public:
     while (first(stage::held) && first(stage::held)->held_until() <= now)
       reject(remove(pop(stage::held)->id), errc::conv_not_found);
     if (no_memory_since_
-        && now - *no_memory_since_ >= in_ms(limits::page_room_wait_max)
+        && now - *no_memory_since_ >= in_ms(limits::page_memory_wait_max)
         && !has_memory())
       while (auto* call = pop(stage::memory)) {
         end_probe(*call, true);

@@ -82,7 +82,7 @@ client_calls::~client_calls() {
   scheduler_.close(mono_now(client_.self));
 }
 
-void client_calls::call_conversation(command_ref ref, const person& by,
+void client_calls::call_conversation(command_ref ref, const acting_user& by,
                                      conv_id conv, frame::op op,
                                      continuation then) {
   const bool may_escalate
@@ -129,7 +129,7 @@ void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,
   call_own_user(ref, {user}, std::move(op), std::move(then));
 }
 
-void client_calls::call_own_user(command_ref ref, const person& by,
+void client_calls::call_own_user(command_ref ref, const acting_user& by,
                                  frame::op op, continuation then) {
   const bool is_page = frame::declaration_of(op).is_paged;
   user_call call{by.user, client_.session, std::move(op)};
@@ -206,7 +206,7 @@ void client_calls::finish(const call& done, const frame::reply* reply,
                           const caf::error& why) {
   const auto code = to_errc(why);
   if (reply != nullptr)
-    commands_.pay(reply->units);
+    commands_.charge_cost(reply->units);
   else if (!client_.closing
            && (code == errc::unavailable || code == errc::timeout))
     client_.node().events.add(

@@ -46,7 +46,7 @@ public:
   void end_typing();
 
   /// Sends a command to the conversation `conv`.
-  void call_conversation(command_ref ref, const person& by, conv_id conv,
+  void call_conversation(command_ref ref, const acting_user& by, conv_id conv,
                          frame::op op, continuation then = {});
 
   /// Sends a command to the shard of `user`.
@@ -54,7 +54,7 @@ public:
                  continuation then = {});
 
   /// Sends a command to the shard of `by`, with that user's permissions.
-  void call_own_user(command_ref ref, const person& by, frame::op op,
+  void call_own_user(command_ref ref, const acting_user& by, frame::op op,
                      continuation then = {});
 
   /// Reads one page of a list that spans shards. Fills in `request.user` and

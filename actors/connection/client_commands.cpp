@@ -88,7 +88,7 @@ void client_commands::pass_error(command_ref ref, const caf::error& why) {
   fail(ref, {to_errc(why), text_of(why)});
 }
 
-void client_commands::pay(std::size_t units) {
+void client_commands::charge_cost(std::size_t units) {
   if (const auto wait = client_.charge(units); wait != 0)
     throttled_until_ = mono_now(client_.self) + wait;
 }
@@ -105,7 +105,7 @@ void client_commands::end_command(command_ref ref, errc code,
       request.finish(code);
   audited_.remove_if(
     [&](const auto& entry) { return entry.first == ref.ticket; });
-  pay(reading{.bytes = answer_bytes}.units());
+  charge_cost(reading{.bytes = answer_bytes}.units());
   check_invariant(in_flight_ > 0 && (!ref.is_page || pages_ > 0),
                   "each command gets one response");
   check_invariant(pages_ <= in_flight_,

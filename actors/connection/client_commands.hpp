@@ -24,7 +24,7 @@ struct command_ref {
 /// A command that has passed the rate limits and is queued in `command_order`.
 struct waiting_command {
   frame::command command;
-  person by;
+  acting_user by;
   std::chrono::nanoseconds since{}; // as in `command_ref`
   /// Set if a service cannot act on behalf of the user that the command names.
   frame::failure refusal{errc::none, {}};
@@ -66,7 +66,7 @@ public:
   /// Charges a rate-limit cost that is known only after execution. If the user
   /// is now throttled, queued commands are rejected too, because they may be
   /// just as expensive.
-  void pay(std::size_t units);
+  void charge_cost(std::size_t units);
 
   /// The time until which no command may start.
   [[nodiscard]] mono_ms throttled_until() const noexcept {

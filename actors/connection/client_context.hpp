@@ -29,7 +29,7 @@ struct client_context {
   /// Whether this is an API client: a service account, or any client with an
   /// API key. API clients have no rate limit, only a limit on commands in
   /// flight, and they never appear online.
-  [[nodiscard]] bool is_program() const noexcept {
+  [[nodiscard]] bool is_api_client() const noexcept {
     return has_key || role == user_role::service;
   }
 

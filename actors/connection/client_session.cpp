@@ -67,7 +67,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   if (code == errc::unavailable)
     return commands_.fail(ref, {code, {}});
   if (code != errc::none)
-    return turn_away(ref, code);
+    return reject_hello(ref, code);
   // Wait for a current cluster map: the API key or token issuer may have been
   // removed while this node was down.
   if (claims.token.issuer != 0 && client_.node().settings.map_lease_end == 0)
@@ -188,8 +188,8 @@ bool client_session::admit_user() {
   if (std::exchange(hello_->is_admitted, true))
     return true;
   const auto now = client_.now();
-  auto admitted = (client_.is_program() ? client_.services->programs
-                                        : client_.services->users)
+  auto admitted = (client_.is_api_client() ? client_.services->programs
+                                           : client_.services->users)
                     ->enter(hello_->user, now);
   client_.quota = std::move(admitted.held);
   frame::failure why{errc::rate_limited, "too many connections for this user",
@@ -209,7 +209,7 @@ bool client_session::admit_user() {
 /// online. Returns true if the caller must wait for that write.
 bool client_session::store_first_status() {
   const auto status = hello_->status;
-  if (!status || *status == client_.status || client_.is_program())
+  if (!status || *status == client_.status || client_.is_api_client())
     return false;
   if (std::exchange(hello_->stores_status, true)) { // the write has finished
     client_.status = *status;
@@ -244,7 +244,7 @@ void client_session::begin_session() {
   client_.self->send(
     client_.services->relay,
     session_up{client_.user, client_.session, client_.node().actors.node, false,
-               hello->quiet || client_.is_program(), hello->is_active},
+               hello->quiet || client_.is_api_client(), hello->is_active},
     connection_actor{client_.self});
   if (client_.has_key) // load the group subscriptions in the background
     recheck_token();
@@ -307,7 +307,7 @@ void client_session::on_hello_check_failed(errc why, std::string text) {
   // with the same signing key.
   if (const auto code = client_.services->tokens->refuse(why);
       without_reason(code) == errc::bad_token)
-    return turn_away(hello->ref, code, std::move(text));
+    return reject_hello(hello->ref, code, std::move(text));
   commands_.fail(hello->ref, {why, {}}); // the client may retry `hello`
   released_ = std::move(hello->behind);
 }
@@ -334,7 +334,7 @@ void client_session::create_external_user() {
                   });
 }
 
-void client_session::turn_away(command_ref ref, errc why, std::string text) {
+void client_session::reject_hello(command_ref ref, errc why, std::string text) {
   commands_.fail(ref, {why, std::move(text)});
   client_.close(net::close_code::unauthorized);
 }

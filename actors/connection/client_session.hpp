@@ -68,7 +68,7 @@ private:
   frame::hello_ok make_welcome(const pending_hello& hello);
   void on_hello_check_failed(errc why, std::string text = {});
   void create_external_user();
-  void turn_away(command_ref ref, errc why, std::string text = {});
+  void reject_hello(command_ref ref, errc why, std::string text = {});
   std::uint32_t set_expiry(unix_ms expires_ms);
 
   client_context& client_;

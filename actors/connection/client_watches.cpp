@@ -8,7 +8,7 @@
 
 namespace caucus {
 
-void client_watches::watch(command_ref ref, const person& by,
+void client_watches::watch(command_ref ref, const acting_user& by,
                            frame::presence_watch request) {
   if (!request.conv.value().empty())
     return watch_group(ref, by, std::move(request));
@@ -56,7 +56,7 @@ watch_list client_watches::set_watched(std::vector<user_id> users) {
 /// Registers the subscription with the relay before checking membership. If the
 /// user is removed from the group during the check, the relay can then cancel
 /// the subscription.
-void client_watches::watch_group(command_ref ref, const person& by,
+void client_watches::watch_group(command_ref ref, const acting_user& by,
                                  frame::presence_watch request) {
   auto then = [this, ref, conv = request.conv](const frame::reply* reply,
                                                const caf::error& why) {

@@ -13,7 +13,8 @@ public:
                  client_calls& calls)
     : client_(client), commands_(commands), calls_(calls) {}
 
-  void watch(command_ref ref, const person& by, frame::presence_watch request);
+  void watch(command_ref ref, const acting_user& by,
+             frame::presence_watch request);
   void unwatch(command_ref ref, const frame::presence_unwatch& request);
 
   /// Unsubscribes from all users if the client has lost the `find` permission.
@@ -21,7 +22,7 @@ public:
 
 private:
   watch_list set_watched(std::vector<user_id> users);
-  void watch_group(command_ref ref, const person& by,
+  void watch_group(command_ref ref, const acting_user& by,
                    frame::presence_watch request);
   void watch_relay(const conv_id& conv, bool on);
 

@@ -169,7 +169,7 @@ private:
     // Wait for a user's calls in flight: part of the rate-limit cost is charged
     // with the response, and disconnecting must not avoid that charge.
     if (!client_.out
-        && (calls_.scheduler().in_flight() == 0 || client_.is_program()
+        && (calls_.scheduler().in_flight() == 0 || client_.is_api_client()
             || client_.user.value().empty()))
       client_.self->quit(caf::exit_reason::user_shutdown);
   }
@@ -271,7 +271,7 @@ private:
       return true;
     }
     if (auto* written = client_.quota.bytes();
-        written != nullptr && !client_.is_program())
+        written != nullptr && !client_.is_api_client())
       count_written(client_.self->system(), *client_.services, client_.user,
                     cost.bytes, *written);
     enqueue(std::move(command), bytes);
@@ -288,11 +288,11 @@ private:
                                       command.op);
         why.code != errc::none)
       return why;
-    const bool is_greeted = !client_.user.value().empty();
+    const bool is_authenticated = !client_.user.value().empty();
     if (holds_alternative<frame::hello>(command.op)
         && command.as.value().empty())
-      return {is_greeted ? errc::already_hello : errc::none, {}};
-    if (!is_greeted)
+      return {is_authenticated ? errc::already_hello : errc::none, {}};
+    if (!is_authenticated)
       return {errc::hello_required, {}};
     if (auto why = refusal_of_as(client_.role, command); why.code != errc::none)
       return why;
@@ -331,7 +331,7 @@ private:
     const auto limit = rate::per_second(
       client_.node().settings.get().clients.commands_per_second);
     const auto wait
-      = client_.is_program() ? 0 : client_.bucket.take(limit, now);
+      = client_.is_api_client() ? 0 : client_.bucket.take(limit, now);
     return {wait == 0 ? errc::none : errc::rate_limited, {}, wait};
   }
 
@@ -497,7 +497,7 @@ private:
   /// Routes a command according to its declaration. Overloads must also take a
   /// mutable reference, or the compiler prefers this template.
   template <class Request>
-  void on(command_ref ref, const person& by, Request& request) {
+  void on(command_ref ref, const acting_user& by, Request& request) {
     constexpr auto where = runs_at_of<Request>;
     if constexpr (needs_preparation<Request>) {
       if (const auto why = prepare_command(client_, by, request))
@@ -520,16 +520,16 @@ private:
     }
   }
 
-  void on(command_ref ref, const person&, frame::hello&) {
+  void on(command_ref ref, const acting_user&, frame::hello&) {
     // A valid `hello` is handled in `run` and is never queued.
     commands_.fail(ref, {errc::already_hello, {}});
   }
 
-  void on(command_ref ref, const person&, frame::token_renew& request) {
+  void on(command_ref ref, const acting_user&, frame::token_renew& request) {
     session_.on_renew(ref, request);
   }
 
-  void on(command_ref ref, const person&, frame::session_set& request) {
+  void on(command_ref ref, const acting_user&, frame::session_set& request) {
     client_.self->send(client_.services->relay,
                        session_up{.user = client_.user,
                                   .session = client_.session,
@@ -540,7 +540,7 @@ private:
   }
 
   /// An overloaded node sheds typing indicators first.
-  void on(command_ref ref, const person& by, frame::typing_set& request) {
+  void on(command_ref ref, const acting_user& by, frame::typing_set& request) {
     if (request.on && client_.is_node_overloaded())
       return commands_.answer(ref, frame::done{});
     calls_.call_conversation(ref, by, request.conv, request);
@@ -557,7 +557,7 @@ private:
                           other == request.members.end() ? creator : *other);
   }
 
-  void on(command_ref ref, const person& by, frame::conv_create& request) {
+  void on(command_ref ref, const acting_user& by, frame::conv_create& request) {
     const bool direct = request.kind == conv_kind::direct;
     const auto others = request.members.size()
                         - static_cast<std::size_t>(
@@ -582,11 +582,13 @@ private:
       });
   }
 
-  void on(command_ref ref, const person& by, frame::presence_watch& request) {
+  void on(command_ref ref, const acting_user& by,
+          frame::presence_watch& request) {
     watches_.watch(ref, by, std::move(request));
   }
 
-  void on(command_ref ref, const person&, frame::presence_unwatch& request) {
+  void on(command_ref ref, const acting_user&,
+          frame::presence_unwatch& request) {
     watches_.unwatch(ref, request);
   }
 

@@ -199,7 +199,7 @@ frame::failure refusal_by_role(user_role role, const frame::op& op) {
   return {errc::none, {}};
 }
 
-frame::failure refusal_by_rights(const person& by, const frame::op& op) {
+frame::failure refusal_by_rights(const acting_user& by, const frame::op& op) {
   if (!by.rights)
     return {errc::none, {}};
   const auto needed = rights_needed_by(op, by.user);

@@ -12,7 +12,7 @@ namespace caucus {
 
 /// The effective user of a command: the authenticated user, or the user on
 /// whose behalf a service acts.
-struct person {
+struct acting_user {
   user_id user;
   user_role role = user_role::member; // the role that the command runs with
   bool hidden = false;                // hides typing indicators and receipts
@@ -41,7 +41,7 @@ struct person {
                                              const frame::op& op);
 
 /// Checks the user's individual permissions, such as `find`.
-[[nodiscard]] frame::failure refusal_by_rights(const person& by,
+[[nodiscard]] frame::failure refusal_by_rights(const acting_user& by,
                                                const frame::op& op);
 
 /// Checks that the cluster version supports the command and all its fields.

@@ -203,7 +203,7 @@ std::vector<user_id> authors_of(const import_messages& command) {
     for (const auto& reaction : message.reactions)
       names.insert(names.end(), reaction.users.begin(), reaction.users.end());
   }
-  std::erase_if(names, is_program_author);
+  std::erase_if(names, is_bot_author);
   return sorted_unique(std::move(names));
 }
 

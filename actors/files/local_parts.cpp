@@ -70,7 +70,7 @@ void local_parts::run(const part_call& call, const on_answer& done) {
     return done(wrong_part_offset());
   if (upload && upload->written == upload->size)
     return done({.offset = offset});
-  if (!services_->status.has_room_for_uploads)
+  if (!services_->status.has_space_for_uploads)
     return done(report(
       "the disk is almost full: the remaining space is reserved for messages"));
   if (!upload && !make_room(call.user))

@@ -66,7 +66,7 @@ private:
         [this](const std::vector<user_row>& found) {
           if (found.empty())
             return;
-          price_ = presence_units(found.front().conversations.all);
+          refresh_cost_ = presence_units(found.front().conversations.all);
           logic_.recall(found.front(), services_->now());
         },
         // The shard starts a new actor.
@@ -91,7 +91,7 @@ private:
       [this, status, now, promise](const apply_result& result) mutable {
         if (result.error == errc::none) {
           apply_choice(status, now);
-          promise.deliver(frame::with_units(frame::done{}, price_));
+          promise.deliver(frame::with_units(frame::done{}, refresh_cost_));
         } else {
           logic_.abort_choice();
           promise.deliver(caf::make_error(result.error));
@@ -313,7 +313,7 @@ private:
       else if (!membership.peer.value().empty())
         users.push_back(membership.peer);
     receivers.users = others(std::move(users), receivers.hidden);
-    price_ = presence_units(memberships.size(), receivers.hidden.size());
+    refresh_cost_ = presence_units(memberships.size(), receivers.hidden.size());
     announce(receivers);
     announce_profile(receivers);
     leave_if_done();
@@ -360,8 +360,8 @@ private:
   std::unique_ptr<delivery> new_profile_; // not announced yet
   caf::disposable away_timer_;
   caf::disposable save_timer_;
-  std::uint32_t price_ = 0;   // the estimated rate-limit cost of `refresh`
-  std::uint64_t handled_ = 0; // see `presence_table::release`
+  std::uint32_t refresh_cost_ = 0; // the estimated rate-limit cost of `refresh`
+  std::uint64_t handled_ = 0;      // see `presence_table::release`
 };
 
 } // namespace

@@ -23,7 +23,7 @@ public:
     session_id id{};
     node_id node{};
     /// The node became unreachable, so this connection may have closed.
-    bool doubted = false;
+    bool is_unverified = false;
     bool again = false; // as in `session_up`
     std::optional<bool> is_active{};
   };
@@ -195,20 +195,20 @@ public:
   // -- unreachable nodes ------------------------------------------------------
 
   /// Marks the connections of an unreachable node as possibly closed.
-  void doubt(node_id node) {
+  void mark_unverified(node_id node) {
     for (auto& [user, x] : entries_)
       for (auto& s : x.sessions)
-        s.doubted = s.doubted || s.node == node;
+        s.is_unverified = s.is_unverified || s.node == node;
   }
 
   /// Calls `f(user, session)` for each connection that `node` has not reported
-  /// again since `doubt`. `f` must remove the connection.
+  /// again since `mark_unverified`. `f` must remove the connection.
   template <class F>
-  void each_doubted(node_id node, F f) const {
+  void each_unverified(node_id node, F f) const {
     std::vector<std::pair<user_id, session_id>> gone;
     for (const auto& [user, x] : entries_)
       for (const auto& s : x.sessions)
-        if (s.node == node && s.doubted)
+        if (s.node == node && s.is_unverified)
           gone.emplace_back(user, s.id);
     for (const auto& [user, id] : gone)
       f(user, id);

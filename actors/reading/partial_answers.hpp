@@ -19,7 +19,7 @@ struct shares {
 
 /// Groups `items` by node. `where(item)` returns the item's node, if known.
 template <class Item, class Where>
-shares<Item> share_out(const std::vector<Item>& items, Where where) {
+shares<Item> group_by_node(const std::vector<Item>& items, Where where) {
   shares<Item> out;
   for (const auto& item : items) {
     const auto node = where(item);

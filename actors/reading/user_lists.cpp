@@ -316,12 +316,12 @@ public:
   /// Returns the `gone` conversations to double-check. The conversation list
   /// lags, so the user may have rejoined. Cursor-based clients sync at any
   /// time, and a false `gone` would make them discard unsent messages.
-  [[nodiscard]] memberships find_doubtful() const {
-    memberships doubtful;
+  [[nodiscard]] memberships find_unverified() const {
+    memberships to_verify;
     if (cursor_.has_positions())
       for (const auto& conv : gone_)
-        doubtful.push_back({.conv = conv});
-    return doubtful;
+        to_verify.push_back({.conv = conv});
+    return to_verify;
   }
 
   /// Removes the rejoined conversations, `current`, from `gone`. A later sync
@@ -381,10 +381,11 @@ task<frame::reply> finish_sync(list_owner owner, sync_progress progress) {
     const auto left = AWAIT(read_own_list(owner, unlisted));
     progress.add_left(left);
   }
-  const read_summaries doubtful{owner.user, progress.find_doubtful(), owner.by};
-  if (!doubtful.memberships.empty()) {
+  const read_summaries to_verify{owner.user, progress.find_unverified(),
+                                 owner.by};
+  if (!to_verify.memberships.empty()) {
     const auto current
-      = AWAIT_RESULT(ask(owner.self, owner.services->actors.router, doubtful));
+      = AWAIT_RESULT(ask(owner.self, owner.services->actors.router, to_verify));
     if (current) // on failure, trust the conversation list
       progress.keep(*current);
   }

@@ -146,7 +146,7 @@ private:
 class disk_monitor {
 public:
   explicit disk_monitor(disk_guard_deps deps)
-    : deps_(std::move(deps)), judge_(deps_.min_free) {}
+    : deps_(std::move(deps)), disk_health_(deps_.min_free) {}
 
   /// May block while the disk is stalled.
   void measure_free_space() { free_ = deps_.free().value_or(unknown); }
@@ -154,13 +154,15 @@ public:
   void publish(disk_guard_actor::pointer self) {
     const std::lock_guard lock{mutex_};
     const auto seen = facts(mono_now(self));
-    judge_.look(seen, mono_now(self));
+    disk_health_.look(seen, mono_now(self));
     auto& status = deps_.services->status;
     status.pending_write_ms = seen.oldest_write.count();
-    status.has_room_for_uploads
+    status.has_space_for_uploads
       = seen.free / limits::upload_min_free_factor >= deps_.min_free;
-    status.room.store(judge_.room(), std::memory_order_relaxed);
-    if (const auto now = judge_.obstacle(); now != std::exchange(told_, now)) {
+    status.space_level.store(disk_health_.space_level(),
+                             std::memory_order_relaxed);
+    if (const auto now = disk_health_.obstacle();
+        now != std::exchange(told_, now)) {
       self->send(deps_.services->actors.rebalancer,
                  node_fitness{deps_.services->actors.node, now});
       log(now);
@@ -200,7 +202,7 @@ private:
   const disk_guard_deps deps_;
   std::atomic<std::uint64_t> free_{unknown};
   std::mutex mutex_; // guards the members below
-  cluster::disk_health judge_;
+  cluster::disk_health disk_health_;
   lead_obstacle told_ = lead_obstacle::none;
 };
 

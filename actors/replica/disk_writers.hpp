@@ -47,8 +47,8 @@ struct disk_guard_deps {
 };
 
 /// Checks disk latency and free space every limits::disk_look_interval. Updates
-/// node_status::room, and notifies the rebalancer when the node becomes unfit
-/// to lead or recovers.
+/// node_status::space_level, and notifies the rebalancer when the node becomes
+/// unfit to lead or recovers.
 disk_guard_actor spawn_disk_guard(caf::actor_system& system,
                                   disk_guard_deps deps);
 

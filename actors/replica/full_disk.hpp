@@ -20,10 +20,12 @@ namespace caucus {
 class full_disk {
 public:
   /// Returns an error if the encoded command must be rejected.
-  [[nodiscard]] caf::error accept(disk_room room, std::string_view encoded,
-                                  bool alone, mono_ms now) {
-    if (room == disk_room::exhausted
-        || (room != disk_room::enough && !takes_no_room(encoded)))
+  [[nodiscard]] caf::error accept(disk_space_level space_level,
+                                  std::string_view encoded, bool alone,
+                                  mono_ms now) {
+    if (space_level == disk_space_level::exhausted
+        || (space_level != disk_space_level::enough
+            && !needs_no_space(encoded)))
       return refuse(alone, now);
     refuses_since_.reset();
     return {};
@@ -45,7 +47,7 @@ public:
   }
 
 private:
-  static bool takes_no_room(std::string_view encoded) {
+  static bool needs_no_space(std::string_view encoded) {
     const auto command = decode_command(encoded);
     return command && works_on_full_disk(*command);
   }

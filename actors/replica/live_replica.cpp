@@ -68,10 +68,12 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
     return caf::make_error(errc::unavailable);
   if (proposal.needs > services_->settings.cluster_version())
     return caf::make_error(errc::upgrade_pending);
-  const auto room = room_of_raft_group();
-  auto command = room == disk_room::enough ? proposal.command
-                                           : drop_retry_cid(proposal.command);
-  if (auto why = full_disk_.accept(room, *command, alone(), mono_now(self_)))
+  const auto space_level = raft_group_space_level();
+  auto command = space_level == disk_space_level::enough
+                   ? proposal.command
+                   : drop_retry_cid(proposal.command);
+  if (auto why
+      = full_disk_.accept(space_level, *command, alone(), mono_now(self_)))
     return why;
   auto answer = self_->make_response_promise<apply_result>();
   batch_.add(std::move(command), answer);
@@ -82,24 +84,26 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
 /// Returns `low` unless a quorum has enough free space. The leader must enforce
 /// this for the whole Raft group. Followers cannot reject individual entries,
 /// because that would also block all later deletions.
-disk_room live_replica::room_of_raft_group() const {
-  const auto own = services_->status.room.load(std::memory_order_relaxed);
+disk_space_level live_replica::raft_group_space_level() const {
+  const auto own
+    = services_->status.space_level.load(std::memory_order_relaxed);
   const auto low = services_->status.low_disks.get();
-  if (own != disk_room::enough || low.empty())
+  if (own != disk_space_level::enough || low.empty())
     return own;
   std::size_t voters = 0;
-  std::size_t with_room = 0;
+  std::size_t with_space = 0;
   for (const auto& one : raft_.members()) {
     voters += one.voter ? 1 : 0;
-    with_room += one.voter && !low.contains(node_of(one.id)) ? 1 : 0;
+    with_space += one.voter && !low.contains(node_of(one.id)) ? 1 : 0;
   }
-  return with_room > voters / 2 ? disk_room::enough : disk_room::low;
+  return with_space > voters / 2 ? disk_space_level::enough
+                                 : disk_space_level::low;
 }
 
 caf::result<apply_result> live_replica::barrier() {
   if (!leads_ || batch_.full())
     return caf::make_error(errc::unavailable);
-  if (services_->status.room == disk_room::exhausted)
+  if (services_->status.space_level == disk_space_level::exhausted)
     return full_disk_.refuse(alone(), mono_now(self_));
   auto answer = self_->make_response_promise<apply_result>();
   batch_.add_barrier(answer);
@@ -140,7 +144,7 @@ bool live_replica::alone() const {
 /// quarantined node the pause is permanent.
 bool live_replica::is_paused() const {
   return !leads_
-         && (services_->status.room == disk_room::exhausted
+         && (services_->status.space_level == disk_space_level::exhausted
              || services_->status.rollback.is_quarantined());
 }
 
@@ -214,12 +218,12 @@ void live_replica::follow_role(const replication::output& output) {
 void live_replica::announce(bool applied_all) {
   const leadership message{shard_, leads_, applied_all, term_};
   self_->send(owner_, message);
-  tell_outbox_workers(message);
+  notify_outbox_workers(message);
 }
 
 /// Notifies the two actors that consume a leader's outbox.
 template <class Message>
-void live_replica::tell_outbox_workers(const Message& message) {
+void live_replica::notify_outbox_workers(const Message& message) {
   self_->send(services_->actors.outbox_worker, message);
   self_->send(services_->actors.pusher, message);
 }
@@ -438,7 +442,7 @@ void live_replica::applied(entries_applied& done) {
                   alone() ? 0 : limits::log_window_bytes_max);
   announce_if_ready();
   if (leads_ && (work.rows > 0 || work.feed_only))
-    tell_outbox_workers(work);
+    notify_outbox_workers(work);
   if (change_ && change_->index.value() == 0 && tables_.applied_term() == term_)
     submit_change();
   install_when_idle();
@@ -611,7 +615,7 @@ void live_replica::cut(const cut_log& request) {
   // The last entry cannot be compacted, and an idle shard may never write
   // another, so append an empty entry.
   if (leads_ && through == raft_.last_index()
-      && services_->status.room != disk_room::exhausted)
+      && services_->status.space_level != disk_space_level::exhausted)
     return carry_out(raft_.submit(entry_kind::barrier,
                                   std::make_shared<const std::string>(),
                                   mono_now(self_)));

@@ -91,7 +91,7 @@ private:
   // Proposals, role changes and timers.
   [[nodiscard]] bool alone() const;     // no other members
   [[nodiscard]] bool is_paused() const; // full disk, or quarantine
-  [[nodiscard]] disk_room room_of_raft_group() const;
+  [[nodiscard]] disk_space_level raft_group_space_level() const;
   void flush_batch(); // submits the waiting commands to Raft
   void arm_timer();
   void answer(std::vector<promise> whom, errc why);
@@ -101,7 +101,7 @@ private:
   void announce(bool applied_all);
   void announce_if_ready();
   template <class Message>
-  void tell_outbox_workers(const Message& message);
+  void notify_outbox_workers(const Message& message);
 
   // Log writes and replication.
   void write_log(const replication::output& output);

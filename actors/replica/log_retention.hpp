@@ -23,7 +23,7 @@ struct log_bounds {
   std::uint64_t every_entries = limits::snapshot_every_entries;
   std::uint64_t every_bytes = limits::snapshot_every_bytes;
   std::chrono::milliseconds keep_time = limits::log_keep_time;
-  std::chrono::milliseconds keep_patience = limits::log_keep_patience;
+  std::chrono::milliseconds keep_timeout = limits::log_keep_timeout;
 };
 
 /// Decides when to take a snapshot, and how much of the Raft log to retain. The
@@ -92,7 +92,7 @@ public:
       if (!one.behind_since)
         one.behind_since = now;
       if (now - *one.behind_since < bounds_.keep_time.count()
-          && now - one.grew_at < bounds_.keep_patience.count())
+          && now - one.grew_at < bounds_.keep_timeout.count())
         first = std::min(first, one.match.value() + 1);
     }
     return at + 1 - first;

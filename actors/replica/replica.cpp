@@ -99,7 +99,7 @@ private:
     if (live_ && closing_.empty())
       return live_->id();
     if (!ticked_ || !closing_.empty()
-        || deps_.services->status.room != disk_room::enough)
+        || deps_.services->status.space_level != disk_space_level::enough)
       return unavailable<replica_id>();
     auto answer = self_->make_response_promise<replica_id>();
     opening_.push_back(answer);

@@ -116,7 +116,7 @@ private:
   void ask() {
     asked_ = ++last_number_;
     const auto link = links_.find(node_of(pull_->fetch().from));
-    if (!link || status_.room != disk_room::enough)
+    if (!link || status_.space_level != disk_space_level::enough)
       return failed(asked_);
     self_->request(link, limits::snapshot_chunk_timeout, pull_->request())
       .then([this, number = asked_](

@@ -25,8 +25,8 @@ public:
   high_water_mark_writer_actor::behavior_type make_behavior() {
     return {[this](std::int64_t horizon_ms) -> caf::result<std::int64_t> {
       const disk_batch pending{*stats_, self_};
-      const auto status
-        = store_->put(fact_sequencer_horizon, std::to_string(horizon_ms));
+      const auto status = store_->put(fact_sequencer_high_water_mark,
+                                      std::to_string(horizon_ms));
       if (status.ok())
         return horizon_ms;
       fatal_("msg=horizon_write_failed error=\"" + status.error + "\"",
@@ -131,7 +131,7 @@ private:
     if (!due)
       return;
     extending_ = true;
-    self_->request(deps_.keeper, caf::infinite, std::int64_t{*due})
+    self_->request(deps_.mark_writer, caf::infinite, std::int64_t{*due})
       .then(
         [this](std::int64_t horizon_ms) {
           check_invariant(extending_, "one high-water mark write is in flight");
@@ -177,7 +177,7 @@ sequencer_actor spawn_sequencer(caf::actor_system& system,
 }
 
 std::optional<unix_ms> load_high_water_mark(storage::node_store& store) {
-  const auto text = store.get(fact_sequencer_horizon);
+  const auto text = store.get(fact_sequencer_high_water_mark);
   if (!text)
     return 0;
   const auto found = parse_number<unix_ms>(*text);

@@ -33,7 +33,7 @@ struct sequencer_deps {
   node_id node;
   wall_clock now;
   unix_ms horizon_ms = 0; // what load_high_water_mark found
-  high_water_mark_writer_actor keeper;
+  high_water_mark_writer_actor mark_writer;
   event_log* events = nullptr; // outlives the sequencer
 };
 

@@ -16,17 +16,17 @@ namespace caucus {
 /// the id's counter and overflows into the milliseconds.
 ///
 /// A durable high-water mark (`horizon_ms`) stays above every leased id. It is
-/// `limits::sequencer_horizon` ahead of the wall clock, or a tenth of that
+/// `limits::high_water_mark_lead` ahead of the wall clock, or a tenth of that
 /// ahead of the logical clock, whichever is later. After a restart, leases wait
 /// until the clock passes the high-water mark, so that ids reflect the true
-/// time. A wait longer than `limits::sequencer_horizon` means that the clock
+/// time. A wait longer than `limits::high_water_mark_lead` means that the clock
 /// was set back, and ids then start at the high-water mark immediately.
 class sequencer_logic {
 public:
   /// `horizon_ms` is the stored high-water mark, or 0 on the node's first run.
   sequencer_logic(node_id node, unix_ms horizon_ms) noexcept
     : node_(node), ms_(std::max(horizon_ms, snowflake::epoch_ms)),
-      horizon_ms_(horizon_ms) {}
+      high_water_mark_ms_(horizon_ms) {}
 
   /// Leases ids within one millisecond, greater than `floor` and all earlier
   /// ids. `count` is clamped to [1, limits::lease_ids_max]. On nullopt, retry
@@ -51,7 +51,7 @@ public:
       ms = snowflake::time_of(floor) + 1;
       next = 0;
     }
-    if (ms >= horizon_ms_) {
+    if (ms >= high_water_mark_ms_) {
       wanted_ms_ = std::max(wanted_ms_, ms);
       return std::nullopt;
     }
@@ -63,7 +63,7 @@ public:
                     "leases never overlap");
     check_invariant(next + count <= snowflake::ids_per_ms,
                     "a lease stays within this node's id range");
-    check_invariant(snowflake::time_of(first) < horizon_ms_,
+    check_invariant(snowflake::time_of(first) < high_water_mark_ms_,
                     "ids stay below the durable high-water mark");
     fresh_ = false;
     ms_ = ms;
@@ -88,18 +88,19 @@ public:
     const auto logic_ms = hold(now_ms) > 0 ? 0 : std::max(ms_, wanted_ms_);
     const auto half = std::max(now_ms + ahead_of_clock_ms / 2,
                                logic_ms + ahead_of_logic_ms / 2);
-    if (horizon_ms_ > half)
+    if (high_water_mark_ms_ > half)
       return std::nullopt;
     return std::max(now_ms + ahead_of_clock_ms, logic_ms + ahead_of_logic_ms);
   }
 
   /// Call this when `horizon_ms` is durable.
   void high_water_mark_persisted(unix_ms horizon_ms) noexcept {
-    horizon_ms_ = std::max(horizon_ms_, horizon_ms);
+    high_water_mark_ms_ = std::max(high_water_mark_ms_, horizon_ms);
   }
 
 private:
-  static constexpr unix_ms ahead_of_clock_ms = in_ms(limits::sequencer_horizon);
+  static constexpr unix_ms ahead_of_clock_ms
+    = in_ms(limits::high_water_mark_lead);
   static constexpr unix_ms ahead_of_logic_ms = ahead_of_clock_ms / 10;
 
   /// Caps a wrong clock at 69 years after the epoch. Ids can represent 139
@@ -116,7 +117,7 @@ private:
   /// True until the first lease, while `ms_` is the previous high-water mark.
   bool fresh_ = true;
   /// The durable high-water mark. Every leased id has an earlier timestamp.
-  unix_ms horizon_ms_;
+  unix_ms high_water_mark_ms_;
   /// The highest timestamp needed by a lease that hit the high-water mark.
   unix_ms wanted_ms_ = 0;
 };

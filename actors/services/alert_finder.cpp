@@ -15,7 +15,8 @@ std::optional<alert> alert_finder::find(const member_row& member) {
   const auto consider = [&](message_seq cause) {
     if (cause <= newest.cause)
       return;
-    if (const auto reason = judge(cause, member); reason != attention::none) {
+    if (const auto reason = alert_reason(cause, member);
+        reason != attention::none) {
       newest.cause = cause;
       newest.reason = reason;
     }
@@ -64,7 +65,8 @@ std::vector<message_seq> alert_finder::list_causes(const member_row& member) {
   return causes;
 }
 
-attention alert_finder::judge(message_seq cause, const member_row& member) {
+attention alert_finder::alert_reason(message_seq cause,
+                                     const member_row& member) {
   const auto* message = find_message(cause);
   if (message == nullptr || message->is_open()
       || message->seq < member.first_seq

@@ -28,7 +28,7 @@ private:
   [[nodiscard]] bool may_have_unread(const member_row& member) const;
   const conv_entry* read_entry(message_seq seq);
   std::vector<message_seq> list_causes(const member_row& member);
-  attention judge(message_seq cause, const member_row& member);
+  attention alert_reason(message_seq cause, const member_row& member);
 
   storage::state_store& store_;
   const conversation_row& conv_;

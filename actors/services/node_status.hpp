@@ -107,8 +107,8 @@ struct node_status {
   synchronized<std::string> other_cluster;
 
   /// This node's free disk space level. Updated by the disk guard.
-  std::atomic<disk_room> room{disk_room::enough};
-  std::atomic<bool> has_room_for_uploads{true};
+  std::atomic<disk_space_level> space_level{disk_space_level::enough};
+  std::atomic<bool> has_space_for_uploads{true};
   low_disk_nodes low_disks;
   /// Age of the oldest unfinished disk write. The disk guard updates it.
   std::atomic<mono_ms> pending_write_ms{0};

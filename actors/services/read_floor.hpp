@@ -130,7 +130,7 @@ private:
 };
 
 /// The Raft log positions that a cluster link has already sent to its peer.
-class told_positions {
+class sent_positions {
 public:
   /// The positions that have changed since the last call.
   [[nodiscard]] std::vector<log_position> take(const read_floor& from) {

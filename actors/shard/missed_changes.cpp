@@ -107,11 +107,11 @@ task<> find_missed_changes(takeover job,
 
 } // namespace
 
-void tell_missed_changes(shard_actor::pointer self,
-                         const actor_registry& actors, wall_clock now,
-                         const frame_origin& leadership,
-                         std::function<bool()> serves,
-                         std::function<void(std::set<user_id>)> on_users) {
+void announce_missed_changes(shard_actor::pointer self,
+                             const actor_registry& actors, wall_clock now,
+                             const frame_origin& leadership,
+                             std::function<bool()> serves,
+                             std::function<void(std::set<user_id>)> on_users) {
   // With no peers there was no other leader, so clients have missed nothing.
   bool alone = true;
   actors.links.each([&](node_id, const link_actor&) { alone = false; });

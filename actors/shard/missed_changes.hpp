@@ -22,11 +22,11 @@ namespace caucus {
 /// Runs in the background on the shard actor `self`, and stops early if
 /// `serves` reports that leadership was lost. Calls `on_users` at most once,
 /// with the users whose presence changed recently.
-void tell_missed_changes(shard_actor::pointer self,
-                         const actor_registry& actors, wall_clock now,
-                         const frame_origin& leadership,
-                         std::function<bool()> serves,
-                         std::function<void(std::set<user_id>)> on_users);
+void announce_missed_changes(shard_actor::pointer self,
+                             const actor_registry& actors, wall_clock now,
+                             const frame_origin& leadership,
+                             std::function<bool()> serves,
+                             std::function<void(std::set<user_id>)> on_users);
 
 /// Extracts from Raft log entries the distinct conversations that changed
 /// (creation, entry, append or receipt), and the users whose presence changed.

@@ -182,7 +182,7 @@ private:
     if (!std::exchange(serving_, false))
       return;
     untold_.clear();
-    doubted_.clear();
+    unverified_.clear();
     to_repeat_.clear();
     clearing_ = false;
     for (auto& to : deadlines_.abandon())
@@ -245,7 +245,7 @@ private:
                 leadership{shard_, true, true, term_});
     if (shard_ == control_shard)
       return;
-    tell_missed_changes(
+    announce_missed_changes(
       self_, services_->actors, services_->now, {shard_, term_},
       [this, term = term_] { return serving_ && term_ == term; },
       [this](std::set<user_id> users) { to_repeat_.merge(users); });
@@ -257,8 +257,8 @@ private:
   void on_told(const sessions_told& told) {
     if (!serving_ || told.term != term_)
       return;
-    drop_doubted(told.node);
-    doubted_.erase(told.node);
+    drop_unverified(told.node);
+    unverified_.erase(told.node);
     if (untold_.erase(told.node) > 0 && untold_.empty())
       end_recovery();
   }
@@ -270,12 +270,12 @@ private:
       return;
     const auto now = mono_now(self_);
     if (change.up) {
-      if (const auto i = doubted_.find(change.peer); i != doubted_.end())
+      if (const auto i = unverified_.find(change.peer); i != unverified_.end())
         i->second = now + in_ms(limits::presence_recovery);
       return;
     }
-    users_.doubt(change.peer);
-    doubted_[change.peer] = now + in_ms(limits::presence_linger);
+    users_.mark_unverified(change.peer);
+    unverified_[change.peer] = now + in_ms(limits::presence_linger);
     if (untold_.erase(change.peer) > 0 && untold_.empty())
       end_recovery();
   }
@@ -285,8 +285,8 @@ private:
     clearing_ = true; // mark users offline in batches, to spare the Raft log
   }
 
-  void drop_doubted(node_id node) {
-    users_.each_doubted(node, [&](const user_id& user, session_id session) {
+  void drop_unverified(node_id node) {
+    users_.each_unverified(node, [&](const user_id& user, session_id session) {
       end_session({user, session, node});
     });
   }
@@ -294,9 +294,9 @@ private:
   void check_nodes(mono_ms now) {
     if (!untold_.empty() && now >= told_by_)
       end_recovery();
-    std::erase_if(doubted_, [this, now](const auto& one) {
+    std::erase_if(unverified_, [this, now](const auto& one) {
       if (now >= one.second)
-        drop_doubted(one.first);
+        drop_unverified(one.first);
       return now >= one.second;
     });
     if (clearing_)
@@ -470,7 +470,7 @@ private:
   mono_ms told_by_ = 0; // deadline for `untold_`
   /// Unreachable nodes, and the deadline at which their connections are
   /// dropped.
-  std::map<node_id, mono_ms> doubted_;
+  std::map<node_id, mono_ms> unverified_;
   bool clearing_ = false; // still marking users offline after a takeover
   /// Users whose presence must be republished, because clients may have missed
   /// it.

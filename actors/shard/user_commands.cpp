@@ -124,8 +124,8 @@ task<frame::reply> user_commands::on(caller call,
     co_return error_with(errc::forbidden,
                          "this push service is not configured on the server");
   if (kind == push_kind::webhook || kind == push_kind::webpush)
-    if (const auto fault
-        = outbound::url_fault(request.device.target, settings.push_private);
+    if (const auto fault = outbound::find_url_error(request.device.target,
+                                                    settings.push_private);
         !fault.empty())
       co_return error_with(errc::bad_request, "`url` " + fault);
   co_return AWAIT(commit_and_confirm(
@@ -162,10 +162,10 @@ task<frame::reply> user_commands::on(caller call, frame::presence_get request) {
   std::uint32_t units = 0;
   if (call.hides_strangers) {
     const frame::profile_get query{std::exchange(users, {})};
-    const auto fellows = AWAIT(on(call, query));
-    units = fellows.units;
-    for (const auto& fellow : get<frame::profile_page>(fellows).profiles)
-      users.push_back(fellow.user);
+    const auto co_members = AWAIT(on(call, query));
+    units = co_members.units;
+    for (const auto& co_member : get<frame::profile_page>(co_members).profiles)
+      users.push_back(co_member.user);
   }
   auto seen = AWAIT(read_presence(call.user, std::move(users)));
   std::erase_if(seen.rows, [unless = request.unless](const auto& row) {
@@ -287,20 +287,20 @@ task<frame::reply> user_commands::on(caller call, frame::mention_list request) {
 // -- account deletion -------------------------------------------------------
 
 task<frame::reply> user_commands::on(caller call, frame::user_remove request) {
-  return remove_person(call, {call.user, request.mode});
+  return delete_account(call, {call.user, request.mode});
 }
 
 task<frame::reply> user_commands::on(caller call,
                                      frame::account_remove request) {
-  return remove_person(
+  return delete_account(
     call, {.user = call.user, .mode = request.mode, .by_self = true});
 }
 
 /// Deletes the account and closes its connections; the sweeper task removes its
 /// data later. If this node crashes after the commit, the connections close
 /// when they revalidate their tokens with the next leader.
-task<frame::reply> user_commands::remove_person(caller call,
-                                                remove_user removal) {
+task<frame::reply> user_commands::delete_account(caller call,
+                                                 remove_user removal) {
   removal.now_ms = services_->now();
   const auto result = AWAIT(commit(call, removal));
   const auto end_all = [this, user = call.user] {
@@ -360,7 +360,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   // Broadcast after a timeout or a no-op retry too, because the command may
   // have been committed. New users have no connections.
   if (rights && !is_new && (result || code_of(result) == errc::timeout))
-    AWAIT(tell_sessions(user));
+    AWAIT(notify_sessions(user));
   if (!result)
     co_return result.error();
   co_return AWAIT(read_row(user, units, is_new));
@@ -381,7 +381,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_reset request) {
 task<frame::reply> user_commands::on(caller call, frame::user_logout request) {
   const auto result = AWAIT(commit(
     call, log_out_user{call.user, request.by_operator, services_->now()}));
-  AWAIT(tell_sessions(call.user));
+  AWAIT(notify_sessions(call.user));
   co_return frame::with_units(frame::done{}, result.units);
 }
 
@@ -404,7 +404,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_token) {
     call.user, {}, 0, get<grant_result>(result.content).epoch};
 }
 
-task<> user_commands::tell_sessions(user_id user) {
+task<> user_commands::notify_sessions(user_id user) {
   const auto login
     = AWAIT(ask(self_, services_->actors.router, read_credentials{user}));
   end_sessions(self_, services_->actors, login);

@@ -88,7 +88,7 @@ private:
       fail(command.rid, is_hello ? errc::already_hello : errc::hello_required);
     else if (!command.as.value().empty())
       fail(command.rid, errc::forbidden);
-    else if (!is_hello && !greeted_)
+    else if (!is_hello && !authenticated_)
       hold(command);
     else
       visit([&](const auto& op) { on(command.rid, op); }, command.op);
@@ -142,7 +142,7 @@ private:
         if (got.error == errc::none)
           return then(got.items);
         fail(rid, got.error, got.retry_after_ms);
-        if (!greeted_) // `hello` failed: make the client reconnect
+        if (!authenticated_) // `hello` failed: make the client reconnect
           socket_->close(net::close_code::going_away);
       });
   }
@@ -177,7 +177,7 @@ private:
 
   void greet(rid_type rid, const frame::hello& hello, const found& found,
              std::chrono::milliseconds left) {
-    greeted_ = true;
+    authenticated_ = true;
     socket_->identified(left);
     frame::hello_ok ok{user_->user, session_id{std::random_device{}()}, {}};
     ok.ping_s = static_cast<std::uint32_t>(in_ms(limits::ping_interval) / 1000);
@@ -364,8 +364,8 @@ private:
   hub_services& services_;
   std::shared_ptr<net::frame_sink> socket_;
   person* user_ = nullptr; // null before `hello`
-  bool greeted_ = false;
-  std::vector<frame::command> held_; // until `greeted_`
+  bool authenticated_ = false;
+  std::vector<frame::command> held_; // until `authenticated_`
   std::size_t in_flight_ = 0;
   std::size_t pages_in_flight_ = 0;
   cancel_token client_ = cancel_token::of_client();

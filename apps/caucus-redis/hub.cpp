@@ -76,7 +76,7 @@ void hub::renew() {
               .is_light = true});
 }
 
-void hub::say_goodbye() {
+void hub::close_clients() {
   for (auto& [user, person] : people_) {
     for (auto* socket : person.sockets)
       socket->close(net::close_code::going_away);
@@ -210,7 +210,7 @@ public:
               hub_.renew();
               self_->delayed_send(self_, heartbeat, caf::tick_atom_v);
             },
-            [this](caf::close_atom) { hub_.say_goodbye(); }};
+            [this](caf::close_atom) { hub_.close_clients(); }};
   }
 
 private:

@@ -43,7 +43,7 @@ public:
   void take(const publication& heard);
   /// Renews the TTL of the connected users' presence keys.
   void renew();
-  void say_goodbye();
+  void close_clients();
 
 private:
   void on_message(net::field_reader& in, const std::string& text);

@@ -26,7 +26,7 @@ using namespace caucus;
 using namespace std::chrono_literals;
 
 /// How long shutdown waits for clients to complete the close handshake.
-constexpr std::chrono::milliseconds farewell = 2s;
+constexpr std::chrono::milliseconds close_grace = 2s;
 constexpr int cannot_start = 2;
 
 /// Exits immediately. All state is in Redis, so no cleanup is needed.
@@ -126,7 +126,7 @@ void add_limits(CLI::App& app, client_limits& into) {
   sigwait(&signals, &signal);
   server.stop_accepting();
   caf::anon_send(hub, caf::close_atom_v);
-  for (auto left = farewell; left > 0ms; left -= 50ms) {
+  for (auto left = close_grace; left > 0ms; left -= 50ms) {
     std::this_thread::sleep_for(50ms);
     if (server.counts().open == 0)
       break;

@@ -78,11 +78,11 @@ int report_dry_run(const config& settings) {
 /// Waits for a signal. Until the cluster's setup state is known, also polls it
 /// in order to log the setup link.
 int await_signal(const node& self, bool& has_announced) {
-  constexpr timespec look_again{.tv_sec = 0, .tv_nsec = 20'000'000};
+  constexpr timespec rediscover{.tv_sec = 0, .tv_nsec = 20'000'000};
   for (;;) {
     has_announced = has_announced || self.announce_setup();
     const int signal = sigtimedwait(&taken_signals, nullptr,
-                                    has_announced ? nullptr : &look_again);
+                                    has_announced ? nullptr : &rediscover);
     if (signal > 0)
       return signal;
   }

@@ -78,7 +78,7 @@ using namespace std::chrono_literals;
 /// The reconnect delay sent to clients on shutdown.
 constexpr std::uint32_t come_back_ms = 1000;
 /// How long clients have to respond to the close frame.
-constexpr auto farewell = 2s;
+constexpr auto close_grace = 2s;
 
 caf::actor_system_config& configure(caf::actor_system_config& cfg,
                                     const config& settings,
@@ -251,10 +251,10 @@ std::string node::start(const wait_hooks& hooks) {
 }
 
 void node::load(found_on_disk& out) const {
-  const auto horizon = load_high_water_mark(db_->node());
-  if (!horizon)
+  const auto high_water_mark = load_high_water_mark(db_->node());
+  if (!high_water_mark)
     stop_with(data_folder() + "the high-water mark for message ids is damaged");
-  out.horizon_ms = *horizon;
+  out.horizon_ms = *high_water_mark;
   out.logs.resize(limits::raft_group_count);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     auto& log = out.logs[i];
@@ -314,15 +314,15 @@ void node::start_disk(unix_ms horizon_ms) {
   for (std::size_t i = 0; i < options_.sizes.reader_threads; ++i)
     services_->actors.readers.push_back(new_reader());
   services_->actors.background_reader = new_reader();
-  auto keeper = keep(
-    spawn_high_water_mark_writer(*system_, &db.node(), die, horizon_stats_));
+  auto mark_writer = keep(spawn_high_water_mark_writer(
+    *system_, &db.node(), die, high_water_mark_stats_));
   services_->actors.applier
     = keep(spawn_applier(*system_, &db.writer(), apply_stats_, die));
   services_->actors.log_writer
     = keep(spawn_log_writer(*system_, &db.log(), log_stats_, die));
-  services_->actors.sequencer
-    = keep(spawn_sequencer(*system_, {services_->actors.node, services_->now,
-                                      horizon_ms, keeper, &services_->events}));
+  services_->actors.sequencer = keep(
+    spawn_sequencer(*system_, {services_->actors.node, services_->now,
+                               horizon_ms, mark_writer, &services_->events}));
   services_->actors.snapshot_source
     = keep(spawn_snapshot_source(*system_, &db.snapshots()));
   services_->actors.snapshot_fetch
@@ -346,8 +346,9 @@ void node::start_backups() {
 void node::start_search() {
   search::index_options options{options_.data / search::folder_name,
                                 open_files_.search};
-  options.has_room
-    = [this] { return services_->status.room == disk_room::enough; };
+  options.has_room = [this] {
+    return services_->status.space_level == disk_space_level::enough;
+  };
   options.is_on = [this] { return services_->settings.get().has_search; };
   options.on_failure = [this](shard_id shard, const std::string& reason) {
     services_->events.add(log_level::warning, "index_failed",
@@ -557,7 +558,7 @@ void node::leave(std::string_view event, std::string_view reason) {
 void node::start_disk_guard() {
   disk_guard_deps deps;
   deps.services = services_;
-  deps.writers = {log_stats_, apply_stats_, horizon_stats_};
+  deps.writers = {log_stats_, apply_stats_, high_water_mark_stats_};
   deps.free = [dir = options_.data, db = db_.get()] {
     const auto space = measure_disk(dir, *db);
     return space ? std::optional{space->free} : std::nullopt;
@@ -578,7 +579,7 @@ void node::start_cluster() {
     const boot_id boot{random_number()};
     services_->actors.broker
       = keep(spawn_broker(*system_, services_->actors, boot));
-    keeper_ = keep(spawn_link_manager(
+    link_manager_ = keep(spawn_link_manager(
       *system_,
       link_manager_deps{.self = services_->actors.node,
                         .cluster = identity_.cluster,
@@ -587,7 +588,7 @@ void node::start_cluster() {
                         .new_dialer = [this] { return spawn_dialer(*system_); },
                         .on_report = link_log{},
                         .on_removed = [this] { leave(); }}));
-    deps.keeper = keeper_;
+    deps.link_manager = link_manager_;
     deps.dialer = keep(spawn_dialer(*system_));
     deps.addresses = [this] {
       const auto found = neighbours_->find_addresses();
@@ -647,8 +648,8 @@ void node::start_store_monitor() {
 void node::open_cluster() {
   if (!gate_)
     return;
-  gate_parts_.set({keeper_, services_->actors.controller, identity_.cluster,
-                   gate_parts_.get().greet});
+  gate_parts_.set({link_manager_, services_->actors.controller,
+                   identity_.cluster, gate_parts_.get().greet});
   neighbour_watch_ = std::jthread{std::bind_front(
     &neighbours::watch, &*neighbours_,
     [this](const std::string& reason) { leave("duplicate_node", reason); })};
@@ -665,9 +666,9 @@ void node::stop() {
   server_->stop_accepting();
   neighbour_watch_.request_stop();
   if (discovery_)
-    discovery_->fall_silent(); // stop advertising this node
-  hand_over();
-  send_clients_away();
+    discovery_->stop_announcing(); // stop advertising this node
+  transfer_leaderships();
+  drain_clients();
   settings_->listen(nullptr);
   replace_relying_party(std::nullopt);
   frontend_.close();
@@ -678,8 +679,8 @@ void node::stop() {
 /// Transfers leadership of this node's Raft groups. Clients stay connected, and
 /// their commands are forwarded to the new leaders. Takes at most about
 /// limits::quiesce_time.
-void node::hand_over() {
-  if (!keeper_)
+void node::transfer_leaderships() {
+  if (!link_manager_)
     return;
   constexpr auto limit = limits::quiesce_time + 1s;
   caf::scoped_actor self{*system_};
@@ -694,13 +695,13 @@ void node::hand_over() {
       });
 }
 
-/// Sends `goaway` to all clients, and waits up to `farewell` for them to
+/// Sends `goaway` to all clients, and waits up to `close_grace` for them to
 /// disconnect.
-void node::send_clients_away() {
+void node::drain_clients() {
   caf::scoped_actor self{*system_};
   for (const auto& relay : services_->actors.relays)
     self->send(relay, go_away{come_back_ms, {}});
-  const auto until = self->clock().now() + farewell;
+  const auto until = self->clock().now() + close_grace;
   for (const auto& relay : services_->actors.relays) {
     const auto left = std::max(0ns, caf::timespan{until - self->clock().now()});
     self->request(relay, left, caf::join_atom_v)
@@ -730,7 +731,7 @@ void node::end_actors() {
                         caf::exit_reason::user_shutdown);
   core_.clear();
   accounts_ = nullptr;
-  keeper_ = nullptr;
+  link_manager_ = nullptr;
   store_monitor_ = nullptr;
   neighbour_watch_ = {}; // joins the thread
   system_->await_all_actors_done();

@@ -113,7 +113,7 @@ private:
   void close_cluster_port();
   void join(const wait_hooks& hooks);
   void complete_proposal(cluster::initial_cluster& draft) const;
-  void found_cluster(const cluster::founding_vote& vote);
+  void bootstrap_cluster(const cluster::founding_vote& vote);
   void begin_cluster(node_id self, cluster_id id);
   [[nodiscard]] std::shared_ptr<node_settings>
   make_settings(std::shared_ptr<const auth::token_authority> tokens,
@@ -168,8 +168,8 @@ private:
   void append_state(std::string& out) const;
   [[nodiscard]] std::string metrics_text();
 
-  void hand_over();
-  void send_clients_away();
+  void transfer_leaderships();
+  void drain_clients();
   void end_actors();
 
   config options_;
@@ -195,7 +195,8 @@ private:
   std::shared_ptr<const auth::token_authority> tokens_;
   std::shared_ptr<disk_stats> log_stats_ = std::make_shared<disk_stats>();
   std::shared_ptr<disk_stats> apply_stats_ = std::make_shared<disk_stats>();
-  std::shared_ptr<disk_stats> horizon_stats_ = std::make_shared<disk_stats>();
+  std::shared_ptr<disk_stats> high_water_mark_stats_
+    = std::make_shared<disk_stats>();
   std::shared_ptr<push_stats> push_stats_ = std::make_shared<push_stats>();
   std::shared_ptr<node_settings> settings_;
   synchronized<std::shared_ptr<const outbound::request_maker>> push_maker_;
@@ -216,7 +217,7 @@ private:
   std::optional<neighbours> neighbours_;      // empty: no cluster port
   std::jthread neighbour_watch_;
   std::jthread disk_report_writer_;
-  link_manager_actor keeper_;
+  link_manager_actor link_manager_;
   store_monitor_actor store_monitor_;
   gate_actor gate_;
   synchronized<gate_parts> gate_parts_;

@@ -49,7 +49,7 @@ void node::find_identity(const wait_hooks& hooks) {
     if (!identity_.node)
       join(hooks);
     else
-      refuse_rivals(*neighbours_, identity_, options_.cluster);
+      reject_name_conflict(*neighbours_, identity_, options_.cluster);
   } else if (!identity_.node) {
     begin_cluster(node_id{options_.node.value_or(0)},
                   cluster_id{random_number()});
@@ -183,7 +183,7 @@ void node::join(const wait_hooks& hooks) {
     identity_ = {joined->node, joined->cluster, joined->map};
     stop_if(save_identity(db_->node(), identity_));
   } else {
-    found_cluster(own.vote);
+    bootstrap_cluster(own.vote);
   }
   spdlog::info("msg={} node={} cluster={:x}", joined ? "joined" : "founded",
                identity_.node->value(), identity_.cluster.value());
@@ -204,7 +204,7 @@ void node::complete_proposal(cluster::initial_cluster& draft) const {
           ->find_update({});
 }
 
-void node::found_cluster(const cluster::founding_vote& vote) {
+void node::bootstrap_cluster(const cluster::founding_vote& vote) {
   const auto& initial = vote.proposal;
   const auto self = cluster::find_initial_member(initial, vote.folder)->node;
   stop_if(find_incompatibility(this_program(), initial.map.format),

@@ -116,7 +116,7 @@ void node::append_state(std::string& out) const {
      {"caucus_writes_refused",
       "Whether client writes are rejected because free disk space is below "
       "--min-free.",
-      services_->status.room != disk_room::enough},
+      services_->status.space_level != disk_space_level::enough},
      {"caucus_oldest_pending_write_seconds",
       "Age of the oldest unfinished disk write, or 0 if there is none.",
       static_cast<std::uint64_t>(services_->status.pending_write_ms / 1000)},

@@ -44,7 +44,9 @@ void node::write_disk_reports(std::stop_token stop) {
                    [] { return false; });
     is_last = stop.stop_requested() || status.rollback.is_quarantined();
     auto report = status.rollback.report();
-    if (!is_last && (report == saved || status.room == disk_room::exhausted))
+    if (!is_last
+        && (report == saved
+            || status.space_level == disk_space_level::exhausted))
       continue;
     saved = std::move(report);
     if (auto why = save_disk_report(db_->node(), saved, is_last); !why.empty())

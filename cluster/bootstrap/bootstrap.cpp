@@ -44,7 +44,7 @@ follow_members(founding_vote& own, const std::vector<greeting>& answers) {
     own.accepted = member->vote.accepted;
     own.promised = std::max(own.promised, own.accepted);
     if (find_initial_member(own.proposal, own.folder) != nullptr)
-      return bootstrap_step{bootstrap_step::kind::found_cluster};
+      return bootstrap_step{bootstrap_step::kind::bootstrap_cluster};
   }
   return bootstrap_step{bootstrap_step::kind::join,
                         "the cluster to admit this node"};
@@ -146,7 +146,7 @@ bootstrap_step bootstrap::cast_vote(founding_vote& own, const voter_map& voters,
   const bool can_elect = 2 * present > std::ssize(folders);
   if (can_elect && all_have(&founding_vote::accepted)
       && find_initial_member(own.proposal, own.folder) != nullptr)
-    return {bootstrap_step::kind::found_cluster};
+    return {bootstrap_step::kind::bootstrap_cluster};
   if (can_elect || folders.empty())
     majority_lost_since_.reset();
   else if (!majority_lost_since_)

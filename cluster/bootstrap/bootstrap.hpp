@@ -17,8 +17,8 @@ namespace caucus::cluster {
 struct bootstrap_step {
   enum class kind {
     wait,
-    join,          // request a node id from a cluster member
-    found_cluster, // become an initial member of the accepted proposal
+    join,              // request a node id from a cluster member
+    bootstrap_cluster, // become an initial member of the accepted proposal
   };
   kind action = kind::wait;
   /// Status text that completes the phrase "waiting for ...".

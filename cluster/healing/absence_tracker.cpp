@@ -75,7 +75,7 @@ void absence_tracker::forget(node_id node) {
   overdue_.erase(node);
 }
 
-void absence_tracker::hear_overdue(node_id node) {
+void absence_tracker::record_overdue_report(node_id node) {
   if (const auto i = records_.find(node);
       i != records_.end() && !i->second.was_seen)
     i->second.away = std::max(i->second.away, replace_after_);

@@ -32,7 +32,7 @@ public:
 
   /// Records a peer's report that `node` has been down too long. The report is
   /// ignored if this node has reached `node` since starting.
-  void hear_overdue(node_id node);
+  void record_overdue_report(node_id node);
 
   /// Call this when a node is dropped from the cluster map. If the node
   /// rejoins, its downtime restarts from zero, after a grace period of

@@ -28,7 +28,7 @@ class health_evaluator {
 public:
   explicit health_evaluator(const health_facts& facts) : facts_(facts) {}
 
-  health_report judge() && {
+  health_report evaluate() && {
     measure_margin();
     check_majorities();
     for (const auto& node : facts_.nodes)
@@ -120,7 +120,7 @@ private:
   // -- critical problems ------------------------------------------------------
 
   void check_majorities() {
-    if (add_groups("no quorum for ", &group_condition::has_lost_majority)) {
+    if (add_groups("no quorum for ", &group_condition::has_lost_quorum)) {
       advise(
         "start the nodes that are down, or repair the network; also check the "
         "status on another node, because this node may be partitioned");
@@ -128,12 +128,12 @@ private:
         "only if the nodes are permanently lost, run `caucus admin recover`");
     }
     if (add_groups("no leader for ", [](const auto& group) {
-          return !group.has_leader && !group.has_lost_majority();
+          return !group.has_leader && !group.has_lost_quorum();
         }))
       advise("wait a few seconds for the leader election; if it takes longer, "
              "check the nodes' logs");
     if (add_groups("writes are stalled in ", [](const auto& group) {
-          return group.is_stalled && !group.has_lost_majority();
+          return group.is_stalled && !group.has_lost_quorum();
         }))
       advise("check the nodes' disks, load and network");
     add_groups("too few nodes have free disk space for ", [](
@@ -141,7 +141,7 @@ private:
       const auto unusable
         = group.count(voter_state::down) + group.count(voter_state::low_disk);
       return (2 * unusable >= std::ssize(group.voters) || group.has_full_leader)
-             && !group.has_lost_majority();
+             && !group.has_lost_quorum();
     });
   }
 
@@ -376,7 +376,7 @@ private:
 } // namespace
 
 health_report evaluate_health(const health_facts& facts) {
-  return health_evaluator{facts}.judge();
+  return health_evaluator{facts}.evaluate();
 }
 
 } // namespace caucus::cluster

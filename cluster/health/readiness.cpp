@@ -79,14 +79,14 @@ bool catch_up_watch::update(const readiness_facts& facts,
   in_touch_since_ = in_touch_since_.value_or(now);
   // Shortly after startup, a peer may appear dead only because its cluster link
   // is not up yet.
-  const bool is_early = now - *in_touch_since_ < in_ms(limits::start_patience);
+  const bool is_early = now - *in_touch_since_ < in_ms(limits::startup_grace);
   const bool awaits_plan = is_empty_ && placed_on(map, self_) == 0;
   bool waits
     = is_early && (awaits_plan || facts.shards_led < limits::shard_count);
   for (std::uint16_t i = 0; i < groups.size(); ++i) {
     const shard_id shard{i};
     const auto& group = groups[i];
-    if (group.has_lost_majority()) {
+    if (group.has_lost_quorum()) {
       waits |= is_early;
       continue;
     }

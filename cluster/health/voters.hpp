@@ -51,7 +51,7 @@ struct group_condition {
   }
 
   /// Whether so many voters are down that no leader can be elected.
-  [[nodiscard]] bool has_lost_majority() const {
+  [[nodiscard]] bool has_lost_quorum() const {
     return 2 * count(voter_state::down) >= std::ssize(voters);
   }
 

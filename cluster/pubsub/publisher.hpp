@@ -18,7 +18,7 @@ class publisher {
 public:
   /// State shared by the publishers of all shards.
   struct context {
-    mail_tray& tray;
+    pubsub_outbox& tray;
     const std::set<node_id>& peers; // reachable peers
     std::uint64_t last_number = 0;
     /// Lookups that have completed or were abandoned.

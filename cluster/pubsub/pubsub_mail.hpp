@@ -108,7 +108,7 @@ struct pubsub_mail {
 };
 
 /// Collects the outgoing messages of a `pubsub_node` and its components.
-struct mail_tray {
+struct pubsub_outbox {
   node_id self;
   std::vector<pubsub_mail> mail{};
 

@@ -95,7 +95,7 @@ private:
   std::set<node_id> peers_;
   std::map<node_id, boot_id> boots_; // boot ids of the peers and this node
   std::map<node_id, mono_ms> down_since_;
-  mail_tray tray_;
+  pubsub_outbox tray_;
   subscriber::context subscribers_{tray_, peers_};
   publisher::context publishers_{tray_, peers_};
   std::vector<shard_parts> shards_;

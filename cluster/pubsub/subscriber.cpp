@@ -39,7 +39,7 @@ void subscriber::start_change(const channel& name, subscription& own,
   if (registry_)
     shared_.tray.send(registry_->node, shard_, position->second.request);
   else
-    tell_publishers(position, {});
+    notify_publishers(position, {});
 }
 
 void subscriber::receive(const publisher_list& answer) {
@@ -49,14 +49,14 @@ void subscriber::receive(const publisher_list& answer) {
   }
   if (const auto i = changes_.find(answer.number);
       i != changes_.end() && i->second.awaits_registry)
-    tell_publishers(i, answer.nodes);
+    notify_publishers(i, answer.nodes);
 }
 
 /// Unreachable publishers are skipped, because they start afresh when their
 /// link is back. A peer in `unsure_` acknowledges this notification only after
 /// it has processed the preceding `registry_notice`.
-void subscriber::tell_publishers(changes::iterator position,
-                                 const std::vector<node_id>& publishers) {
+void subscriber::notify_publishers(changes::iterator position,
+                                   const std::vector<node_id>& publishers) {
   auto& own = position->second;
   own.awaits_registry = false;
   for (const auto node : publishers)
@@ -108,7 +108,7 @@ void subscriber::use_registry(std::optional<registry_id> next) {
     announce(std::nullopt);
   for (auto i = changes_.begin(); i != changes_.end();)
     if (const auto position = i++; position->second.awaits_registry)
-      tell_publishers(position, {});
+      notify_publishers(position, {});
   if (registry_)
     send_list();
   leave_old_registries();

@@ -24,7 +24,7 @@ class subscriber {
 public:
   /// State shared by the subscribers of all shards.
   struct context {
-    mail_tray& tray;
+    pubsub_outbox& tray;
     const std::set<node_id>& peers; // reachable peers
     std::uint64_t last_number = 0;
     /// A request's ticket is appended once for each confirmed channel.
@@ -71,8 +71,8 @@ private:
 
   void start_change(const channel& name, subscription& own,
                     std::vector<subscription_ticket> tickets);
-  void tell_publishers(changes::iterator position,
-                       const std::vector<node_id>& publishers);
+  void notify_publishers(changes::iterator position,
+                         const std::vector<node_id>& publishers);
   void finish_if_answered(changes::iterator position);
   void send_list();
   void leave_old_registries();

@@ -418,10 +418,10 @@ struct msg_import {
       for (const auto& reaction : one.reactions)
         bytes += reaction.text.size() + name_bytes(reaction.users);
     }
-    quota_cost price{1 + bytes / bytes_per_unit, bytes};
+    quota_cost total{1 + bytes / bytes_per_unit, bytes};
     for (const auto& one : messages)
-      price = with_indexing(price, one.body);
-    return price;
+      total = with_indexing(total, one.body);
+    return total;
   }
 };
 

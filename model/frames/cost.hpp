@@ -93,11 +93,11 @@ inline constexpr std::size_t term_bytes = 20;
 [[nodiscard]] std::size_t estimate_terms(std::string_view text) noexcept;
 
 /// Adds the cost of indexing `text`. The base cost already covers a short text.
-[[nodiscard]] inline quota_cost with_indexing(quota_cost price,
+[[nodiscard]] inline quota_cost with_indexing(quota_cost total,
                                               std::string_view text) noexcept {
   const auto units = estimate_terms(text) / terms_per_unit;
-  return {price.units + units,
-          price.bytes + units * terms_per_unit * term_bytes};
+  return {total.units + units,
+          total.bytes + units * terms_per_unit * term_bytes};
 }
 
 /// The cost of writing the directory index rows for a long group title.

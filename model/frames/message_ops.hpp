@@ -122,23 +122,23 @@ struct msg_send {
   }
 
   [[nodiscard]] quota_cost cost() const {
-    quota_cost price{1 + body.size() / bytes_per_unit
+    quota_cost total{1 + body.size() / bytes_per_unit
                        + mentions_cost(mentions).units + files.size(),
                      entry_bytes(conv) + cid.size() + body.size() + hook.size()
                        + mentions_cost(mentions).bytes
                        + (reply_to == message_seq{} ? 0 : row_bytes)};
-    price.units += button_bytes(buttons) / bytes_per_unit;
-    price.bytes += button_bytes(buttons);
+    total.units += button_bytes(buttons) / bytes_per_unit;
+    total.bytes += button_bytes(buttons);
     if (!card_code.empty()) {
-      price.units += 2;
-      price.bytes += card_code.size();
+      total.units += 2;
+      total.bytes += card_code.size();
     }
     if (stream) { // also charge for the entry that closes the stream
-      price.units += 1 + chunk_units(stream->text.size());
-      price.bytes += entry_bytes(conv) + stream->text.size();
-      price = with_indexing(price, stream->text);
+      total.units += 1 + chunk_units(stream->text.size());
+      total.bytes += entry_bytes(conv) + stream->text.size();
+      total = with_indexing(total, stream->text);
     }
-    return with_indexing(price, body);
+    return with_indexing(total, body);
   }
 
   [[nodiscard]] std::string_view field_for_services() const noexcept {

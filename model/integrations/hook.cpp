@@ -42,9 +42,8 @@ std::string hook_id_in(const user_id& author) {
            : std::string{};
 }
 
-bool is_program_author(const user_id& author) {
-  return !hook_id_in(author).empty()
-         || author.value().ends_with(program_suffix);
+bool is_bot_author(const user_id& author) {
+  return !hook_id_in(author).empty() || author.value().ends_with(bot_suffix);
 }
 
 } // namespace caucus

@@ -68,10 +68,10 @@ struct hook_row {
 [[nodiscard]] std::string hook_id_in(const user_id& author);
 
 /// The suffix of author ids in imported bot messages, such as `builds~bot`.
-inline constexpr std::string_view program_suffix = "~bot";
+inline constexpr std::string_view bot_suffix = "~bot";
 
 /// Whether `author` is an incoming webhook or an imported bot. These ids cannot
 /// log in.
-[[nodiscard]] bool is_program_author(const user_id& author);
+[[nodiscard]] bool is_bot_author(const user_id& author);
 
 } // namespace caucus

@@ -52,7 +52,7 @@ inline constexpr std::uint64_t small_move_entries_max = 16;
 /// reports and plans on every `control_tick`.
 inline constexpr auto quick_reports_time = 4s;
 /// A shard move that makes no progress for this long yields to another shard.
-inline constexpr auto move_patience = 30s;
+inline constexpr auto move_timeout = 30s;
 /// The back-off range after a failed move step (exponential, with jitter).
 inline constexpr auto move_retry_min = 250ms;
 inline constexpr auto move_retry_max = 5s;
@@ -73,9 +73,9 @@ inline constexpr auto leader_settle = 5s;
 /// How long a node waits for its leadership transfers during shutdown.
 inline constexpr auto quiesce_time = 3s;
 /// A draining node disconnects its clients gradually over `drain_spread`. After
-/// `drain_patience`, the drain proceeds even if clients remain.
+/// `client_drain_timeout`, the drain proceeds even if clients remain.
 inline constexpr auto drain_spread = 10s;
-inline constexpr auto drain_patience = 30s;
+inline constexpr auto client_drain_timeout = 30s;
 
 // -- self-healing: re-replicating the shards of an unreachable node -----------
 

@@ -81,7 +81,7 @@ inline constexpr auto lease_age_max = 5ms;
 /// How far the persisted high-water mark for message ids is ahead of the clock.
 /// A restarted node waits up to this long, so that new ids are not in the
 /// future.
-inline constexpr auto sequencer_horizon = 1s;
+inline constexpr auto high_water_mark_lead = 1s;
 /// Maximum outbox rows in flight per shard.
 inline constexpr std::size_t outbox_worker_window = 512;
 /// Maximum outbox rows in flight across all shards. Each busy shard is still

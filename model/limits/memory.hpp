@@ -37,11 +37,11 @@ inline constexpr std::uint64_t buffer_memory_percent = 25;
 /// small chunks.
 inline constexpr fair_share buffer_share{1024, 4};
 /// A lower quota for starting a paginated read, which keeps buffer space free
-/// for messages. Over quota, the read waits up to `page_room_wait_max` and then
-/// returns `rate_limited`. The SDKs would reconnect after 3 s without a
+/// for messages. Over quota, the read waits up to `page_memory_wait_max` and
+/// then returns `rate_limited`. The SDKs would reconnect after 3 s without a
 /// response.
 inline constexpr fair_share page_buffer_share{1024, 8};
-inline constexpr std::chrono::seconds page_room_wait_max{2};
+inline constexpr std::chrono::seconds page_memory_wait_max{2};
 /// When socket buffers exceed this percentage of the budget, the node closes
 /// the connections of the largest consumers.
 inline constexpr std::size_t buffer_eviction_percent = 90;

@@ -118,7 +118,7 @@ inline constexpr std::chrono::seconds health_interval{10};
 inline constexpr std::chrono::milliseconds catch_up_interval{500};
 /// How long a starting node that can reach most nodes waits for the rest. It
 /// then reports ready, even if some shards have no quorum.
-inline constexpr std::chrono::seconds start_patience{10};
+inline constexpr std::chrono::seconds startup_grace{10};
 /// Minimum size of the token in `--metrics-token-file`.
 inline constexpr std::size_t metrics_token_bytes_min = 16;
 /// How long /metrics caches the database and disk sizes.

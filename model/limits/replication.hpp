@@ -30,7 +30,7 @@ inline constexpr std::uint64_t log_trailing_entries_alone = 1024;
 /// up.
 inline constexpr auto log_keep_time = 10min;
 /// A follower whose log has not grown for this long is not catching up.
-inline constexpr auto log_keep_patience = 30s;
+inline constexpr auto log_keep_timeout = 30s;
 /// A snapshot is due after this many entries, or after this many bytes.
 inline constexpr std::uint64_t snapshot_every_entries = 8192;
 inline constexpr std::uint64_t snapshot_every_bytes = 32 * 1024 * 1024;

@@ -66,7 +66,7 @@ public:
 
   /// The address to charge for a connection's traffic between requests. Returns
   /// 0 if `peer` is exempt, for example because it is a trusted proxy.
-  [[nodiscard]] address_key payer_of(std::string_view peer) const {
+  [[nodiscard]] address_key charged_address(std::string_view peer) const {
     return rules_.key_of(peer);
   }
 

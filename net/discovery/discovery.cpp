@@ -273,11 +273,11 @@ void discovery::announce(cluster_id cluster) {
   });
 }
 
-void discovery::fall_silent() {
+void discovery::stop_announcing() {
   impl_->context.stop();
 }
 
-void discovery::look_again() {
+void discovery::rediscover() {
   asio::post(impl_->context, [impl = impl_.get()] { impl->look(); });
 }
 

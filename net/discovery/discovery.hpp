@@ -40,7 +40,7 @@ struct sighting {
   bool operator==(const sighting&) const = default;
 };
 
-/// Searches for nodes on `start` and `look_again`, and responds to multicast
+/// Searches for nodes on `start` and `rediscover`, and responds to multicast
 /// queries, on a dedicated thread. Only the main thread may call `start` and
 /// `announce`. The other methods are thread safe.
 class discovery {
@@ -68,10 +68,10 @@ public:
   void announce(cluster_id cluster);
 
   /// Searches once more, for example because other nodes may have moved.
-  void look_again();
+  void rediscover();
 
   /// Stops sending discovery queries and responses. Does not block.
-  void fall_silent();
+  void stop_announcing();
 
 private:
   struct impl;

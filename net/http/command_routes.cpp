@@ -26,7 +26,7 @@ void write_route_field(const route_field& field, std::string_view value,
   if (field.is_list)
     put.entry(field.name, std::vector{value});
   else if (!field.is_text
-           && json_fault(value, limits::json_depth_max - 1).empty())
+           && find_json_error(value, limits::json_depth_max - 1).empty())
     put.entry(field.name, raw_json{value});
   else
     put.entry(field.name, value);
@@ -108,7 +108,7 @@ std::string_view read_route_fields(const http_request& request,
   if (reads_query && !write_query(route, request.target, put))
     return "the query is malformed";
   if (request.method != http_method::get && !request.body.empty()) {
-    if (!json_fault(request.body, limits::json_depth_max).empty())
+    if (!find_json_error(request.body, limits::json_depth_max).empty())
       return no_object;
     const auto body = json_root(request.body);
     if (body.kind != json_kind::object)

@@ -139,14 +139,15 @@ bool is_only_unfinished(json_value row) noexcept {
 
 } // namespace
 
-asked_command read_http_command(const http_request& request) {
+parsed_http_command read_http_command(const http_request& request) {
   static const auto routes = make_command_routes();
   std::string allowed;
   const auto* found
     = find_resource(routes, request.method, path_of(request.target), allowed);
   if (found == nullptr)
-    return allowed.empty() ? asked_command{}
-                           : asked_command{.refusal = http_bad_method(allowed)};
+    return allowed.empty()
+             ? parsed_http_command{}
+             : parsed_http_command{.refusal = http_bad_method(allowed)};
   // Only GET requests read the query. Silently ignoring `as` would run the
   // command with the backend's own permissions.
   if (request.method != http_method::get && query_has(request.target, "as"))
@@ -203,7 +204,7 @@ std::string_view command_batch::read(std::string_view body,
   // Ignore `flaws` here: `decode_frame` reports them for the individual
   // command.
   json_flaws flaws;
-  if (!json_fault(body, limits::json_depth_max + 1, flaws).empty())
+  if (!find_json_error(body, limits::json_depth_max + 1, flaws).empty())
     return "the body must be a JSON object or an array of objects";
   const auto root = json_root(body);
   is_list_ = root.kind == json_kind::array;

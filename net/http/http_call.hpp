@@ -91,13 +91,14 @@ struct http_command {
 
 /// A parsed command, or an error response. Both are empty if the request does
 /// not match a command route.
-struct asked_command {
+struct parsed_http_command {
   std::optional<http_command> command{};
   std::optional<http_response> refusal{};
 };
 
 /// Parses a request to `/api/v1/commands`, or to a command's own REST route.
-[[nodiscard]] asked_command read_http_command(const http_request& request);
+[[nodiscard]] parsed_http_command
+read_http_command(const http_request& request);
 
 /// Whether a `sync` response contains no changes.
 [[nodiscard]] bool is_empty_page(std::string_view page,

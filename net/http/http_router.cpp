@@ -59,18 +59,18 @@ void answer_metrics(http_service& service, const http_request& request,
 
 } // namespace
 
-http_ops::price declared_cost(const http_request& request) noexcept {
+http_ops::rate_class declared_cost(const http_request& request) noexcept {
   const auto path = path_of(request.target);
   for (const auto& route : http_ops::all_routes())
     if (route.method == request.method && fits_path(route.path, path))
       return http_ops::declaration_of(route).cost;
-  return http_ops::price::request;
+  return http_ops::rate_class::request;
 }
 
 bool may_have_large_body(const http_request& head) noexcept {
   return head.target.starts_with(hooks_prefix)
          || (!bearer_token(head.authorization).empty()
-             && declared_cost(head) == http_ops::price::request);
+             && declared_cost(head) == http_ops::rate_class::request);
 }
 
 http_router::http_router(http_service& service, static_files files,

@@ -16,8 +16,8 @@ namespace caucus::net {
 inline constexpr std::string_view admin_prefix = "/api/v1/admin/";
 
 /// The rate-limit cost of the requested operation. Defaults to
-/// `price::request`.
-[[nodiscard]] http_ops::price
+/// `rate_class::request`.
+[[nodiscard]] http_ops::rate_class
 declared_cost(const http_request& request) noexcept;
 
 /// Decides from the headers whether the request body may exceed

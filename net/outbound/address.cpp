@@ -76,7 +76,7 @@ std::string find_push_service(const std::string& url) {
   return {};
 }
 
-std::string url_fault(const std::string& url, bool private_addresses) {
+std::string find_url_error(const std::string& url, bool private_addresses) {
   const bool plain = private_addresses && url.starts_with("http://");
   if (!plain && !url.starts_with("https://"))
     return "must begin with https://";
@@ -111,7 +111,7 @@ std::optional<web_address> resolve_link(const std::string& link,
 
 bool uses_proxy(const sender_options& options, const std::string& url) {
   if (options.proxy.url.empty()
-      || !url_fault(url, options.private_addresses()).empty())
+      || !find_url_error(url, options.private_addresses()).empty())
     return false;
   const auto host = parse_url(url)->bracketed_host();
   if (!options.proxy.is_used_for(host))

@@ -96,8 +96,8 @@ struct sender_options {
 /// Validates an outbound URL. Returns an error message, or an empty string if
 /// the URL is allowed. Checks only literal IP addresses: the sender checks host
 /// names after resolving them.
-[[nodiscard]] std::string url_fault(const std::string& url,
-                                    bool private_addresses);
+[[nodiscard]] std::string find_url_error(const std::string& url,
+                                         bool private_addresses);
 
 struct web_address {
   std::string url{};

@@ -48,7 +48,7 @@ static_assert(3 * limits::body_bytes_max < limits::stream_body_bytes_max);
 /// does not need to parse JSON.
 void begin_stream(field_reader& in, frame::msg_send& send) {
   // Replacing unpaired surrogates would shift the stream offsets.
-  in.refuse_half_characters("body");
+  in.reject_lone_surrogates("body");
   auto& body = send.body;
   if (!find_body_text(body))
     body.insert(1, json_walk{json_root(body)}.next() ? R"("text":"",)"
@@ -86,7 +86,7 @@ void apply_rules(field_reader& in, frame::msg_edit& edit) {
 }
 
 void apply_rules(field_reader& in, frame::msg_append& append) {
-  in.refuse_half_characters("text");
+  in.reject_lone_surrogates("text");
   if (append.text.size() > limits::body_bytes_max)
     in.fail(errc::too_large, "one append may have at most "
                                + std::to_string(limits::body_bytes_max)
@@ -96,7 +96,7 @@ void apply_rules(field_reader& in, frame::msg_append& append) {
 void apply_rules(field_reader& in, frame::msg_react& react) {
   // 1.0.0-rc.1 stored reactions with whitespace that `reaction_form` now
   // strips. Skip normalisation on removal, so that users can still remove them.
-  if (react.on || !has_blanks(react.text))
+  if (react.on || !has_whitespace(react.text))
     react.text = reaction_form(in.label("reaction", api::reaction.max));
 }
 

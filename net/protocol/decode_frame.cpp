@@ -140,7 +140,7 @@ frame::incoming decode_frame(std::string_view text) {
     fault = cbor_to_json(text, depth_max, json, flaws);
     text = json;
   } else {
-    fault = json_fault(text, depth_max, flaws);
+    fault = find_json_error(text, depth_max, flaws);
   }
   if (!fault.empty())
     return {

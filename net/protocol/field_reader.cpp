@@ -46,7 +46,7 @@ field_reader::field_reader(json_value object) noexcept {
 }
 
 field_reader field_reader::of_body(std::string_view body) {
-  if (json_fault(body, limits::json_depth_max).empty())
+  if (find_json_error(body, limits::json_depth_max).empty())
     if (const auto root = json_root(body); root.kind == json_kind::object)
       return field_reader{root};
   field_reader in{json_value{}};
@@ -149,7 +149,7 @@ std::string field_reader::opaque(std::string_view name, std::size_t bytes_max,
   return ok() ? std::move(*result) : std::string{};
 }
 
-void field_reader::refuse_half_characters(std::string_view name) {
+void field_reader::reject_lone_surrogates(std::string_view name) {
   if (const auto* found = find(name);
       found != nullptr && !json_whole(found->raw))
     wrong(name, "contains an unpaired UTF-16 surrogate");
@@ -159,7 +159,7 @@ std::string field_reader::text(std::string_view name, std::size_t bytes_max,
                                need how) {
   // Reject unpaired surrogates: replacing them could make two distinct ids
   // equal.
-  refuse_half_characters(name);
+  reject_lone_surrogates(name);
   return prose(name, bytes_max, how);
 }
 

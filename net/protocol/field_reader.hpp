@@ -127,7 +127,7 @@ public:
 
   /// Rejects unpaired surrogates, for fields where U+FFFD is no safe
   /// substitute.
-  void refuse_half_characters(std::string_view name);
+  void reject_lone_surrogates(std::string_view name);
 
   /// Fails if any field has not been read. Call after all reads.
   void refuse_unknown();

@@ -131,7 +131,7 @@ void client_socket::report_input() {
 }
 
 void client_socket::read(asio::mutable_buffer into, any_handler handler) {
-  if (socket_.is_open() && !meter_.try_pay())
+  if (socket_.is_open() && !meter_.try_charge_input())
     return read_later(into, std::move(handler));
   if (!ssl_)
     return socket_.async_read_some(into, std::move(handler));
@@ -188,7 +188,7 @@ std::size_t client_socket::write_now(const piece_list& from,
   return result.size;
 }
 
-void client_socket::say_goodbye() noexcept {
+void client_socket::send_close_notify() noexcept {
   if (ssl_ && SSL_is_init_finished(ssl_.get()) == 1)
     (void)step([](SSL* ssl) { return SSL_shutdown(ssl); });
 }
@@ -200,7 +200,7 @@ void client_socket::limit_unsent(int bytes) noexcept {
 }
 
 void client_socket::end_output() noexcept {
-  say_goodbye();
+  send_close_notify();
   error_code ignored;
   socket_.shutdown(asio::socket_base::shutdown_send, ignored);
 }

@@ -145,7 +145,7 @@ public:
       }
       std::move(then)(error, size);
     };
-    if (ssl_ || !meter_.try_pay())
+    if (ssl_ || !meter_.try_charge_input())
       read(room, std::move(counted));
     // Avoid `any_handler`, which would cost an extra allocation for every idle
     // connection.
@@ -207,7 +207,7 @@ public:
   template <class Handler>
   friend void async_teardown(boost::beast::role_type role,
                              client_socket& stream, Handler&& handler) {
-    stream.say_goodbye();
+    stream.send_close_notify();
     stream.discard_backlog_on_close();
     boost::beast::websocket::async_teardown(role, stream.socket_,
                                             std::forward<Handler>(handler));
@@ -242,7 +242,7 @@ private:
   void read_later(asio::mutable_buffer into, any_handler handler);
   void write(const piece_list& from, any_handler handler);
   std::size_t write_now(const piece_list& from, error_code& error);
-  void say_goodbye() noexcept;
+  void send_close_notify() noexcept;
 
   tcp_socket socket_;
   std::unique_ptr<ssl_st, free_ssl> ssl_; // null: no TLS

@@ -130,7 +130,7 @@ private:
   /// Allows large file chunks only while less than half of the buffer budget is
   /// used. Otherwise many clients, each within its quota, could exhaust the
   /// budget and be evicted.
-  bool has_buffer_room() const override {
+  bool has_buffer_space() const override {
     const auto& budget = context_.io.monitor().budget();
     return charge().has_room() && budget.used() < budget.size() / 2;
   }
@@ -186,7 +186,7 @@ private:
       address, forwarded,
       {.is_upgrade = boost::beast::websocket::is_upgrade(parser_->get()),
        .has_large_body = !is_small && bytes > limits::small_body_bytes_max,
-       .is_sign_on = declared_cost(head) == http_ops::price::sign_on},
+       .is_sign_on = declared_cost(head) == http_ops::rate_class::sign_on},
       now());
     set_payer(admitted_.payer);
     if (admitted_.wait_ms == 0
@@ -369,7 +369,7 @@ private:
     if (request.method == http_method::options
         && origins().may_read(request.origin, request.target))
       return done({});
-    if (declared_cost(request) != http_ops::price::request)
+    if (declared_cost(request) != http_ops::rate_class::request)
       return change_account(request, std::move(done));
     auto asked = read_http_command(request);
     if (asked.refusal)
@@ -528,8 +528,8 @@ private:
       return cut();
     auto& bytes = parser_->get().body();
     const bool is_due = !bytes.empty() && now() >= piece_due_;
-    const auto bytes_max = has_buffer_room() ? limits::upload_piece_bytes
-                                             : limits::throttled_piece_bytes;
+    const auto bytes_max = has_buffer_space() ? limits::upload_piece_bytes
+                                              : limits::throttled_piece_bytes;
     if (!parser_->is_done() && !is_due && bytes.size() < bytes_max) {
       wake_after(limits::http_timeout);
       return http::async_read_some(stream_, buffer_, *parser_,
@@ -564,7 +564,7 @@ private:
     const auto body = is_head_ ? std::string_view{} : answer_.bytes();
     unsent_ = {asio::buffer(*head_), asio::buffer(body)};
     if (body.size() > limits::unmeasured_output_bytes_max)
-      stream_.limit_unsent(has_buffer_room()
+      stream_.limit_unsent(has_buffer_space()
                              ? limits::transfer_unsent_bytes_max
                              : int{limits::unmeasured_output_bytes_max});
     piece_bytes_ = 0;
@@ -718,7 +718,7 @@ private:
   http_context& context_;
   const mono_ms opened_ = context_.io.now();
   connection_slot slot_;
-  const address_key peer_ = context_.guard.payer_of(stream_.address());
+  const address_key peer_ = context_.guard.charged_address(stream_.address());
   // The parser holds a reference to this handler.
   chunk_handler on_chunk_{stream_.meter()};
   address_guard::admission admitted_; // for the current request

@@ -36,7 +36,7 @@ public:
 
   /// Charges the accumulated bytes once they reach a threshold. Returns false
   /// if the IP prefix is throttled, in which case reading must pause.
-  [[nodiscard]] bool try_pay() {
+  [[nodiscard]] bool try_charge_input() {
     if (payer_ == 0 || unpaid_ < std::int64_t{limits::unpaid_input_bytes_max})
       return true;
     if (!guard_->try_charge(payer_, units(), now()))

@@ -23,9 +23,9 @@ write_queue::pushed write_queue::push(const outgoing& outgoing,
   return pushed::queued;
 }
 
-write_queue::lateness& write_queue::late() {
+write_queue::degraded_state& write_queue::late() {
   if (!late_)
-    late_ = std::make_unique<lateness>();
+    late_ = std::make_unique<degraded_state>();
   return *late_;
 }
 

@@ -81,7 +81,7 @@ private:
   using topic_frame = std::pair<std::uint64_t, shared_bytes>;
 
   /// State collected in degraded mode, and sent once the queue has drained.
-  struct lateness {
+  struct degraded_state {
     std::unordered_map<conv_id, message_seq> heads;
     std::vector<topic_frame> latest;
     std::size_t membership_bytes = 0;
@@ -89,14 +89,14 @@ private:
 
   pushed keep_head(const outgoing& outgoing);
   pushed keep_latest(const outgoing& outgoing);
-  lateness& late();
+  degraded_state& late();
   void catch_up(std::vector<shared_bytes>& into);
 
   std::vector<shared_bytes> frames_;
   std::size_t next_ = 0; // index of the first frame not taken yet
   std::size_t queued_bytes_ = 0;
   std::size_t taken_bytes_ = 0;
-  std::unique_ptr<lateness> late_; // set in degraded mode
+  std::unique_ptr<degraded_state> late_; // set in degraded mode
 };
 
 /// Frames of this size or more are not copied for each receiver.

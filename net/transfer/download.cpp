@@ -73,7 +73,7 @@ private:
   /// reason.
   void read_next() {
     const auto bytes_max
-      = must_check_image() || context_.stream.has_buffer_room()
+      = must_check_image() || context_.stream.has_buffer_space()
           ? limits::download_piece_bytes
           : limits::throttled_piece_bytes;
     const auto length = std::min<std::uint64_t>(left_.end - left_.begin,

@@ -23,7 +23,7 @@ public:
   [[nodiscard]] virtual std::string_view field(std::string_view name) const = 0;
 
   /// If false, buffer memory is low and the transfer must use small chunks.
-  [[nodiscard]] virtual bool has_buffer_room() const = 0;
+  [[nodiscard]] virtual bool has_buffer_space() const = 0;
 
   /// Reserves buffer budget for the response chunk that is about to be read.
   virtual void reserve_piece(std::size_t bytes) = 0;

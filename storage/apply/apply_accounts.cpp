@@ -222,7 +222,7 @@ struct account_commands : state_machine {
     if (version_ < version_1_0)
       return false;
     const bool is_vouched = command.claims || command.role != user_role::member;
-    return is_program_author(command.user)
+    return is_bot_author(command.user)
            || (!is_vouched && view_.exists(keys_.reserved_name(command.user)));
   }
 

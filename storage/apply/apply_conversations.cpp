@@ -305,7 +305,7 @@ struct conversation_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (auto verdict = check_remove(command, at); verdict.error != errc::none)
       return verdict;
-    if (has_sanctions() && at.is_admin() && names_only_strangers(command))
+    if (has_sanctions() && at.is_admin() && names_only_non_members(command))
       return refused(errc::not_member,
                      "This group has no record of this user. To ban them, "
                      "first time them out, and then remove them.");
@@ -412,7 +412,7 @@ struct conversation_commands : state_machine {
     if (!at.is_group())
       return not_a_group();
     const bool leaves = command.users == std::vector{command.from};
-    if (is_powerless(at, command))
+    if (is_timed_out_actor(at, command))
       return leaves ? apply_result{} : refused_by_mute();
     std::uint32_t going = 0;
     std::uint32_t owners = 0;
@@ -516,7 +516,7 @@ struct conversation_commands : state_machine {
     if (!at.is_admin())
       return refused(errc::forbidden,
                      "only owners and admins may time out members");
-    if (is_powerless(at, command))
+    if (is_timed_out_actor(at, command))
       return refused_by_mute();
     auto* member = view_.member(keys_, command.conv, command.user);
     if (member == nullptr && at.is_group())
@@ -558,7 +558,7 @@ struct conversation_commands : state_machine {
 
   /// Whether the group has no record of any of the users. Authors of imported
   /// messages have no record, nor do members who left under cluster version 2.
-  bool names_only_strangers(const remove_people& command) {
+  bool names_only_non_members(const remove_people& command) {
     return std::ranges::none_of(command.users, [&](const user_id& user) {
       return user == command.from
              || view_.member(keys_, command.conv, user) != nullptr
@@ -612,7 +612,7 @@ struct conversation_commands : state_machine {
       return not_a_group();
     if (!at.is_owner())
       return refused(errc::forbidden, "only owners may change roles");
-    if (is_powerless(at, command))
+    if (is_timed_out_actor(at, command))
       return refused_by_mute();
     std::vector<apply_view::cached_member*> others;
     std::uint32_t owners = 0;

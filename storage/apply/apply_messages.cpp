@@ -603,7 +603,7 @@ struct message_commands : state_machine {
       return refused(errc::forbidden,
                      "only the author, or a group's owners and admins, may "
                      "delete a message");
-    if (target.from != command.from && is_powerless(at, command))
+    if (target.from != command.from && is_timed_out_actor(at, command))
       return refused_by_mute();
     const auto* message = target.as<message_entry>();
     if (message == nullptr)

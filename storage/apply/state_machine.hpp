@@ -164,8 +164,8 @@ protected:
   }
   /// A timed-out admin loses moderation powers. Otherwise they could promote a
   /// friend, who could lift the timeout.
-  [[nodiscard]] bool is_powerless(const context& at,
-                                  const auto& command) const {
+  [[nodiscard]] bool is_timed_out_actor(const context& at,
+                                        const auto& command) const {
     return has_sanctions() && at.is_muted(time_of_entry(command));
   }
 

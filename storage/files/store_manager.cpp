@@ -273,10 +273,10 @@ void store_manager::choose_store(const cluster_facts& facts,
                                  store_layout& layout) {
   if (!facts.reports)
     return;
-  const auto keeper = layout.empty() ? options_.self : layout.back().node;
-  if (keeper != options_.self && !facts.others.contains(keeper))
+  const auto owner_node = layout.empty() ? options_.self : layout.back().node;
+  if (owner_node != options_.self && !facts.others.contains(owner_node))
     layout.clear(); // the node was removed, and its files with it
-  else if (layout.empty() ? !facts.leads : keeper != options_.self)
+  else if (layout.empty() ? !facts.leads : owner_node != options_.self)
     return;
   else if (!options_.option_url.empty())
     note(prepare_move({{options_.option_url}}, layout));

@@ -178,7 +178,7 @@ public:
     old_.close();
     fs::remove_all(copy_);
     replay_rocks_logs(fresh, logged, filter_.first, report);
-    mend_schema(fresh);
+    repair_schema(fresh);
     rebuild(fresh, report);
     repair_logs(fresh, report);
     repair_tables(fresh, report);
@@ -215,7 +215,7 @@ private:
     if (!newest.empty()) {
       std::ofstream{copy_ / "CURRENT"} << newest.filename().string() << '\n';
       if (auto status = open(); status.ok()) {
-        report.mended.push_back("the database's CURRENT file");
+        report.recovered.push_back("the database's CURRENT file");
         return status;
       }
     }
@@ -259,7 +259,7 @@ private:
                 });
     copy_family(old_.node, fresh, fresh.node,
                 [&](const std::string&, const std::string&) {
-                  add_once(report.mended, "the node's metadata");
+                  add_once(report.recovered, "the node's metadata");
                 });
     copy_family(old_.data, fresh, fresh.data,
                 [&](const std::string& after, const std::string& before) {
@@ -297,12 +297,12 @@ private:
           shard->second = build_tables(fresh, shard_id{i});
         whole = whole && shard->second;
       }
-      (whole ? report.mended : report.gone).push_back(std::move(line));
+      (whole ? report.recovered : report.gone).push_back(std::move(line));
     }
   }
 
   /// Writes the schema version again if it was damaged.
-  static void mend_schema(const rocks_handles& fresh) {
+  static void repair_schema(const rocks_handles& fresh) {
     std::string value;
     std::string version;
     if (!fresh.db->Get({}, fresh.node, schema_key(), &value).ok()

@@ -14,7 +14,7 @@ struct repair_report {
   /// messages. An empty list does not prove that nothing was lost.
   std::vector<std::string> gone{};
   /// Corrupt data that could be rebuilt from redundant information.
-  std::vector<std::string> mended{};
+  std::vector<std::string> recovered{};
 };
 
 /// Reads the data directory `from` without modifying it, and writes the

@@ -254,7 +254,7 @@ void replay_rocks_logs(const rocks_handles& handles,
     stop_if(status_of(handles.db->Write({}, &due.changes)));
   }
   if (missing > 0)
-    report.mended.push_back(
+    report.recovered.push_back(
       "the write-ahead log is damaged in the middle: " + std::to_string(missing)
       + " changes cannot be read, " + std::to_string(batches.size())
       + " writes before and after them are intact");

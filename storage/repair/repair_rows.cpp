@@ -83,7 +83,7 @@ void restore_state(const rocks_handles& handles, shard_id shard,
   if (now.applied == log_index{})
     return;
   if (generation)
-    report.mended.push_back(in_shard(shard, "the applied index"));
+    report.recovered.push_back(in_shard(shard, "the applied index"));
   else
     report.gone.push_back(in_shard(shard, "all table rows, if there were any"));
   stop_if(status_of(

@@ -42,13 +42,13 @@ public:
                  setting_record{std::to_string(now_ms / 10)});
   }
 
-  /// Every outbox work type must have a `mend` overload.
+  /// Every outbox work type must have a `reconcile_kind` overload.
   template <class... Kinds>
   void repair_each_kind(const std::variant<Kinds...>&) {
-    (mend(Kinds{}), ...);
+    (reconcile_kind(Kinds{}), ...);
   }
 
-  void mend(const membership_row&) {
+  void reconcile_kind(const membership_row&) {
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       deliver_memberships(shard_id{i});
     const auto check = [this](const names& key, membership_row row) {
@@ -65,7 +65,7 @@ public:
     });
   }
 
-  void mend(const push_reach&) {
+  void reconcile_kind(const push_reach&) {
     store_.scan<data_table::member>([this](const names& key, const auto&) {
       const conv_id conv{key.first};
       const user_id user{key.second};
@@ -78,7 +78,7 @@ public:
 
   /// Caps the last pushed seq at the conversation's latest seq, because a
   /// rolled-back conversation reuses its lost seqs.
-  void mend(const notification_check&) {
+  void reconcile_kind(const notification_check&) {
     store_.scan<data_table::pushed>([this](const names& key, pushed_row row) {
       const conv_id conv{key.second};
       const auto head
@@ -89,7 +89,7 @@ public:
     });
   }
 
-  void mend(const watcher_row&) {
+  void reconcile_kind(const watcher_row&) {
     store_.scan<data_table::contact>([this](const names& key, const auto&) {
       repair_watcher(user_id{key.second}, user_id{key.first});
     });
@@ -98,7 +98,7 @@ public:
     });
   }
 
-  void mend(const block_change&) {
+  void reconcile_kind(const block_change&) {
     const auto check = [this](const names& key, const auto&) {
       const user_id user{key.first};
       const user_id blocked{key.second};
@@ -116,7 +116,7 @@ public:
   }
 
   /// A lost automatic join of a default group is not repeated.
-  void mend(const newcomer&) {}
+  void reconcile_kind(const newcomer&) {}
 
   /// Reserves the usernames of lost accounts, because anyone who registered one
   /// would inherit its conversations and contacts. A repair can lose the

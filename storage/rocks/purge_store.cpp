@@ -157,7 +157,7 @@ private:
     }
     const auto span = plan_.front();
     plan_.pop_front();
-    if (auto room = check_room(bytes_in(span, levels)); !room.ok())
+    if (auto room = check_free_space(bytes_in(span, levels)); !room.ok())
       return room;
     rocksdb::CompactRangeOptions how;
     // Last-level files may hold old row versions that a snapshot once needed.
@@ -188,7 +188,7 @@ private:
     file_rewrite job{walk.family, {file->file}, static_cast<int>(walk.level)};
     const auto bytes
       = walk.level == 0 ? take_level_0(levels, job) : file->bytes;
-    if (auto room = check_room(bytes); !room.ok())
+    if (auto room = check_free_space(bytes); !room.ok())
       return room;
     const auto status = rewrite_files(handles_, job, walk.keys);
     if (status.ok())
@@ -221,7 +221,7 @@ private:
 
   /// Requires twice `bytes` of free space: the new files coexist with the old
   /// ones, and the WAL needs space too.
-  [[nodiscard]] io_status check_room(std::uint64_t bytes) const {
+  [[nodiscard]] io_status check_free_space(std::uint64_t bytes) const {
     if (2 * bytes <= free_bytes())
       return {};
     return {"the disk needs " + std::to_string(2 * bytes / 1'000'000 + 1)

@@ -52,14 +52,14 @@ snapshot_meta snapshot_store::offer(shard_id shard, log_index at_least,
   auto made = freeze(shard, now);
   if (known != frozen_.end())
     known->second = made;
-  else if (frozen_.size() < limits::snapshot_frozen_max || forget_a_done_one())
+  else if (frozen_.size() < limits::snapshot_frozen_max || evict_finished())
     frozen_.emplace(shard, made);
   return made->meta;
 }
 
 /// Evicts the least recently used snapshot that has been fully read. Such
 /// snapshots are kept only for late readers, and must not block new transfers.
-bool snapshot_store::forget_a_done_one() {
+bool snapshot_store::evict_finished() {
   auto oldest = frozen_.end();
   for (auto one = frozen_.begin(); one != frozen_.end(); ++one)
     if (one->second->done

@@ -104,7 +104,7 @@ private:
   struct frozen;
 
   std::shared_ptr<frozen> freeze(shard_id shard, mono_ms now);
-  bool forget_a_done_one();
+  bool evict_finished();
 
   const rocks_handles& handles_;
   shard_table& table_;

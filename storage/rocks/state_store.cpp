@@ -407,16 +407,16 @@ std::size_t state_store::added_by(const user_id& adder, const user_row& user) {
 bool state_store::may_add(const user_id& adder, const user_row& user,
                           std::size_t pending) {
   const auto& counts = user.conversations;
-  const bool has_own_room = counts.own < limits::own_conversations_max;
+  const bool is_below_own_limit = counts.own < limits::own_conversations_max;
   if (adder == user.user)
-    return has_own_room;
+    return is_below_own_limit;
   const auto& pool = limits::added_conversations;
   const auto used = counts.added + pending;
   // Fast path: allowed even if `adder` made all the additions so far.
   if (pool.allows(used, used)
       || pool.allows(added_by(adder, user) + pending, used))
     return true;
-  return has_own_room
+  return is_below_own_limit
          && find<data_table::contact>(shard_of(user.user), user.user, adder)
               .has_value();
 }

@@ -25,16 +25,16 @@ namespace caucus {
 /// Unsupported values are replaced with null, or "" for keys, and reported in
 /// `flaws`: byte strings, tags, integers beyond 64 bits, NaN, non-string keys,
 /// and values nested deeper than `depth_max`. `undefined` silently becomes
-/// null. As in `json_fault`, strings are not checked for invalid Unicode. The
-/// output is at most 8 times the size of the input.
+/// null. As in `find_json_error`, strings are not checked for invalid Unicode.
+/// The output is at most 8 times the size of the input.
 [[nodiscard]] std::string_view cbor_to_json(std::string_view bytes,
                                             std::size_t depth_max,
                                             std::string& json,
                                             json_flaws& flaws);
 
 /// Converts JSON to definite-length CBOR. `json` must be server-generated or
-/// validated by `json_fault`. Integers that fit neither int64 nor uint64 become
-/// doubles.
+/// validated by `find_json_error`. Integers that fit neither int64 nor uint64
+/// become doubles.
 [[nodiscard]] std::string json_to_cbor(std::string_view json);
 
 /// Appends a CBOR array header. The caller must then append `count` values.

@@ -281,14 +281,14 @@ escape read_escape(std::string_view raw) noexcept {
 
 } // namespace
 
-std::string_view json_fault(std::string_view text, std::size_t depth_max,
-                            json_flaws& flaws) {
+std::string_view find_json_error(std::string_view text, std::size_t depth_max,
+                                 json_flaws& flaws) {
   return checker{text, depth_max, flaws}.run();
 }
 
-std::string_view json_fault(std::string_view text, std::size_t depth_max) {
+std::string_view find_json_error(std::string_view text, std::size_t depth_max) {
   json_flaws flaws;
-  const auto fault = json_fault(text, depth_max, flaws);
+  const auto fault = find_json_error(text, depth_max, flaws);
   return fault.empty() && !flaws.empty() ? flaws.front().why : fault;
 }
 

@@ -22,8 +22,8 @@ enum class json_kind : std::uint8_t {
 };
 
 /// A value's raw JSON, without surrounding whitespace. Create it only from
-/// input that `json_fault` has accepted: the functions below do not validate it
-/// again.
+/// input that `find_json_error` has accepted: the functions below do not
+/// validate it again.
 struct json_value {
   json_kind kind = json_kind::null;
   std::string_view raw;
@@ -41,12 +41,13 @@ using json_flaws = std::vector<json_flaw>; // sorted by `at`
 /// empty string on success. Does not check strings for invalid Unicode: see
 /// `json_whole`. Values nested deeper than `depth_max`, and numbers outside the
 /// range of a double, are reported in `flaws`.
-[[nodiscard]] std::string_view
-json_fault(std::string_view text, std::size_t depth_max, json_flaws& flaws);
+[[nodiscard]] std::string_view find_json_error(std::string_view text,
+                                               std::size_t depth_max,
+                                               json_flaws& flaws);
 
 /// Like the overload above, but treats the first flaw as an error.
-[[nodiscard]] std::string_view json_fault(std::string_view text,
-                                          std::size_t depth_max);
+[[nodiscard]] std::string_view find_json_error(std::string_view text,
+                                               std::size_t depth_max);
 
 /// The top-level value in `text`, without surrounding whitespace.
 [[nodiscard]] json_value json_root(std::string_view text) noexcept;

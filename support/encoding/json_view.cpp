@@ -7,7 +7,7 @@ json_view json_view::parse(std::string_view text, std::string_view* fault) {
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
   if (text.starts_with(byte_order_mark))
     text.remove_prefix(byte_order_mark.size());
-  const auto reason = json_fault(text, foreign_json_depth_max);
+  const auto reason = find_json_error(text, foreign_json_depth_max);
   if (fault != nullptr)
     *fault = reason;
   return reason.empty() ? json_view{json_root(text)} : json_view{};

@@ -184,7 +184,7 @@ bool is_single_emoji(std::string_view text) {
   return !points.empty() && points.size() <= family_of_four;
 }
 
-bool has_blanks(std::string_view text) {
+bool has_whitespace(std::string_view text) {
   return std::ranges::any_of(points_of(text), is_space);
 }
 

@@ -31,7 +31,7 @@ void append_utf8(std::string& out, char32_t point);
 [[nodiscard]] bool shows_something(std::string_view text);
 
 /// Whether the text has a space, or a character that looks like one.
-[[nodiscard]] bool has_blanks(std::string_view text);
+[[nodiscard]] bool has_whitespace(std::string_view text);
 
 /// Normalises a UTF-8 reaction, so that reactions that look the same compare
 /// equal: emoji become fully qualified (with U+FE0F), letters are converted to

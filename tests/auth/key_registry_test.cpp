@@ -81,7 +81,7 @@ TEST_CASE_FIXTURE(
   REQUIRE(gone.size() == 1);
   CHECK(gone[0].hash == key.hash);
   CHECK(find(text) == errc::bad_token);
-  const auto rule = rule_against({gone[0]});
+  const auto rule = revocation_rule_for({gone[0]});
   CHECK_FALSE(rule.may_allow(facts_of(key)));
   CHECK(rule.may_allow(facts_of(next)));
   CHECK(registry->take({}).size() == 2);

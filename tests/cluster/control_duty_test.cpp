@@ -113,34 +113,36 @@ TEST_CASE("a long-dead node leaves the map only if nothing depends on it") {
 
 TEST_CASE("an operator cannot remove the last node or an unknown one") {
   auto map = placed_on_both();
-  CHECK(judge(admin_op::drain, {map, node_id{1}, true, 0}).code == errc::none);
-  CHECK(judge(admin_op::drain, {map, node_id{9}, true, 0}).code
+  CHECK(validate_admin_op(admin_op::drain, {map, node_id{1}, true, 0}).code
+        == errc::none);
+  CHECK(validate_admin_op(admin_op::drain, {map, node_id{9}, true, 0}).code
         == errc::node_not_found);
   map.nodes[0].state = node_state::draining;
-  CHECK(judge(admin_op::drain, {map, node_id{1}, true, 0}).code
+  CHECK(validate_admin_op(admin_op::drain, {map, node_id{1}, true, 0}).code
         == errc::conflict);
-  CHECK(judge(admin_op::undrain, {map, node_id{0}, true, 0}).code
+  CHECK(validate_admin_op(admin_op::undrain, {map, node_id{0}, true, 0}).code
         == errc::none);
   map.nodes[0].state = node_state::removed;
-  CHECK(judge(admin_op::undrain, {map, node_id{0}, true, 0}).code
+  CHECK(validate_admin_op(admin_op::undrain, {map, node_id{0}, true, 0}).code
         == errc::node_not_found);
 }
 
 TEST_CASE("a node is removed when it is drained and empty") {
   auto map = placed_on_both();
-  CHECK(judge(admin_op::remove, {map, node_id{1}, true, 0}).code
+  CHECK(validate_admin_op(admin_op::remove, {map, node_id{1}, true, 0}).code
         == errc::conflict);
   map.nodes[1].state = node_state::draining;
-  CHECK(judge(admin_op::remove, {map, node_id{1}, true, 0}).code
+  CHECK(validate_admin_op(admin_op::remove, {map, node_id{1}, true, 0}).code
         == errc::conflict);
   map.placement.clear();
-  CHECK(judge(admin_op::remove, {map, node_id{1}, true, 1}).code
+  CHECK(validate_admin_op(admin_op::remove, {map, node_id{1}, true, 1}).code
         == errc::conflict);
-  CHECK(judge(admin_op::remove, {map, node_id{1}, true, {}}).code
+  CHECK(validate_admin_op(admin_op::remove, {map, node_id{1}, true, {}}).code
         == errc::unavailable);
-  CHECK(judge(admin_op::remove, {map, node_id{1}, false, {}}).code
+  CHECK(validate_admin_op(admin_op::remove, {map, node_id{1}, false, {}}).code
         == errc::none);
-  CHECK(judge(admin_op::remove, {map, node_id{1}, true, 0}).code == errc::none);
+  CHECK(validate_admin_op(admin_op::remove, {map, node_id{1}, true, 0}).code
+        == errc::none);
 }
 
 TEST_CASE(
@@ -149,15 +151,16 @@ TEST_CASE(
   map.nodes.push_back({node_id{2}, node_state::active, "c:1", "http://c", 1});
   for (auto& row : map.placement)
     row.nodes = {node_id{0}, node_id{1}, node_id{2}};
-  CHECK(judge(admin_op::remove, {map, node_id{1}, true, 0}).code
+  CHECK(validate_admin_op(admin_op::remove, {map, node_id{1}, true, 0}).code
         == errc::conflict);
-  CHECK(judge(admin_op::remove, {map, node_id{1}, false, 0}).code
+  CHECK(validate_admin_op(admin_op::remove, {map, node_id{1}, false, 0}).code
         == errc::none);
   const auto second_away = [](node_id node) { return node == node_id{0}; };
-  auto no = judge(admin_op::remove, {map, node_id{1}, false, 0, second_away});
+  auto no = validate_admin_op(admin_op::remove,
+                              {map, node_id{1}, false, 0, second_away});
   CHECK(no.code == errc::conflict);
   map.placement[3].nodes = {node_id{1}};
-  no = judge(admin_op::remove, {map, node_id{1}, false, 0});
+  no = validate_admin_op(admin_op::remove, {map, node_id{1}, false, 0});
   CHECK(no.code == errc::conflict);
   CHECK(no.text.find("shard 3") != std::string::npos);
 }
@@ -170,13 +173,13 @@ TEST_CASE("a node that may have the only copy of a shard cannot be removed") {
     row.nodes = {node_id{1}, node_id{2}};
   operator_facts facts{map, node_id{0}};
   facts.led = [](shard_id shard) { return shard != shard_id{3}; };
-  auto no = judge(admin_op::remove, facts);
+  auto no = validate_admin_op(admin_op::remove, facts);
   CHECK(no.code == errc::unavailable);
   CHECK(no.text.find("shard 3") != std::string::npos);
   map.nodes[0].state = node_state::draining;
-  CHECK(judge(admin_op::remove, facts).code == errc::unavailable);
+  CHECK(validate_admin_op(admin_op::remove, facts).code == errc::unavailable);
   facts.led = [](shard_id) { return true; };
-  CHECK(judge(admin_op::remove, facts).code == errc::none);
+  CHECK(validate_admin_op(admin_op::remove, facts).code == errc::none);
 }
 
 } // namespace control_duty_test

@@ -23,11 +23,11 @@ struct disk {
     for (auto passed = 0ms; passed < time;
          passed += limits::disk_look_interval) {
       now += std::chrono::milliseconds{limits::disk_look_interval}.count();
-      judge.look({oldest, free}, now);
+      monitor.look({oldest, free}, now);
     }
   }
 
-  cluster::disk_health judge{min_free};
+  cluster::disk_health monitor{min_free};
   mono_ms now = 1000;
   std::uint64_t free = 10 * min_free;
 };
@@ -37,25 +37,26 @@ struct disk {
 TEST_CASE_FIXTURE(disk,
                   "a write that takes a second is reported before it ends") {
   watch(1s, 999ms);
-  CHECK(judge.obstacle() == lead_obstacle::none);
+  CHECK(monitor.obstacle() == lead_obstacle::none);
   watch(250ms, 1000ms);
-  CHECK(judge.obstacle() == lead_obstacle::slow_disk);
-  CHECK(judge.room() == disk_room::enough); // followers continue to write
+  CHECK(monitor.obstacle() == lead_obstacle::slow_disk);
+  CHECK(monitor.space_level()
+        == disk_space_level::enough); // followers continue to write
 }
 
 TEST_CASE_FIXTURE(
   disk, "a slow disk counts as healthy after some time without a slow write") {
   watch(250ms, 5s);
   watch(limits::disk_recovery_min - 500ms, 0ms);
-  CHECK(judge.obstacle() == lead_obstacle::slow_disk);
+  CHECK(monitor.obstacle() == lead_obstacle::slow_disk);
   SUBCASE("it is healthy then") {
     watch(500ms, 0ms);
-    CHECK(judge.obstacle() == lead_obstacle::none);
+    CHECK(monitor.obstacle() == lead_obstacle::none);
   }
   SUBCASE("a slow write restarts the time") {
     watch(250ms, 300ms);
     watch(limits::disk_recovery_min - 500ms, 0ms);
-    CHECK(judge.obstacle() == lead_obstacle::slow_disk);
+    CHECK(monitor.obstacle() == lead_obstacle::slow_disk);
   }
 }
 
@@ -63,7 +64,7 @@ TEST_CASE_FIXTURE(disk, "each relapse doubles the time, up to a limit") {
   const auto time_to_recover = [this] {
     watch(250ms, 1s);
     auto time = 0ms;
-    while (judge.obstacle() != lead_obstacle::none) {
+    while (monitor.obstacle() != lead_obstacle::none) {
       watch(250ms, 0ms);
       time += 250ms;
     }
@@ -84,26 +85,26 @@ TEST_CASE_FIXTURE(
   const auto room_at = [this](std::uint64_t bytes) {
     free = bytes;
     watch(250ms, 0ms);
-    CHECK((judge.obstacle() == lead_obstacle::none)
-          == (judge.room() == disk_room::enough));
-    return judge.room();
+    CHECK((monitor.obstacle() == lead_obstacle::none)
+          == (monitor.space_level() == disk_space_level::enough));
+    return monitor.space_level();
   };
-  CHECK(room_at(1000) == disk_room::enough);
-  CHECK(room_at(999) == disk_room::low);
-  CHECK(room_at(1249) == disk_room::low);
-  CHECK(room_at(1250) == disk_room::enough);
-  CHECK(room_at(1000) == disk_room::enough);
-  CHECK(room_at(250) == disk_room::low);
-  CHECK(room_at(249) == disk_room::exhausted);
-  CHECK(room_at(311) == disk_room::exhausted);
-  CHECK(room_at(312) == disk_room::low);
-  CHECK(room_at(2000) == disk_room::enough);
+  CHECK(room_at(1000) == disk_space_level::enough);
+  CHECK(room_at(999) == disk_space_level::low);
+  CHECK(room_at(1249) == disk_space_level::low);
+  CHECK(room_at(1250) == disk_space_level::enough);
+  CHECK(room_at(1000) == disk_space_level::enough);
+  CHECK(room_at(250) == disk_space_level::low);
+  CHECK(room_at(249) == disk_space_level::exhausted);
+  CHECK(room_at(311) == disk_space_level::exhausted);
+  CHECK(room_at(312) == disk_space_level::low);
+  CHECK(room_at(2000) == disk_space_level::enough);
 }
 
 TEST_CASE("without a minimum, the whole disk is used") {
-  cluster::disk_health judge{0};
-  judge.look({0ms, 0}, 1);
-  CHECK(judge.room() == disk_room::enough);
+  cluster::disk_health monitor{0};
+  monitor.look({0ms, 0}, 1);
+  CHECK(monitor.space_level() == disk_space_level::enough);
 }
 
 TEST_CASE("a node transfers leadership of a few groups at a time") {

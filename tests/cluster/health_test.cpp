@@ -31,7 +31,9 @@ struct trio : health_facts {
       group.voters[index].state = state;
   }
 
-  [[nodiscard]] health_report judge() const { return evaluate_health(*this); }
+  [[nodiscard]] health_report evaluate() const {
+    return evaluate_health(*this);
+  }
 
   readiness_facts here{3, 3, limits::shard_count};
   cluster_map map;
@@ -41,42 +43,43 @@ struct trio : health_facts {
 
 TEST_CASE_FIXTURE(
   trio, "the weakest Raft group determines the cluster's fault tolerance") {
-  CHECK(judge().level == health_level::ok);
-  CHECK(judge().summary == "survives the failure of 1 node");
+  CHECK(evaluate().level == health_level::ok);
+  CHECK(evaluate().summary == "survives the failure of 1 node");
   groups[7].voters[2].state = voter_state::behind;
-  CHECK(judge().summary == "has no fault tolerance");
-  CHECK(judge().problems == phrases{"node 3 is catching up"});
+  CHECK(evaluate().summary == "has no fault tolerance");
+  CHECK(evaluate().problems == phrases{"node 3 is catching up"});
   groups[7].voters.pop_back();
-  CHECK(judge().survives.nodes == 0);
-  CHECK(judge().level == health_level::warning);
-  CHECK(judge().problems == phrases{"only two replicas of 1 shard"});
+  CHECK(evaluate().survives.nodes == 0);
+  CHECK(evaluate().level == health_level::warning);
+  CHECK(evaluate().problems == phrases{"only two replicas of 1 shard"});
 }
 
 TEST_CASE_FIXTURE(trio, "a single node is ok, and a pair is a warning") {
   nodes.pop_back();
   groups.assign(1, {{{one}, {two}}});
-  CHECK(judge().level == health_level::warning);
-  CHECK(judge().advice.at(0).starts_with("start another node"));
+  CHECK(evaluate().level == health_level::warning);
+  CHECK(evaluate().advice.at(0).starts_with("start another node"));
   nodes.pop_back();
   groups[0].voters.pop_back();
   lacks_backups = true;
-  CHECK(judge().advice.at(0).starts_with("to survive a disk failure"));
-  CHECK(judge().level == health_level::ok);
+  CHECK(evaluate().advice.at(0).starts_with("to survive a disk failure"));
+  CHECK(evaluate().level == health_level::ok);
 }
 
 TEST_CASE_FIXTURE(
   trio, "a zone may fail if the other zones have a quorum of every group") {
   nodes = {{one, "a"}, {two, "b"}, {three, "c"}, {four, "a"}, {five, "b"}};
   groups.back().voters = {{one}, {two}, {three}, {four}, {five}};
-  CHECK(judge().summary == "survives the failure of 1 node or 1 zone");
+  CHECK(evaluate().summary == "survives the failure of 1 node or 1 zone");
   groups.back().voters[4].state = voter_state::behind;
-  CHECK(judge().summary == "survives the failure of 1 node, but not of a zone");
+  CHECK(evaluate().summary
+        == "survives the failure of 1 node, but not of a zone");
   groups.back().voters[4].state = voter_state::ready;
   nodes[2].zone = "a";
-  CHECK(judge().level == health_level::warning);
-  CHECK(judge().advice == phrases{"start a node in a third zone"});
+  CHECK(evaluate().level == health_level::warning);
+  CHECK(evaluate().advice == phrases{"start a node in a third zone"});
   nodes[1].zone = nodes[4].zone = "a";
-  CHECK(judge().level == health_level::ok);
+  CHECK(evaluate().level == health_level::ok);
 }
 
 TEST_CASE_FIXTURE(trio,
@@ -84,31 +87,31 @@ TEST_CASE_FIXTURE(trio,
   set_state(0, voter_state::down);
   const auto problem = describe_quarantine(one, quarantine_cause::rolled_back);
   nodes[1].problems.push_back(problem);
-  CHECK(judge().advice == phrases{problem.advice});
+  CHECK(evaluate().advice == phrases{problem.advice});
 }
 
 TEST_CASE_FIXTURE(
   trio,
   "the advice for a dead node says whether self-healing will replace it") {
   set_state(0, voter_state::down);
-  CHECK(judge().level == health_level::warning);
-  CHECK(judge().advice
+  CHECK(evaluate().level == health_level::warning);
+  CHECK(evaluate().advice
         == phrases{"start node 1, or add a new node to replace it"});
   nodes.push_back({four});
-  CHECK(judge().advice.at(0).ends_with("down for 10 minutes"));
+  CHECK(evaluate().advice.at(0).ends_with("down for 10 minutes"));
   nodes[0].is_superseded = true;
-  CHECK(judge().problems.at(0) == "node 1 is being replaced");
+  CHECK(evaluate().problems.at(0) == "node 1 is being replaced");
   replace_after = {};
-  CHECK(judge().advice.at(0).ends_with("healing is paused"));
+  CHECK(evaluate().advice.at(0).ends_with("healing is paused"));
 }
 
 TEST_CASE_FIXTURE(trio, "only a lost quorum points to `admin recover`") {
   const auto advises_recovery = [this] {
-    CHECK(judge().level == health_level::critical);
-    return judge().advice.back().ends_with("`caucus admin recover`");
+    CHECK(evaluate().level == health_level::critical);
+    return evaluate().advice.back().ends_with("`caucus admin recover`");
   };
   groups.back().has_leader = false;
-  CHECK(judge().problems == phrases{"no leader for the control group"});
+  CHECK(evaluate().problems == phrases{"no leader for the control group"});
   CHECK_FALSE(advises_recovery());
   groups.back().has_leader = true;
   set_state(0, voter_state::down);
@@ -121,43 +124,43 @@ TEST_CASE_FIXTURE(trio, "only a lost quorum points to `admin recover`") {
 TEST_CASE_FIXTURE(trio, "rebalancing, files and backups cause warnings, and a "
                         "second cluster is critical") {
   lacks_shared_files = true;
-  CHECK(judge().level == health_level::ok);
-  CHECK(judge().advice.at(0).starts_with("file uploads need a bucket"));
+  CHECK(evaluate().level == health_level::ok);
+  CHECK(evaluate().advice.at(0).starts_with("file uploads need a bucket"));
   nodes[2].files_problem = "it belongs to another cluster";
   nodes[2].backup_problem = "the last backup has failed";
   unsettled = 1;
-  CHECK(judge().level == health_level::warning);
-  CHECK(judge().problems.size() == 3);
+  CHECK(evaluate().level == health_level::warning);
+  CHECK(evaluate().problems.size() == 3);
   nodes[1].other_cluster = "10.0.0.9:7600";
-  CHECK(judge().level == health_level::critical);
+  CHECK(evaluate().level == health_level::critical);
 }
 
 TEST_CASE_FIXTURE(trio, "equal causes are one problem that names the hosts") {
   nodes[0].host = "a:1";
   nodes[2].host = "c:1";
   nodes[1].problems = {{"", "use a key"}};
-  CHECK(judge().level == health_level::ok);
+  CHECK(evaluate().level == health_level::ok);
   nodes[0].problems = nodes[2].problems
     = {{"push fails: 403", "check the key"}};
-  CHECK(judge().level == health_level::warning);
-  CHECK(judge().problems
+  CHECK(evaluate().level == health_level::warning);
+  CHECK(evaluate().problems
         == phrases{"node 1 (a:1), node 3 (c:1): push fails: 403"});
-  CHECK(judge().advice == phrases{"check the key", "use a key"});
+  CHECK(evaluate().advice == phrases{"check the key", "use a key"});
   set_state(0, voter_state::down);
   set_state(2, voter_state::down);
-  CHECK(judge().problems.at(1) == "node 1 (a:1), node 3 (c:1) are down");
+  CHECK(evaluate().problems.at(1) == "node 1 (a:1), node 3 (c:1) are down");
 }
 
 TEST_CASE_FIXTURE(trio, "a leader that cannot store a message is critical") {
   SUBCASE("stalled") {
     groups[3].is_stalled = true;
-    CHECK(judge().survives.nodes == 0);
+    CHECK(evaluate().survives.nodes == 0);
     CHECK_FALSE(find_stop_obstacles(groups, four).empty());
   }
   SUBCASE("full") {
     groups[3].has_full_leader = true;
   }
-  CHECK(judge().level == health_level::critical);
+  CHECK(evaluate().level == health_level::critical);
 }
 
 // -- stopping a node ----------------------------------------------------------
@@ -183,7 +186,7 @@ TEST_CASE("a group with no leader or fewer than three voters forbids a stop") {
 
 // -- readiness ----------------------------------------------------------------
 
-constexpr auto patience = in_ms(limits::start_patience);
+constexpr auto patience = in_ms(limits::startup_grace);
 
 TEST_CASE(
   "lost shards leave a node ready, unless it is in the minority partition") {

@@ -69,9 +69,9 @@ TEST_CASE("only a newer map of the same cluster is accepted") {
 }
 
 TEST_CASE("a removed node is ignored, an unknown one is not") {
-  CHECK(may_speak(sample(), node_id{0}));
-  CHECK_FALSE(may_speak(sample(), node_id{3}));
-  CHECK(may_speak(sample(), node_id{9}));
+  CHECK(accepts_messages_from(sample(), node_id{0}));
+  CHECK_FALSE(accepts_messages_from(sample(), node_id{3}));
+  CHECK(accepts_messages_from(sample(), node_id{9}));
 }
 
 TEST_CASE("two groups move at a time") {
@@ -85,7 +85,7 @@ TEST_CASE("two groups move at a time") {
 }
 
 TEST_CASE("a group without progress makes room for another one") {
-  constexpr auto patience = ms(limits::move_patience);
+  constexpr auto patience = ms(limits::move_timeout);
   move_slots slots;
   CHECK(slots.enter(shard_id{1}, 5, 0));
   CHECK(slots.enter(shard_id{2}, 5, 0));
@@ -99,7 +99,7 @@ TEST_CASE("a group without progress makes room for another one") {
 TEST_CASE("stuck groups do not starve a group that always asks last") {
   constexpr shard_id last{6};
   move_slots slots;
-  for (mono_ms now = 0; now < 4 * ms(limits::move_patience) && !slots.has(last);
+  for (mono_ms now = 0; now < 4 * ms(limits::move_timeout) && !slots.has(last);
        now += ms(limits::rebalancer_tick))
     for (std::uint16_t group = 1; group <= last.value(); ++group)
       if (group != 5 || now == 0) // group 5 requests a slot only once
@@ -173,9 +173,9 @@ TEST_CASE("clients leave a draining node in small groups, after the leaders") {
 TEST_CASE("clients that stay delay a drain only for a while") {
   client_drain drain;
   CHECK(drain.next({true, 0, 5}, 0) == 1);
-  CHECK(drain.next({true, 0, 5}, ms(limits::drain_patience) - 1) == 1);
+  CHECK(drain.next({true, 0, 5}, ms(limits::client_drain_timeout) - 1) == 1);
   CHECK_FALSE(drain.gone());
-  CHECK(drain.next({true, 0, 5}, ms(limits::drain_patience)) == 1);
+  CHECK(drain.next({true, 0, 5}, ms(limits::client_drain_timeout)) == 1);
   CHECK(drain.gone());
 }
 

@@ -36,7 +36,7 @@ struct three_nodes {
   }
 
   cluster_map map;
-  node_programs programs;
+  node_formats programs;
   std::set<node_id> down;
 };
 

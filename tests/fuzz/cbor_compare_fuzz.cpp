@@ -53,7 +53,8 @@ void compare(std::string_view bytes) {
           bytes);
   if (!is_good)
     return;
-  require(json_fault(json, depth_max).empty(), "we make JSON of it", bytes);
+  require(find_json_error(json, depth_max).empty(), "we make JSON of it",
+          bytes);
   require(read_events(json) == theirs.found, "both read the same values",
           bytes);
 }

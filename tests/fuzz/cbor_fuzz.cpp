@@ -28,7 +28,7 @@ void check_cbor(std::string_view bytes) {
     return;
   flaws.clear();
   std::string again;
-  if (!json_fault(json, depth).empty()
+  if (!find_json_error(json, depth).empty()
       || !cbor_to_json(json_to_cbor(json), depth, again, flaws).empty()
       || again != json || !flaws.empty())
     std::abort();
@@ -36,7 +36,7 @@ void check_cbor(std::string_view bytes) {
 
 /// A body from a JSON client must also reach a CBOR client.
 void check_json(std::string_view text) {
-  if (json_fault(text, depth).empty() && json_to_cbor(text).empty())
+  if (find_json_error(text, depth).empty() && json_to_cbor(text).empty())
     std::abort();
 }
 

@@ -34,7 +34,7 @@ void compare_writers(std::string_view text, const events& expected) {
 
 void compare(std::string_view text) {
   json_flaws flaws;
-  const bool is_json = json_fault(text, depth_max, flaws).empty();
+  const bool is_json = find_json_error(text, depth_max, flaws).empty();
   if (is_only_for_reference(text))
     return require(!is_json, "we refuse a byte order mark or null byte", text);
   const reference theirs{text, format::json};
@@ -42,10 +42,11 @@ void compare(std::string_view text) {
     return require(!theirs.is_accepted, "both refuse what is not JSON", text);
   if (!json_whole(text)) {
     require(!theirs.is_accepted, "they refuse a broken character", text);
-    const auto mended = json_sanitized(text);
-    require(json_fault(mended, depth_max, flaws).empty() && json_whole(mended),
+    const auto recovered = json_sanitized(text);
+    require(find_json_error(recovered, depth_max, flaws).empty()
+              && json_whole(recovered),
             "a mended text is JSON without broken characters", text);
-    return compare(mended);
+    return compare(recovered);
   }
   const bool is_good
     = theirs.is_accepted && !theirs.is_too_deep && !theirs.has_underflow;

@@ -128,14 +128,15 @@ private:
     const auto all_gone = deps_.keys->take(map_.keys);
     for (const auto& gone : all_gone)
       for (const auto& relay : deps_.services->actors.relays)
-        self_->send(relay, revoke_sessions{user_id{gone.name},
-                                           auth::rule_against(all_gone)});
+        self_->send(relay,
+                    revoke_sessions{user_id{gone.name},
+                                    auth::revocation_rule_for(all_gone)});
   }
 
   /// Extends the time for which this node trusts its cluster map. A standalone
   /// node cannot miss an update, so its lease never expires.
   void renew_lease() {
-    if (deps_.keeper)
+    if (deps_.link_manager)
       deps_.services->settings.map_lease_end
         = mono_now(self_) + in_ms(limits::map_lease);
   }
@@ -144,7 +145,7 @@ private:
   void share_map_here() {
     if (map_.version == 0)
       return;
-    if (!cluster::may_speak(map_, deps_.services->actors.node))
+    if (!cluster::accepts_messages_from(map_, deps_.services->actors.node))
       return leave_cluster();
     addresses_.share_map();
     self_->send(deps_.services->actors.rebalancer, map_);
@@ -271,11 +272,11 @@ private:
   }
 
   void on_report(const node_report& report) {
-    if (!cluster::may_speak(map_, report.node))
+    if (!cluster::accepts_messages_from(map_, report.node))
       return;
     reports_[report.node] = report;
     for (const auto node : report.overdue)
-      absences_.hear_overdue(node);
+      absences_.record_overdue_report(node);
     lags_.heard(report, mono_now(self_));
   }
 
@@ -440,7 +441,7 @@ private:
     known.now = deps_.services->now();
     known.program = deps_.services->settings.program;
     known.said[known.self] = deps_.address();
-    known.programs = reported_programs();
+    known.programs = reported_formats();
     std::map<node_id, setting_rows> options;
     for (const auto& [node, report] : reports_) {
       known.said[node]
@@ -460,10 +461,10 @@ private:
     return known;
   }
 
-  cluster::node_programs reported_programs() const override {
-    cluster::node_programs found;
+  cluster::node_formats reported_formats() const override {
+    cluster::node_formats found;
     for (const auto& [node, report] : reports_)
-      if (cluster::may_speak(map_, node))
+      if (cluster::accepts_messages_from(map_, node))
         found[node] = report.program;
     return found;
   }

@@ -31,8 +31,8 @@ struct controller_deps {
   /// Called with each status report of this node and the current cluster map.
   /// May be null.
   std::function<void(const node_report&, const cluster_map&)> on_report;
-  link_manager_actor keeper; // null without a cluster port
-  dialer_actor dialer;       // null without a cluster port
+  link_manager_actor link_manager; // null without a cluster port
+  dialer_actor dialer;             // null without a cluster port
   /// Runs peer discovery, to find nodes whose address has changed. May be null.
   std::function<std::vector<std::string>()> addresses;
   /// Called when the disk failed, or holds another cluster's control group.

@@ -23,7 +23,7 @@ public:
   const node_reports& reports() const { return reports_; }
   const lag_table& lags() const { return lags_; }
   bool is_up(node_id node) const { return services().actors.reaches(node); }
-  virtual cluster::node_programs reported_programs() const = 0;
+  virtual cluster::node_formats reported_formats() const = 0;
 
   /// Commits a command to the control group, then refreshes `map()`. The task
   /// never fails; errors are returned in the result.

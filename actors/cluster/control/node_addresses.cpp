@@ -112,36 +112,36 @@ void node_addresses::claim_address(node_id node, const std::string& address) {
       || address.size() > limits::address_bytes_max || core_.is_up(node))
     return;
   claims_[node] = {address, mono_now(core_.self()) + claim_time};
-  if (!keeper_at_) // otherwise, an update is already scheduled
-    tell_keeper();
+  if (!link_update_at_) // otherwise, an update is already scheduled
+    update_link_manager();
 }
 
 /// The update is delayed if it would close the link to a removed node, which
 /// must first receive the map to learn of its removal.
 void node_addresses::share_map() {
-  keeper_at_ = mono_now(core_.self()) + in_ms(limits::control_interval);
+  link_update_at_ = mono_now(core_.self()) + in_ms(limits::control_interval);
   if (std::ranges::none_of(core_.map().nodes, [this](const auto& row) {
         return row.state == node_state::removed && core_.is_up(row.node);
       }))
-    tell_keeper();
+    update_link_manager();
 }
 
 void node_addresses::tick(mono_ms now) {
   const auto expired = std::erase_if(
     claims_, [now](const auto& item) { return now >= item.second.until; });
-  if (keeper_at_ ? now >= *keeper_at_ : expired > 0)
-    tell_keeper();
+  if (link_update_at_ ? now >= *link_update_at_ : expired > 0)
+    update_link_manager();
 }
 
-void node_addresses::tell_keeper() {
-  keeper_at_.reset();
-  if (!core_.deps().keeper)
+void node_addresses::update_link_manager() {
+  link_update_at_.reset();
+  if (!core_.deps().link_manager)
     return;
   auto map = core_.map();
   for (auto& row : map.nodes)
     if (const auto i = claims_.find(row.node); i != claims_.end())
       row.cluster_address = i->second.address;
-  core_.self()->send(core_.deps().keeper, std::move(map));
+  core_.self()->send(core_.deps().link_manager, std::move(map));
 }
 
 } // namespace caucus

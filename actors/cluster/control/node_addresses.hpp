@@ -32,11 +32,11 @@ private:
   task<> introduce_at(std::string address);
   std::string next_address(const std::vector<std::string>& known);
   bool is_up_at(const std::string& address) const;
-  void tell_keeper();
+  void update_link_manager();
 
   controller_core& core_;
   // When to send the cluster map to the link manager.
-  std::optional<mono_ms> keeper_at_;
+  std::optional<mono_ms> link_update_at_;
   std::map<node_id, claim> claims_;
   bool introducing_ = false;
   std::size_t introductions_ = 0; // attempts so far

@@ -78,7 +78,7 @@ task<join_answer> node_admission::admit(join_request request) {
 }
 
 task<errc> node_admission::update_address(node_id node, join_request request) {
-  if (!cluster::may_speak(core_.map(), node))
+  if (!cluster::accepts_messages_from(core_.map(), node))
     co_return errc::node_removed;
   if (cluster::find_node(core_.map(), node) == nullptr) {
     forget(node); // the node was dropped from the map, and will retry

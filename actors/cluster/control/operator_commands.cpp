@@ -53,7 +53,8 @@ task<admin_answer> operator_commands::change_node(admin_call call) {
   known.led = [this](shard_id shard) { return is_led(shard, core_.reports()); };
   if (core_.reports().contains(call.node))
     known.replicas = core_.reports().at(call.node).replicas.size();
-  if (const auto no = cluster::judge(call.op, known); no.code != errc::none)
+  if (const auto no = cluster::validate_admin_op(call.op, known);
+      no.code != errc::none)
     co_return error_with(no.code, no.text);
   changes_node_ = true;
   const auto result
@@ -126,7 +127,7 @@ task<admin_answer> operator_commands::finish_upgrade() {
   if (raises_version_)
     co_return error_with(errc::unavailable,
                          "a cluster version upgrade is in progress; try again");
-  const auto programs = core_.reported_programs();
+  const auto programs = core_.reported_formats();
   const auto no = cluster::validate_upgrade(
     core_.map(), programs, [this](node_id node) { return core_.is_up(node); });
   if (no.code != errc::none)

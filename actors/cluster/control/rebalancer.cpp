@@ -177,8 +177,8 @@ private:
     } else if (work.seen_at < work.not_before) {
       return; // a leadership transfer or a retry backoff is pending
     } else if (const auto to = find_due_successor(work); to != replica_id{}) {
-      hand_over({status.shard, status.term}, to,
-                name_of(unfit_.at(services_->actors.node)));
+      transfer_leadership({status.shard, status.term}, to,
+                          name_of(unfit_.at(services_->actors.node)));
     } else if (may_change_members(work)) {
       advance(work);
     }
@@ -191,7 +191,7 @@ private:
   [[nodiscard]] bool may_change_members(const group& work) const {
     return work.seen.serves && !quiesce_since_
            && !work.awaited.contains(services_->actors.node)
-           && services_->status.room != disk_room::exhausted;
+           && services_->status.space_level != disk_space_level::exhausted;
   }
 
   [[nodiscard]] group* find(group_term where) {
@@ -233,8 +233,8 @@ private:
       return false;
     if (const auto to = cluster::successor(view(work), known);
         to != replica_id{} && node_of(to) == preferred)
-      hand_over({work.seen.shard, work.seen.term}, to,
-                "another node is the preferred leader");
+      transfer_leadership({work.seen.shard, work.seen.term}, to,
+                          "another node is the preferred leader");
     return true;
   }
 
@@ -375,8 +375,9 @@ private:
         work.opened.clear();
         break;
       case step_kind::transfer:
-        hand_over(here, step.to,
-                  "the shard placement has changed, or this node is draining");
+        transfer_leadership(
+          here, step.to,
+          "the shard placement has changed, or this node is draining");
         break;
     }
   }
@@ -436,7 +437,8 @@ private:
 
   /// Starts a leadership transfer. If too many are in flight, does nothing, and
   /// the next poll retries.
-  void hand_over(group_term where, replica_id to, std::string_view why) {
+  void transfer_leadership(group_term where, replica_id to,
+                           std::string_view why) {
     if (!leaving_.enter(where.shard, mono_now(self_)))
       return;
     const auto node = services_->actors.node;

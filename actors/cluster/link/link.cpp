@@ -476,9 +476,8 @@ private:
   /// apply.
   void drop_outdated_peer() {
     if (session_
-        && peer_program_.highest
-             < deps_.services->settings.map.format().version)
-      down(find_refusal(peer_program_, {}));
+        && peer_format_.highest < deps_.services->settings.map.format().version)
+      down(find_refusal(peer_format_, {}));
   }
 
   /// Brings the link up. `greeting` is the peer's link_hello or link_welcome.
@@ -494,9 +493,9 @@ private:
     remote_ = remote;
     via_ = via;
     peer_boot_ = greeting.boot;
-    peer_program_ = greeting.program;
-    writer_ = link_items_writer{std::min(
-      peer_program_.highest, deps_.services->settings.program.highest)};
+    peer_format_ = greeting.program;
+    writer_ = link_items_writer{
+      std::min(peer_format_.highest, deps_.services->settings.program.highest)};
     flush_due_ = false;
     failures_ = 0;
     wait_.reset();
@@ -559,15 +558,15 @@ private:
     }
     const auto ping = caf::make_message(link_ping{session_->epoch()});
     send_to_peer(ping);
-    if (pulse_.doubts())
+    if (pulse_.suspects_peer())
       send_via_all(ping);
   }
 
   /// Reports the link state to the link manager. `removed` means that,
   /// according to the peer, this node was removed from the cluster.
   void report(const std::string& problem, bool removed = false) {
-    if (deps_.keeper)
-      self_->send(deps_.keeper,
+    if (deps_.link_manager)
+      self_->send(deps_.link_manager,
                   link_report{peer_.node, session_.has_value(), peer_boot_,
                               session_ ? session_->epoch() : 0, problem,
                               removed, via_});
@@ -735,14 +734,14 @@ private:
   link_peer_actor remote_; // null while the link is relayed
   std::optional<node_id> via_;
   boot_id peer_boot_;
-  program_format peer_program_;
+  program_format peer_format_;
   std::uint64_t tag_ = 0;
   link_requests<requester> requests_;
   link_items_writer writer_;
   dropped_frames heads_;
   // A frame was dropped that `heads_` cannot cover, so clients must resync.
   bool must_resync_ = false;
-  told_positions floor_told_;
+  sent_positions floor_told_;
   bool flush_due_ = false;
 };
 

@@ -9,7 +9,7 @@ struct link_deps {
   cluster_id cluster;
   boot_id boot;
   services_ptr services;
-  link_manager_actor keeper;
+  link_manager_actor link_manager;
   /// Owned by this link. Null on the lower-numbered node, which never dials.
   dialer_actor dialer;
 };

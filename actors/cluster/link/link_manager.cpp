@@ -175,8 +175,8 @@ public:
     return {
       [this](const link_hello& hello, const link_peer_actor& peer)
         -> caf::result<link_welcome, link_peer_actor> {
-        if (const auto keeper = find_parts_().keeper)
-          return self_->delegate(keeper, hello, peer);
+        if (const auto link_manager = find_parts_().link_manager)
+          return self_->delegate(link_manager, hello, peer);
         return refuse(errc::unavailable, "the peer is still starting");
       },
       [this](

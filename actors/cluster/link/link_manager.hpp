@@ -32,7 +32,7 @@ link_manager_actor spawn_link_manager(caf::actor_system& system,
 /// The handlers for requests on the cluster port. The actors are null until the
 /// node has started.
 struct gate_parts {
-  link_manager_actor keeper{};
+  link_manager_actor link_manager{};
   join_actor join{};
   cluster_id member_of{};
   /// Returns this node's cluster identity or bootstrap vote, or nullopt to

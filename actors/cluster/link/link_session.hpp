@@ -37,7 +37,7 @@ public:
 
   /// Unacknowledged bytes, including those not sent yet.
   [[nodiscard]] std::size_t waiting_bytes() const noexcept {
-    return on_their_way_ + gathered_;
+    return bytes_in_flight_ + gathered_;
   }
 
   [[nodiscard]] bool has_credit() const noexcept {
@@ -66,7 +66,7 @@ public:
   /// Closes the current batch, and returns its sequence number.
   [[nodiscard]] std::uint64_t next_batch() {
     sent_.push_back(gathered_);
-    on_their_way_ += gathered_;
+    bytes_in_flight_ += gathered_;
     gathered_ = 0;
     items_ = 0;
     return ++last_sent_;
@@ -78,7 +78,7 @@ public:
     if (seq > last_sent_)
       return false;
     for (; last_taken_ < seq; ++last_taken_) {
-      on_their_way_ -= sent_.front();
+      bytes_in_flight_ -= sent_.front();
       sent_.pop_front();
     }
     return true;
@@ -120,7 +120,7 @@ private:
   mono_ms heard_;
   std::size_t gathered_ = 0;
   std::size_t items_ = 0;
-  std::size_t on_their_way_ = 0;
+  std::size_t bytes_in_flight_ = 0;
   std::deque<std::size_t> sent_; // size of each unacknowledged batch
   std::uint64_t last_sent_ = 0;
   std::uint64_t last_taken_ = 0;
@@ -147,7 +147,7 @@ public:
 
   /// Whether the peer has missed enough pings to be suspected, although the
   /// link has not timed out. A third node may still reach the peer.
-  [[nodiscard]] bool doubts() const noexcept {
+  [[nodiscard]] bool suspects_peer() const noexcept {
     return missed_ >= limits::link_pings_missed;
   }
 

@@ -36,29 +36,29 @@ namespace {
 constexpr const char* gate_name = "caucus.gate";
 
 /// Checks that the remote actor is a Caucus gate_actor.
-expected<gate_actor, dial_problem>
-to_gate(const std::string& address, caf::strong_actor_ptr found,
-        const std::set<std::string>& speaks) {
+expected<gate_actor, dial_error> to_gate(const std::string& address,
+                                         caf::strong_actor_ptr found,
+                                         const std::set<std::string>& speaks) {
   if (!found || !speaks.contains(gate_name))
     return unexpected{
-      dial_problem{errc::forbidden, address + " is not a Caucus node"}};
+      dial_error{errc::forbidden, address + " is not a Caucus node"}};
   return caf::actor_cast<gate_actor>(std::move(found));
 }
 
 template <class Answer, class Request>
-expected<Answer, dial_problem>
+expected<Answer, dial_error>
 ask_gate(caf::actor_system& system, const std::string& address,
          const Request& request, std::chrono::milliseconds limit) {
   auto found = dial(system, address);
   if (!found)
     return unexpected{found.error()};
-  expected<Answer, dial_problem> result;
+  expected<Answer, dial_error> result;
   caf::scoped_actor self{system, true};
   self->request(*found, limit, request)
     .receive([&](const Answer& answer) { result = answer; },
              [&](const caf::error& why) {
                auto text = text_of(why);
-               result = unexpected{dial_problem{
+               result = unexpected{dial_error{
                  to_errc(why),
                  address + ": " + (text.empty() ? to_string(why) : text),
                  true}};
@@ -148,16 +148,16 @@ void close_gate(caf::actor_system& system, const gate_actor& gate,
   (void)system.middleman().unpublish(gate, port);
 }
 
-expected<gate_actor, dial_problem> dial(caf::actor_system& system,
-                                        const std::string& address) {
+expected<gate_actor, dial_error> dial(caf::actor_system& system,
+                                      const std::string& address) {
   const auto where = split_address(address);
   if (!where || where->port == 0)
     return unexpected{
-      dial_problem{errc::bad_request, address + " is not HOST:PORT"}};
+      dial_error{errc::bad_request, address + " is not HOST:PORT"}};
   const auto [connector, over_tls] = find_middleman(system);
   // Without TLS, nothing proves that the other end is a node of this cluster.
   if (!over_tls && !net::is_loopback(where->host))
-    return unexpected{dial_problem{
+    return unexpected{dial_error{
       errc::forbidden, address
                          + " is a remote address: a cluster link without TLS "
                            "is for loopback only"}};
@@ -165,9 +165,9 @@ expected<gate_actor, dial_problem> dial(caf::actor_system& system,
     = net::tcp_connect(where->host, where->port, limits::link_connect_timeout);
   if (!socket)
     return unexpected{
-      dial_problem{errc::unavailable, address + ": " + socket.error()}};
+      dial_error{errc::unavailable, address + ": " + socket.error()}};
   const auto offer = offer_socket(connector, *where, std::move(*socket));
-  expected<gate_actor, dial_problem> result;
+  expected<gate_actor, dial_error> result;
   caf::scoped_actor self{system, true};
   self
     ->request(connector, limits::link_hello_timeout, caf::connect_atom_v,
@@ -183,19 +183,20 @@ expected<gate_actor, dial_problem> dial(caf::actor_system& system,
           = why == caf::sec::request_timeout ? " in time"
             : tls ? " (check that both nodes use the same cluster secret or CA)"
                   : "";
-        result = unexpected{dial_problem{
-          errc::unavailable, "no handshake with " + address + hint}};
+        result = unexpected{
+          dial_error{errc::unavailable, "no handshake with " + address + hint}};
       });
   return result;
 }
 
-expected<join_answer, dial_problem>
-ask_to_join(caf::actor_system& system, const std::string& address,
-            const join_request& request, std::chrono::milliseconds limit) {
+expected<join_answer, dial_error> ask_to_join(caf::actor_system& system,
+                                              const std::string& address,
+                                              const join_request& request,
+                                              std::chrono::milliseconds limit) {
   return ask_gate<join_answer>(system, address, request, limit);
 }
 
-expected<cluster::greeting, dial_problem>
+expected<cluster::greeting, dial_error>
 ask_for_greeting(caf::actor_system& system, const std::string& address,
                  const cluster::greeting& own) {
   return ask_gate<cluster::greeting>(system, address, own,

@@ -49,7 +49,7 @@ void close_gate(caf::actor_system& system, const gate_actor& gate,
                 std::uint16_t port);
 
 /// Why a peer was unreachable or rejected a request. `text` is human-readable.
-struct dial_problem {
+struct dial_error {
   errc code = errc::unavailable;
   std::string text;
   /// True if the connection succeeded, and the request then failed or timed
@@ -60,21 +60,21 @@ struct dial_problem {
 /// Connects to the cluster port at HOST:PORT. Blocks for the DNS lookup, and
 /// then for at most limits::link_connect_timeout plus
 /// limits::link_hello_timeout.
-[[nodiscard]] expected<gate_actor, dial_problem>
-dial(caf::actor_system& system, const std::string& address);
+[[nodiscard]] expected<gate_actor, dial_error> dial(caf::actor_system& system,
+                                                    const std::string& address);
 
 /// Asks the node at `address` to admit this node and assign it a node number.
 /// Blocks like `dial`, plus at most `limit`. errc::node_taken,
 /// errc::node_removed and errc::incompatible are permanent. After
 /// errc::timeout, a number may have been assigned. Retry other errors on any
 /// node.
-[[nodiscard]] expected<join_answer, dial_problem>
+[[nodiscard]] expected<join_answer, dial_error>
 ask_to_join(caf::actor_system& system, const std::string& address,
             const join_request& request, std::chrono::milliseconds limit);
 
 /// Exchanges cluster identity or bootstrap votes with the node at `address`.
 /// Blocks like `dial`, plus at most limits::link_hello_timeout.
-[[nodiscard]] expected<cluster::greeting, dial_problem>
+[[nodiscard]] expected<cluster::greeting, dial_error>
 ask_for_greeting(caf::actor_system& system, const std::string& address,
                  const cluster::greeting& own);
 

@@ -20,7 +20,7 @@ void command_context::respond(reply_task work) const {
   });
 }
 
-reply_task command_context::call_conversation(const person& as,
+reply_task command_context::call_conversation(const acting_user& as,
                                               const conv_id& conv,
                                               frame::op op) const {
   const reply_source source;

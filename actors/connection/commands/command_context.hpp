@@ -17,7 +17,7 @@ struct command_context {
   client_commands& commands;
   client_calls& calls;
   command_ref ref;
-  person by;
+  acting_user by;
 
   /// The current time, for checking whether a member is timed out. Returns 0
   /// during an upgrade from rc.1, whose nodes cannot decode that field.
@@ -35,7 +35,7 @@ struct command_context {
   void respond(reply_task work) const;
 
   // Awaitable versions of the `client_calls` methods.
-  reply_task call_conversation(const person& as, const conv_id& conv,
+  reply_task call_conversation(const acting_user& as, const conv_id& conv,
                                frame::op op) const;
   reply_task call_user(const user_id& user, frame::op op) const;
   reply_task call_list(read_list request) const;
@@ -65,8 +65,8 @@ concept has_connection_handler
 /// A command with a `prepare_command` overload, which fills in internal fields
 /// before the command is routed. A returned error rejects the command.
 template <class Request>
-concept needs_preparation
-  = requires(const client_context& client, const person& by, Request& request) {
+concept needs_preparation = requires(const client_context& client,
+                                     const acting_user& by, Request& request) {
   prepare_command(client, by, request);
 };
 

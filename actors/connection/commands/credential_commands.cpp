@@ -3,13 +3,13 @@
 
 namespace caucus {
 
-caf::error prepare_command(const client_context& client, const person&,
+caf::error prepare_command(const client_context& client, const acting_user&,
                            frame::msg_act& request) {
   if (client.node().settings.cluster_version() >= version_1_1) {
-    request.credential = client.is_program()    ? credential_kind::key
+    request.credential = client.is_api_client() ? credential_kind::key
                          : client.login_ms != 0 ? credential_kind::login
                                                 : credential_kind::token;
-    if (client.is_program())
+    if (client.is_api_client())
       request.key = client.user;
     else if (request.credential == credential_kind::token)
       request.key = client.token_created_by;
@@ -17,7 +17,7 @@ caf::error prepare_command(const client_context& client, const person&,
   return {};
 }
 
-caf::error prepare_command(const client_context& client, const person& by,
+caf::error prepare_command(const client_context& client, const acting_user& by,
                            frame::push_register& request) {
   auto& device = request.device;
   device.is_encrypted

@@ -31,10 +31,10 @@ reply_task run_in_connection(command_context context,
 reply_task run_in_connection(command_context context,
                              frame::block_add request) {
   if (!context.by.may_find()) {
-    const auto fellows = AWAIT(context.call_user(
+    const auto co_members = AWAIT(context.call_user(
       context.by.user,
       frame::profile_get{{request.user}, context.client.recent}));
-    if (get<frame::profile_page>(fellows).profiles.empty())
+    if (get<frame::profile_page>(co_members).profiles.empty())
       co_return error_with(errc::user_not_found,
                            "no such user: " + request.user.value());
   }

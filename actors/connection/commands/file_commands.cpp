@@ -169,10 +169,10 @@ reply_task run_in_connection(command_context context,
       owners.users.push_back(row.file.owner);
   if (!context.by.may_find() && !owners.users.empty()) {
     const auto known = AWAIT(context.call_user(context.by.user, owners));
-    const auto& fellows = get<frame::profile_page>(known).profiles;
+    const auto& co_members = get<frame::profile_page>(known).profiles;
     std::erase_if(page.files, [&](const frame::file_status& row) {
       return row.file.conv.value().empty()
-             && std::ranges::count(fellows, row.file.owner,
+             && std::ranges::count(co_members, row.file.owner,
                                    &frame::profile::user)
                   == 0;
     });

@@ -13,8 +13,8 @@ task<frame::hook_page> read_group_hooks(command_context context, conv_id conv) {
      .shards = {shard_of(conv)}}));
   auto page = get<frame::hook_page>(reply);
   for (auto& [hook, is_active] : page.hooks)
-    auth::reveal_secret(*context.client.services->tokens, hook.secret,
-                        hook.token);
+    auth::decrypt_secret(*context.client.services->tokens, hook.secret,
+                         hook.token);
   co_return page;
 }
 
@@ -29,7 +29,8 @@ reply_task run_in_connection(command_context context,
                 .creator = creator.user,
                 .created_ms = context.now(),
                 .provenance = context.client.provenance};
-  hook.secret = auth::hide_secret(*context.client.services->tokens, hook.token);
+  hook.secret
+    = auth::encrypt_secret(*context.client.services->tokens, hook.token);
   hook.token = hook.id();
   // The holder of an API key may be logged in as this user, so record those
   // keys as possible creators too.
@@ -56,7 +57,7 @@ reply_task run_in_connection(command_context context,
   AWAIT(context.call_conversation(context.by, request.conv, request));
   auto page = AWAIT(read_group_hooks(context, request.conv));
   for (auto& info : page.hooks) {
-    context.commands.pay(1);
+    context.commands.charge_cost(1);
     const auto creator = AWAIT(read_account(context, info.hook.creator));
     info.is_active = info.is_active && info.hook.is_backed_by(creator);
   }

@@ -41,7 +41,7 @@ reply_task store_invite(command_context context, frame::invite_create request) {
   const auto& tokens = *client.services->tokens;
   const auto code = auth::make_invite_code(tokens, invite, request.cid);
   invite.code = invite_id(code);
-  invite.secret = auth::hide_secret(tokens, code);
+  invite.secret = auth::encrypt_secret(tokens, code);
   const auto make = [invite, rights = context.by.rights](bool privileged) {
     create_invite command{invite, rights};
     command.invite.privileged = privileged;
@@ -100,12 +100,12 @@ reply_task run_in_connection(command_context context,
   for (auto& info : get<frame::invite_page>(reply).invites) {
     auto& invite = info.invite;
     if (!creators.contains(invite.creator)) {
-      context.commands.pay(1);
+      context.commands.charge_cost(1);
       const auto creator = AWAIT(read_account(context, invite.creator));
       creators[invite.creator] = creator;
     }
-    auth::reveal_secret(*context.client.services->tokens, invite.secret,
-                        invite.code);
+    auth::decrypt_secret(*context.client.services->tokens, invite.secret,
+                         invite.code);
     if (!invite_policy_of(context).allows(invite, creators[invite.creator]))
       info.mark_revoked();
   }

@@ -11,7 +11,7 @@ namespace {
 bool is_preview_allowed(const client_context& client) {
   const auto mode = client.node().settings.get().link_previews;
   return mode == link_preview_mode::all
-         || (mode == link_preview_mode::people && !client.is_program());
+         || (mode == link_preview_mode::people && !client.is_api_client());
 }
 
 /// Stores the preview image as an upload of the caller, so it expires unless a
@@ -65,7 +65,7 @@ reply_task run_in_connection(command_context context,
     card, auth::make_card_code(*client.services->tokens, card, context.now())};
 }
 
-caf::error prepare_command(const client_context& client, const person& by,
+caf::error prepare_command(const client_context& client, const acting_user& by,
                            frame::msg_send& send) {
   if (send.card_code.empty())
     return {};

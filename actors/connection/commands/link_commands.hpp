@@ -15,7 +15,7 @@ reply_task run_in_connection(command_context context,
 /// A client may have queued the message while offline. So if the code has
 /// expired, or `by` may no longer attach previews, the message is sent without
 /// the preview.
-caf::error prepare_command(const client_context& client, const person& by,
+caf::error prepare_command(const client_context& client, const acting_user& by,
                            frame::msg_send& send);
 
 } // namespace caucus

@@ -34,11 +34,11 @@ task<> group_channels::add_users(conv_id conv, std::vector<user_id> users,
       unsubscribe(conv);
   }
   if (heard && !newcomers.empty())
-    tell_head(conv, std::move(newcomers), *heard).detach();
+    send_latest_seq(conv, std::move(newcomers), *heard).detach();
 }
 
-task<> group_channels::tell_head(conv_id conv, std::vector<user_id> users,
-                                 message_seq heard) {
+task<> group_channels::send_latest_seq(conv_id conv, std::vector<user_id> users,
+                                       message_seq heard) {
   const auto found = AWAIT_RESULT(read_group(conv, {}));
   if (!found)
     co_return resync_();
@@ -93,9 +93,9 @@ void group_channels::admit(const fan_out& frame) {
   if (frame.group)
     group.roster.note_frame(*frame.group, *frame.users);
   if (frame.leaves) // also the only signal that a group was deleted
-    group.roster.doubt(*frame.users);
+    group.roster.mark_unverified(*frame.users);
   const bool needs_check
-    = (frame.group || frame.leaves) && group.roster.has_doubts();
+    = (frame.group || frame.leaves) && group.roster.has_unverified();
   if (!needs_check && !group.is_checking)
     return pass_on_(frame);
   if (held_bytes_ > limits::fan_out_bytes_max) {
@@ -118,7 +118,7 @@ task<> group_channels::release_frames(conv_id conv) {
     const auto users = group.roster.begin_check();
     const auto checked = AWAIT_RESULT(check_users(conv, users));
     if (!checked) {
-      group.roster.doubt(users);
+      group.roster.mark_unverified(users);
       drop_frames(group);
       resync_();
     }

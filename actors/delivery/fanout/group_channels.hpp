@@ -52,7 +52,8 @@ private:
   };
 
   task<conv_snapshot> read_group(conv_id conv, std::vector<user_id> users);
-  task<> tell_head(conv_id conv, std::vector<user_id> users, message_seq heard);
+  task<> send_latest_seq(conv_id conv, std::vector<user_id> users,
+                         message_seq heard);
   task<> release_frames(conv_id conv);
   task<> check_users(conv_id conv, std::vector<user_id> users);
   fan_out take_frame(local_group& group);

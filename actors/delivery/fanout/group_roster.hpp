@@ -13,24 +13,24 @@ namespace caucus {
 
 /// Any user can be added as a candidate, but counts as a member only after a
 /// check against the group's stored member rows. A frame must wait until all
-/// users who were unverified (`doubted_`) on its arrival have been checked.
+/// users who were unverified (`unverified_`) on its arrival have been checked.
 class group_roster {
 public:
   /// Returns true if the user was not in the roster yet.
   bool add_candidate(const user_id& user) {
-    doubted_.insert(user);
+    unverified_.insert(user);
     return users_.try_emplace(user).second;
   }
 
   void remove(const user_id& user) {
-    doubted_.erase(user);
+    unverified_.erase(user);
     users_.erase(user);
   }
 
-  void doubt(const std::vector<user_id>& users) {
+  void mark_unverified(const std::vector<user_id>& users) {
     for (const auto& user : users)
       if (users_.contains(user))
-        doubted_.insert(user);
+        unverified_.insert(user);
   }
 
   /// Call this for each frame. If the frame reveals a missed member removal,
@@ -40,18 +40,18 @@ public:
     if (group.last_removal <= last_removal_)
       return;
     if (group.earlier_removal == last_removal_)
-      doubt(named);
+      mark_unverified(named);
     else
       for (const auto& entry : users_)
-        doubted_.insert(entry.first);
+        unverified_.insert(entry.first);
     last_removal_ = group.last_removal;
   }
 
   /// Returns the unverified users, sorted. If the check fails, pass them to
-  /// `doubt`.
+  /// `mark_unverified`.
   [[nodiscard]] std::vector<user_id> begin_check() {
-    std::vector<user_id> users{doubted_.begin(), doubted_.end()};
-    doubted_.clear();
+    std::vector<user_id> users{unverified_.begin(), unverified_.end()};
+    unverified_.clear();
     return users;
   }
 
@@ -60,7 +60,7 @@ public:
   [[nodiscard]] std::vector<user_id>
   finish_check(const std::vector<user_id>& asked,
                const std::vector<member_row>& members) {
-    std::vector<user_id> strangers;
+    std::vector<user_id> non_members;
     for (const auto& user : asked) {
       const auto known = users_.find(user);
       if (known == users_.end())
@@ -70,10 +70,10 @@ public:
       known->second.reset();
       if (row != members.end() && row->user == user)
         known->second = row->first_seq;
-      else if (!doubted_.contains(user))
-        strangers.push_back(user);
+      else if (!unverified_.contains(user))
+        non_members.push_back(user);
     }
-    return strangers;
+    return non_members;
   }
 
   void each_member(const group_audience& group, auto visit) const {
@@ -82,7 +82,9 @@ public:
         visit(user);
   }
 
-  [[nodiscard]] bool has_doubts() const noexcept { return !doubted_.empty(); }
+  [[nodiscard]] bool has_unverified() const noexcept {
+    return !unverified_.empty();
+  }
   [[nodiscard]] bool empty() const noexcept { return users_.empty(); }
   [[nodiscard]] message_seq last_removal() const noexcept {
     return last_removal_;
@@ -91,7 +93,7 @@ public:
 private:
   /// Maps each user to their `first_seq`, or to nothing for a mere candidate.
   std::unordered_map<user_id, std::optional<message_seq>> users_;
-  std::set<user_id> doubted_;
+  std::set<user_id> unverified_;
   message_seq last_removal_;
 };
 

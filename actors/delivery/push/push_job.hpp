@@ -21,7 +21,7 @@ enum class push_outcome : std::uint8_t {
 };
 
 [[nodiscard]] inline push_outcome
-judge(const outbound::answer& answer) noexcept {
+classify_response(const outbound::answer& answer) noexcept {
   const auto status = answer.status;
   if (answer.forbidden)
     return push_outcome::refused;
@@ -61,12 +61,12 @@ public:
     if (seq <= seq_)
       return;
     seq_ = seq;
-    tell_again();
+    notify_again();
   }
 
-  void tell_again() {
-    for (auto& [device, way] : ways_)
-      way.told = false;
+  void notify_again() {
+    for (auto& [device, device_state] : device_states_)
+      device_state.told = false;
   }
 
   [[nodiscard]] message_seq seq() const noexcept { return seq_; }
@@ -77,9 +77,10 @@ public:
   /// all devices are in backoff.
   [[nodiscard]] bool rests(bool has_news, mono_ms now) const {
     return now < due_
-           && (!has_news || std::ranges::none_of(ways_, [now](const auto& x) {
-                return x.second.due <= now;
-              }));
+           && (!has_news
+               || std::ranges::none_of(device_states_, [now](const auto& x) {
+                    return x.second.due <= now;
+                  }));
   }
 
   /// Ends this attempt and schedules the next for `until`.
@@ -89,8 +90,8 @@ public:
   }
 
   [[nodiscard]] bool wants(const std::string& device) const {
-    const auto at = ways_.find(device);
-    return at == ways_.end() || is_due(at->second);
+    const auto at = device_states_.find(device);
+    return at == device_states_.end() || is_due(at->second);
   }
 
   void asked() { ++open_; }
@@ -101,16 +102,17 @@ public:
   void answered(const std::string& device, const outbound::answer& answer,
                 std::string why, mono_ms now, Rng& rng) {
     --open_;
-    auto& way = ways_[device];
-    if (judge(answer) != push_outcome::later) {
-      way = {.told = true};
+    auto& device_state = device_states_[device];
+    if (classify_response(answer) != push_outcome::later) {
+      device_state = {.told = true};
       return;
     }
-    ++way.tries;
-    way.why = std::move(why);
-    way.due = now
-              + std::max<mono_ms>(way.delay.next(rng).count(),
-                                  mono_ms{answer.retry_after_s} * 1000);
+    ++device_state.tries;
+    device_state.why = std::move(why);
+    device_state.due
+      = now
+        + std::max<mono_ms>(device_state.delay.next(rng).count(),
+                            mono_ms{answer.retry_after_s} * 1000);
   }
 
   /// Decides the next step; call it after each response. If `crowded()` reports
@@ -120,17 +122,17 @@ public:
     if (open_ > 0)
       return step::wait;
     // A device that was due but got no request has been unregistered.
-    std::erase_if(ways_,
+    std::erase_if(device_states_,
                   [this](const auto& one) { return is_due(one.second); });
     std::optional<mono_ms> due;
-    for (auto& [device, way] : ways_) {
-      if (way.told)
+    for (auto& [device, device_state] : device_states_) {
+      if (device_state.told)
         continue;
-      if (way.tries >= limits::push_tries_max || crowded()) {
-        given_up_.insert_or_assign(device, std::move(way.why));
-        way = {.told = true};
+      if (device_state.tries >= limits::push_tries_max || crowded()) {
+        given_up_.insert_or_assign(device, std::move(device_state.why));
+        device_state = {.told = true};
       } else {
-        due = std::min(due.value_or(way.due), way.due);
+        due = std::min(due.value_or(device_state.due), device_state.due);
       }
     }
     if (!due)
@@ -145,7 +147,7 @@ public:
   }
 
 private:
-  struct way {
+  struct device_state {
     bool told = false; // notified or abandoned
     mono_ms due = 0;   // the next attempt after a failure
     std::uint32_t tries = 0;
@@ -153,8 +155,8 @@ private:
     backoff delay{limits::push_retry_min, limits::push_retry_max};
   };
 
-  [[nodiscard]] bool is_due(const way& way) const noexcept {
-    return !way.told && way.due <= tried_at_;
+  [[nodiscard]] bool is_due(const device_state& device_state) const noexcept {
+    return !device_state.told && device_state.due <= tried_at_;
   }
 
   message_seq seq_{};
@@ -162,7 +164,7 @@ private:
   mono_ms tried_at_ = 0;
   bool busy_ = false;
   std::size_t open_ = 0; // requests in flight
-  std::map<std::string, way> ways_;
+  std::map<std::string, device_state> device_states_;
   std::map<std::string, std::string> given_up_;
 };
 

@@ -463,7 +463,7 @@ private:
       return postpone(key, job, mono_now(self_) + in_ms(limits::push_delay));
     const bool is_clear = notice.type == outbound::notice_type::clear;
     if (std::exchange(job->is_clearing, is_clear) != is_clear)
-      job->tell_again();
+      job->notify_again();
     job->pushed.is_shown = true; // until a `clear` push completes
     for (const auto& device : deps_.state->devices_of(key.user))
       if (job->wants(device.device) && (device.clears || !is_clear)) {
@@ -600,7 +600,7 @@ private:
     --in_flight_;
     --by_user_.at(key.user).in_flight;
     forget_if_idle(key.user);
-    const auto outcome = judge(done.answer);
+    const auto outcome = classify_response(done.answer);
     report_outcome(row.mapped(), outcome, done.answer);
     auto why = done.answer.status == 0 ? done.answer.text
                                        : std::to_string(done.answer.status);

@@ -113,7 +113,7 @@ private:
     if (const auto wait = wait_for_quota(); wait != 0)
       co_return too_often(
         "the creator of this incoming webhook has exceeded a quota", wait);
-    pay({2 + request_.body.size() / limits::hook_bytes_per_unit, 0});
+    charge_cost({2 + request_.body.size() / limits::hook_bytes_per_unit, 0});
     auto payload = AWAIT(convert());
     AWAIT(send_messages(std::move(payload)));
     co_return net::account_answer{};
@@ -155,7 +155,7 @@ private:
         .body = std::move(body),
         .mentions = std::exchange(payload.mentions, {}),
         .hook = payload.username.empty() ? hook_.name : payload.username};
-      pay(message.cost());
+      charge_cost(message.cost());
       conv_call call{
         hook_.conv, hook_author(hook_.id()), {}, std::move(message)};
       call.rights = rights_of_user(
@@ -163,7 +163,7 @@ private:
         services_->clients.node_services->settings.get().denied_rights);
       call.arrived_ms = arrived_ms_;
       const auto reply = AWAIT(ask_router(std::move(call)));
-      pay({reply.units, 0});
+      charge_cost({reply.units, 0});
     }
   }
 
@@ -202,7 +202,7 @@ private:
     return wait;
   }
 
-  void pay(const quota_cost& cost) {
+  void charge_cost(const quota_cost& cost) {
     if (creator_.role == user_role::service)
       return;
     const auto& clients = services_->clients;

@@ -143,7 +143,7 @@ private:
     if (call.op == webhook_op::read_checks && loading_ == 0)
       return list_checks();
     if (call.op == webhook_op::put)
-      if (const auto fault = outbound::url_fault(
+      if (const auto fault = outbound::find_url_error(
             call.definition.url,
             deps_.services->settings.get().allows_private_webhooks());
           !fault.empty())

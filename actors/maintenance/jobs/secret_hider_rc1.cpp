@@ -52,7 +52,7 @@ private:
   }
 
   [[nodiscard]] stored_secret hide(const std::string& text) const {
-    return auth::hide_secret(*context_.tokens, text);
+    return auth::encrypt_secret(*context_.tokens, text);
   }
 
   task<> commit(shard_id shard, command change) {

@@ -32,8 +32,8 @@ shard_sweep::shard_sweep(storage::state_store& store, shard_id shard,
     names.push_back(std::move(name));
   for (const auto& name : names)
     if (const auto row = store.sweep(shard, user_id{name})) {
-      last_person_ = user_id{name};
-      people_.emplace(last_person_, *row);
+      last_swept_user_ = user_id{name};
+      people_.emplace(last_swept_user_, *row);
       erases_any_ = erases_any_ || row->mode == removal_mode::erase;
     }
   if (people_.empty())
@@ -60,7 +60,7 @@ sweep_work shard_sweep::take_step(unix_ms now, bool is_disk_full) {
   }
   // If the replica has moved to another node, the scan saw empty tables. That
   // must not be mistaken for a completed deletion.
-  if (!store_->sweep(shard_, last_person_)) {
+  if (!store_->sweep(shard_, last_swept_user_)) {
     phase_ = phase::ended;
     return {};
   }

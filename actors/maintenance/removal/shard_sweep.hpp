@@ -45,7 +45,7 @@ public:
     return phase_ == phase::ended;
   }
   /// Pass this as `after` to the next sweep, so that no deletion is starved.
-  [[nodiscard]] user_id last_person() const { return last_person_; }
+  [[nodiscard]] user_id last_swept_user() const { return last_swept_user_; }
 
 private:
   enum class phase {
@@ -84,7 +84,7 @@ private:
   shard_id shard_;
   std::map<user_id, storage::sweep_row> people_;
   std::map<user_id, bool> candidates_; // for `conv_`; true if enabled
-  user_id last_person_;
+  user_id last_swept_user_;
   bool erases_any_ = false;
   unix_ms now_ = 0;
   phase phase_ = phase::accounts;

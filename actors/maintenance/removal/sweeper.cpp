@@ -19,8 +19,9 @@ public:
     if (!sweep || sweep->has_ended())
       co_return begin_sweep(shard);
     const auto before = *sweep;
-    const auto work = sweep->take_step(services_.now(), services_.status.room
-                                                          != disk_room::enough);
+    const auto work
+      = sweep->take_step(services_.now(), services_.status.space_level
+                                            != disk_space_level::enough);
     charge({work.rows, work.size()});
     std::vector<task<>> parts;
     for (const auto& call : work.calls)
@@ -51,7 +52,7 @@ private:
     const auto applied = store_.applied(shard);
     if (applied == checked)
       return limits::job_poll;
-    sweep.emplace(store_, shard, sweep ? sweep->last_person() : user_id{});
+    sweep.emplace(store_, shard, sweep ? sweep->last_swept_user() : user_id{});
     if (!sweep->has_ended())
       return limits::removal_grace;
     checked = applied;

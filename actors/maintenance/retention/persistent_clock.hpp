@@ -72,7 +72,7 @@ private:
   /// Write errors are ignored: an older stored time only delays retention.
   void store() {
     const auto& state = context_.clock.current();
-    if (context_.services->status.room != disk_room::exhausted)
+    if (context_.services->status.space_level != disk_space_level::exhausted)
       (void)context_.facts->put(fact, std::to_string(state.now) + ' '
                                         + std::to_string(state.jump) + ' '
                                         + std::to_string(state.waited));

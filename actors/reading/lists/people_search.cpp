@@ -16,7 +16,7 @@ struct co_member_search {
   std::size_t pages_left = 0;   // conversation list pages still to read
   /// The users not found yet, sorted. If absent, all co-members are collected.
   std::optional<std::vector<user_id>> missing{};
-  std::vector<user_id> fellows{};
+  std::vector<user_id> co_members{};
   std::string after{}; // cursor in the user's conversation list
   reading work{};
 
@@ -26,7 +26,7 @@ struct co_member_search {
 
   void note_co_member(const user_id& person) {
     if (!missing || std::erase(*missing, person) > 0)
-      fellows.push_back(person);
+      co_members.push_back(person);
   }
 
   void add_members(const std::vector<user_id>& members) {
@@ -116,7 +116,7 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
     search.convs.push_back(request.conv);
   }
   search = AWAIT(collect_co_members(self, actors, std::move(search)));
-  if (search.fellows.empty()) // the caller is not a member
+  if (search.co_members.empty()) // the caller is not a member
     co_return error_with(errc::conv_not_found);
   // In a direct conversation without messages, the peer is not a member yet.
   for (const auto& person : people_in(request.conv))
@@ -124,7 +124,7 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
   const bool with_disabled = has_conv && request.with_disabled;
   read_list list{.user = user, .by = by};
   if (has_conv && !request.text.empty()
-      && search.fellows.size() >= read_members::limit()) {
+      && search.co_members.size() >= read_members::limit()) {
     list.query = people_query{.text = request.text,
                               .with_restricted = true,
                               .with_disabled = with_disabled};
@@ -132,7 +132,7 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
                                         request.conv, list));
   }
   list.query = people_query{.text = request.text,
-                            .among = sorted_unique(search.fellows),
+                            .among = sorted_unique(search.co_members),
                             .with_disabled = with_disabled};
   list.limit = request.limit;
   auto page = AWAIT(ask(self, actors.router, list));
@@ -147,7 +147,8 @@ task<frame::reply> read_co_member_profiles(caf::scheduled_actor* self,
                           sorted_unique(request.users)};
   search.note_co_member(user);
   search = AWAIT(collect_co_members(self, actors, std::move(search)));
-  const read_list list{.query = profiles_query{sorted_unique(search.fellows)},
+  const read_list list{.query
+                       = profiles_query{sorted_unique(search.co_members)},
                        .user = user,
                        .by = by};
   auto page = AWAIT(ask(self, actors.router, list));

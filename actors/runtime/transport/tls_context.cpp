@@ -18,16 +18,16 @@ expected<tls_context> failed(const std::string& problem) {
 /// Returns why peers would reject this node's certificate, or an empty string.
 std::string verdict_of_others(SSL_CTX* context) {
   for (const auto end : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
-    const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> judge{
-      X509_STORE_CTX_new(), &X509_STORE_CTX_free};
-    if (!judge
-        || !X509_STORE_CTX_init(judge.get(), SSL_CTX_get_cert_store(context),
+    const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)>
+      verifier{X509_STORE_CTX_new(), &X509_STORE_CTX_free};
+    if (!verifier
+        || !X509_STORE_CTX_init(verifier.get(), SSL_CTX_get_cert_store(context),
                                 SSL_CTX_get0_certificate(context), nullptr)
-        || !X509_STORE_CTX_set_purpose(judge.get(), end))
+        || !X509_STORE_CTX_set_purpose(verifier.get(), end))
       return "cannot set up certificate verification";
-    if (X509_verify_cert(judge.get()) != 1)
+    if (X509_verify_cert(verifier.get()) != 1)
       return X509_verify_cert_error_string(
-        X509_STORE_CTX_get_error(judge.get()));
+        X509_STORE_CTX_get_error(verifier.get()));
   }
   return {};
 }

@@ -296,13 +296,13 @@ private:
   task<> put(shard_epoch, outbox_row row, block_change change) {
     AWAIT(copy_block(self_, services_->actors.router,
                      {row.user, change.blocked, change.on, row.row}));
-    AWAIT(show_unless_stranger(change.blocked, row.user, change.on));
-    AWAIT(show_unless_stranger(row.user, change.blocked, change.on));
+    AWAIT(show_if_co_member(change.blocked, row.user, change.on));
+    AWAIT(show_if_co_member(row.user, change.blocked, change.on));
   }
 
   /// A viewer without the `find` permission gets presence only for co-members,
   /// because the event would reveal that the other user exists.
-  task<> show_unless_stranger(user_id viewer, user_id user, bool is_blocked) {
+  task<> show_if_co_member(user_id viewer, user_id user, bool is_blocked) {
     const auto account = AWAIT_RESULT(
       ask_router(user_call{viewer, {}, frame::user_info{viewer}}));
     if (code_of(account) == errc::user_not_found)
@@ -312,9 +312,9 @@ private:
     const auto rights = rights_of_user(get<frame::user_reply>(*account).row,
                                        services_->settings.get().denied_rights);
     if (!own_rights(rights).has(right::find)) {
-      const auto fellows
+      const auto co_members
         = AWAIT(ask_router(user_call{viewer, {}, frame::profile_get{{user}}}));
-      if (get<frame::profile_page>(fellows).profiles.empty())
+      if (get<frame::profile_page>(co_members).profiles.empty())
         co_return;
     }
     AWAIT(show_presence(viewer, user, is_blocked));
@@ -365,12 +365,12 @@ private:
 
   void tell_fresh(led_shard& shard) {
     for (auto& [conv, users] : std::exchange(shard.fresh, {}))
-      tell_newcomers(conv, std::move(users)).detach();
+      notify_new_members(conv, std::move(users)).detach();
   }
 
   /// Sends `conv.added`, or forces a resync if that fails. Connections need one
   /// or the other to subscribe to a large group.
-  task<> tell_newcomers(conv_id conv, std::vector<user_id> users) {
+  task<> notify_new_members(conv_id conv, std::vector<user_id> users) {
     const read_conversation query{conv, true};
     auto found = AWAIT_RESULT(ask_reader(query));
     if (!found) { // another node leads now

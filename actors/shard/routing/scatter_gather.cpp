@@ -48,7 +48,7 @@ auto ask_for_part(caf::scheduled_actor* self, const Receiver& node,
 template <class Whole, class Part, class Item, class Make, class Merge>
 caf::result<Whole> scatter_gather::scatter(const std::vector<Item>& items,
                                            Make make, Merge merge) {
-  auto asked = share_out(items, [this](const Item& item) {
+  auto asked = group_by_node(items, [this](const Item& item) {
     if constexpr (std::is_same_v<Item, shard_id>)
       return leaders_.server(item);
     else if constexpr (requires { item.conv; })

@@ -16,11 +16,11 @@ namespace {
 using std::chrono::seconds;
 using std::chrono::steady_clock;
 
-constexpr seconds answer_patience{30};
+constexpr seconds api_response_timeout{30};
 /// The node responds to the last chunk only when the whole file is durable.
-constexpr seconds chunk_patience{600};
+constexpr seconds api_chunk_timeout{600};
 /// How long to retry while the cluster is unavailable.
-constexpr seconds outage_patience{120};
+constexpr seconds api_outage_timeout{120};
 constexpr seconds pause_between_tries{1};
 /// The default request body limit of nginx.
 constexpr std::size_t file_chunk_bytes = 1 << 20;
@@ -46,9 +46,9 @@ auto retry_through_outage(Attempt attempt) {
                                  + "; run the command again later"};
       if (until)
         continue;
-      until = steady_clock::now() + outage_patience;
+      until = steady_clock::now() + api_outage_timeout;
       std::cerr << "  " << why.what() << "; retrying for "
-                << outage_patience.count() << " s\n";
+                << api_outage_timeout.count() << " s\n";
     }
   }
 }
@@ -73,7 +73,7 @@ public:
 
   /// A retry is safe: all our commands are idempotent.
   std::string run(const std::string& commands) {
-    http_.set_deadline(steady_clock::now() + answer_patience);
+    http_.set_deadline(steady_clock::now() + api_response_timeout);
     auto reply = require_success(http_.post("/api/v1/commands", commands));
     for (const auto answer : json_view::parse(reply.body))
       if (answer["err"]["retry"].is_true())
@@ -129,7 +129,7 @@ public:
   }
 
   bool is_open_to_all() {
-    http_.set_deadline(steady_clock::now() + answer_patience);
+    http_.set_deadline(steady_clock::now() + api_response_timeout);
     const auto reply
       = require_success(http_.send("GET", "/api/v1/register", {}));
     return json_view::parse(reply.body)["registration"].text() == "open";
@@ -142,14 +142,14 @@ private:
     headers.emplace_back("Tus-Resumable: 1.0.0");
     if (!details.user.empty())
       headers.push_back("Caucus-User: " + details.user);
-    http_.set_deadline(steady_clock::now() + chunk_patience);
+    http_.set_deadline(steady_clock::now() + api_chunk_timeout);
     return http_.send(method, "/api/v1/uploads" + path, std::move(body),
                       headers);
   }
 
   /// Empty at the end of the file.
   http_reply read_chunk(const std::string& path, std::size_t offset) {
-    http_.set_deadline(steady_clock::now() + chunk_patience);
+    http_.set_deadline(steady_clock::now() + api_chunk_timeout);
     auto reply = http_.send("GET", path, {},
                             {"Range: bytes=" + std::to_string(offset) + '-'
                              + std::to_string(offset + file_chunk_bytes - 1)});

@@ -45,7 +45,7 @@ using boost::system::error_code;
 using namespace std::chrono_literals;
 
 /// How long to wait for outstanding responses after the user quits.
-constexpr auto farewell_time = 30s;
+constexpr auto exit_grace = 30s;
 /// How long we wait for the node's close frame.
 constexpr auto close_time = 1s;
 /// If the node rejects a token this soon after a login, another login will not
@@ -397,7 +397,7 @@ private:
     for (auto line = lines_.next();
          line && !presenter_.quits() && presenter_.takes(*line);
          line = lines_.next()) {
-      farewell_until_.reset();
+      exit_deadline_.reset();
       presenter_.take_script_line(*line);
       lines_.drop_line();
     }
@@ -414,10 +414,10 @@ private:
     const auto now = clock::now();
     const auto all_taken = presenter_.quits() || !lines_.next();
     if ((all_taken && presenter_.idle())
-        || (farewell_until_ && now >= *farewell_until_))
+        || (exit_deadline_ && now >= *exit_deadline_))
       ends_ = true;
-    else if (!farewell_until_) {
-      farewell_until_ = now + farewell_time;
+    else if (!exit_deadline_) {
+      exit_deadline_ = now + exit_grace;
       if (screen_ != nullptr)
         screen_->notice("waiting for the node; Ctrl-C quits at once");
     }
@@ -430,7 +430,7 @@ private:
 
   /// When the loop must wake up even without I/O.
   [[nodiscard]] clock::time_point next_due() {
-    const auto latest = farewell_until_.value_or(clock::now() + 60s);
+    const auto latest = exit_deadline_.value_or(clock::now() + 60s);
     return std::min(latest, client().next_due().value_or(latest));
   }
 
@@ -453,7 +453,7 @@ private:
   presenter presenter_;
   std::shared_ptr<session> session_;
   line_source lines_; // scripted input, and `--open`
-  std::optional<clock::time_point> farewell_until_;
+  std::optional<clock::time_point> exit_deadline_;
   std::optional<clock::time_point> logged_in_at_;
   std::string failure_; // user-facing error
   bool login_due_ = false;

@@ -447,7 +447,7 @@ void client::deliver(conversation& conversation,
       send_queue_.settle(conversation.conv(), entry.cid);
     else if ((entry.kind == entry_kind::message || !entry.stream.empty())
              && conversation.raise_delivered(entry.seq))
-      owe_mark(conversation.conv(), mark_kind::delivered);
+      schedule_receipt(conversation.conv(), mark_kind::delivered);
     conversation.typists.erase(entry.from);
     conversation.follow(entry, options_.user);
   }
@@ -470,16 +470,16 @@ void client::mark_read(conversation& conversation) {
   if (is_active_ == false)
     return;
   if (conversation.raise_read(conversation.log.seen(), options_.user))
-    owe_mark(conversation.conv(), mark_kind::read);
+    schedule_receipt(conversation.conv(), mark_kind::read);
   // Thread replies are shown inline, so they count as read too.
   const auto is_shown = [&](std::uint64_t seq) {
     return seq > conversation.log.base() && seq <= conversation.read;
   };
   if (std::erase_if(conversation.unread_replies, is_shown) > 0)
-    owe_mark(conversation.conv(), mark_kind::thread);
+    schedule_receipt(conversation.conv(), mark_kind::thread);
 }
 
-void client::owe_mark(const std::string& conv, mark_kind kind) {
+void client::schedule_receipt(const std::string& conv, mark_kind kind) {
   if (marks_owed_.empty() && state_ == client_state::online)
     later(marks_delay, [this] { send_marks(); });
   marks_owed_.emplace(conv, kind);
@@ -490,7 +490,7 @@ void client::send_marks() {
     return; // `go_online` calls this again
   for (const auto& [conv, kind] : std::exchange(marks_owed_, {})) {
     if (marks_in_flight_ >= marks_in_flight_max || now_ < marks_retry_at_)
-      owe_mark(conv, kind);
+      schedule_receipt(conv, kind);
     else if (const auto* conversation = registry_.at(conv))
       send_mark(*conversation, kind);
   }
@@ -516,7 +516,7 @@ void client::send_mark(const conversation& conversation, mark_kind kind) {
           return;
         if (connected())
           marks_retry_at_ = now_ + retry_delay;
-        owe_mark(conv, kind);
+        schedule_receipt(conv, kind);
       });
 }
 
@@ -904,7 +904,7 @@ void client::sent(const draft& draft, const packet& answer) {
     return; // the send queue sends it again after the reconnect
   if (!why.retry
       || (why.code == "internal"
-          && send_queue_.is_hopeless_after_fault(draft.cid))) {
+          && send_queue_.should_drop_after_error(draft.cid))) {
     if (send_queue_.settle(draft.conv, draft.cid))
       watcher_.not_sent(draft, why);
     return send_drafts();

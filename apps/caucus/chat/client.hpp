@@ -220,7 +220,7 @@ private:
   void take_typing(const packet& packet);
   void deliver(conversation& conversation, const std::vector<entry>& entries);
   void drop(const std::string& conv, const failure& why);
-  void owe_mark(const std::string& conv, mark_kind kind);
+  void schedule_receipt(const std::string& conv, mark_kind kind);
   void send_marks();
   void send_mark(const conversation& conversation, mark_kind kind);
   // -- catching up

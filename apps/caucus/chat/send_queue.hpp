@@ -60,7 +60,7 @@ public:
 
   /// Counts an `internal` error, which this message may have caused. Returns
   /// whether to drop the message, so that it does not block the queue.
-  [[nodiscard]] bool is_hopeless_after_fault(const std::string& cid) {
+  [[nodiscard]] bool should_drop_after_error(const std::string& cid) {
     for (auto& one : drafts_)
       if (one.cid == cid)
         return ++one.faults >= faults_max;

@@ -263,8 +263,7 @@ private:
       return reasons::no_text;
     if (!keeps_body && !post.body.empty())
       ++summary_.extras_left_out[reasons::bodies];
-    const auto from
-      = author != nullptr ? author->user : program_id(post.program);
+    const auto from = author != nullptr ? author->user : bot_id(post.program);
     auto bodies = keeps_body ? std::vector{post.body} : make_bodies(post);
     const auto root_cid
       = stable_hash(post.parent_cid.empty() ? post.cid : post.parent_cid);

@@ -24,7 +24,8 @@ bool fits_as_body(std::string_view body, std::size_t bytes_max,
   // Nesting around a body: frame array, command, `messages` array and message.
   const std::size_t levels_around = 4 + extra_levels;
   return !body.empty() && body.size() <= bytes_max
-         && json_fault(body, limits::json_depth_max - levels_around).empty()
+         && find_json_error(body, limits::json_depth_max - levels_around)
+              .empty()
          && !json_repeats_key(json_root(body));
 }
 

@@ -48,11 +48,11 @@ std::string derive_id(std::string_view name, std::string_view key) {
   return readable_part(name) + '~' + std::to_string(stable_hash(key));
 }
 
-std::string program_id(std::string_view name) {
+std::string bot_id(std::string_view name) {
   const bool is_readable = std::ranges::any_of(name, is_letter_or_digit);
   return (is_readable ? readable_part(name)
                       : "program-" + std::to_string(stable_hash(name)))
-    .append(program_suffix);
+    .append(bot_suffix);
 }
 
 std::string make_origin(std::string_view system, std::string_view key) {

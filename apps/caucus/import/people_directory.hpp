@@ -50,7 +50,7 @@ struct id_options {
 
 /// The author ID for a bot's messages, such as `builds~bot`. It has no account,
 /// and never collides with an imported user's ID.
-[[nodiscard]] std::string program_id(std::string_view name);
+[[nodiscard]] std::string bot_id(std::string_view name);
 
 /// Returns an origin such as `slack:U1`. A long or invalid key is hashed.
 [[nodiscard]] std::string make_origin(std::string_view system,

@@ -13,7 +13,7 @@ namespace caucus::cli {
 
 namespace {
 
-constexpr timeval redis_patience{30, 0};
+constexpr timeval redis_timeout{30, 0};
 
 /// Treats a key of another type like a key that does not exist.
 redis_answer read_reply(const redisReply& reply) {
@@ -74,9 +74,9 @@ redis_runner connect_redis(const std::string& url) {
   const auto host = server->host_with_zone();
   const auto port = server->port.empty() ? 6379 : std::stoi(server->port);
   const std::shared_ptr<redisContext> link{
-    redisConnectWithTimeout(host.c_str(), port, redis_patience), redisFree};
+    redisConnectWithTimeout(host.c_str(), port, redis_timeout), redisFree};
   if (!link || link->err != 0
-      || redisSetTimeout(link.get(), redis_patience) != REDIS_OK)
+      || redisSetTimeout(link.get(), redis_timeout) != REDIS_OK)
     throw std::runtime_error{"cannot connect to Redis on " + host + ':'
                              + std::to_string(port) + ": "
                              + (link ? link->errstr : "out of memory")};

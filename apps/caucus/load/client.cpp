@@ -102,23 +102,23 @@ void client::send_held(request_queue& queue) {
 }
 
 void client::on_open() {
-  if (crowd_.greet)
-    return crowd_.greet(*this);
+  if (client_pool_.greet)
+    return client_pool_.greet(*this);
   ask("hello", R"(,"device":"load","token":")" + who_.token + '"',
       [this](const frame_item& item) {
         if (item.type == frame_item::kind::failure)
-          crowd_.lose("hello failed: " + std::string{item.text});
+          client_pool_.lose("hello failed: " + std::string{item.text});
         else
-          crowd_.on_ready_();
+          client_pool_.on_ready_();
       });
 }
 
 void client::on_frame(std::string_view frame) {
-  ++crowd_.frames_;
+  ++client_pool_.frames_;
   for (frame_item item; take_item(frame, item);)
     if (item.rid == 0) {
-      if (crowd_.on_event)
-        crowd_.on_event(*this, item);
+      if (client_pool_.on_event)
+        client_pool_.on_event(*this, item);
     } else if (auto found = asked_.extract(item.rid)) {
       auto& [queue, then] = found.mapped();
       --queue->in_flight;
@@ -128,21 +128,21 @@ void client::on_frame(std::string_view frame) {
 }
 
 void client::on_closed(const closing& how) {
-  if (crowd_.reconnect)
-    return crowd_.reconnect(*this);
-  crowd_.lose(how.why);
+  if (client_pool_.reconnect)
+    return client_pool_.reconnect(*this);
+  client_pool_.lose(how.why);
 }
 
-void crowd::add(const std::vector<account>& accounts,
-                const std::vector<std::size_t>& user_of_session) {
+void client_pool::add(const std::vector<account>& accounts,
+                      const std::vector<std::size_t>& user_of_session) {
   for (const auto user : user_of_session)
     clients_.push_back(
       std::make_unique<client>(*this, clients_.size(), accounts[user]));
 }
 
-void crowd::open(loop& on, std::size_t at_once,
-                 loop::clock::time_point deadline,
-                 const std::function<void()>& on_ready) {
+void client_pool::open(loop& on, std::size_t at_once,
+                       loop::clock::time_point deadline,
+                       const std::function<void()>& on_ready) {
   std::size_t started = 0;
   std::size_t ready = 0;
   on_ready_ = [&] {
@@ -162,7 +162,7 @@ void crowd::open(loop& on, std::size_t at_once,
                              + " connections opened in time"};
 }
 
-void crowd::lose(const std::string& why) {
+void client_pool::lose(const std::string& why) {
   if (lost_++ == 0)
     failure_ = why;
 }

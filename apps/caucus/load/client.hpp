@@ -29,7 +29,7 @@ struct account {
                                                  std::size_t count,
                                                  std::chrono::seconds time_max);
 
-class crowd;
+class client_pool;
 
 /// One user connection. Use it only on the loop's thread. Not movable.
 class client final : public session_owner {
@@ -37,8 +37,8 @@ public:
   using answer = std::function<void(const frame_item&)>;
 
   /// `number` is the client's index in `all`. `who` must outlive the client.
-  client(crowd& all, std::size_t number, const account& who)
-    : number(number), crowd_(all), who_(who) {}
+  client(client_pool& all, std::size_t number, const account& who)
+    : number(number), client_pool_(all), who_(who) {}
 
   /// Closes any previous socket, and connects.
   void open(loop& on);
@@ -74,7 +74,7 @@ private:
   void on_frame(std::string_view frame) override;
   void on_closed(const closing& how) override;
 
-  crowd& crowd_;
+  client_pool& client_pool_;
   const account& who_;
   std::shared_ptr<lean_session> session_;
   std::map<std::uint64_t, request> asked_;
@@ -85,11 +85,11 @@ private:
 };
 
 /// All connections of a load test. Destroy it before the loop that it uses.
-class crowd {
+class client_pool {
 public:
-  crowd() = default;
-  crowd(const crowd&) = delete;
-  crowd& operator=(const crowd&) = delete;
+  client_pool() = default;
+  client_pool(const client_pool&) = delete;
+  client_pool& operator=(const client_pool&) = delete;
 
   /// Adds an unopened connection for each entry of `user_of_session`.
   /// `accounts` must outlive this object.

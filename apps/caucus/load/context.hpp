@@ -26,7 +26,7 @@ struct load_context {
   load_report report{};
   std::vector<account> accounts{};
   cli::loop loop{target};
-  cli::crowd crowd{}; // must be destroyed before the loop
+  cli::client_pool client_pool{}; // must be destroyed before the loop
   // The measurement period. `to` is set only when the period ends.
   clock::time_point from = clock::time_point::max();
   clock::time_point to = clock::time_point::max();

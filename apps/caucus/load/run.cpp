@@ -39,10 +39,11 @@ public:
     : context_(context), conv_(context.plan.conversations.size()),
       head_(conv_.size()), padding_(padding_bytes, 'x'),
       run_(std::to_string(std::random_device{}()) + '-'),
-      marking_(context.crowd.size()) {
-    context_.crowd.on_event = [this](const auto& listener, const auto& item) {
-      on_event(listener, item);
-    };
+      marking_(context.client_pool.size()) {
+    context_.client_pool.on_event
+      = [this](const auto& listener, const auto& item) {
+          on_event(listener, item);
+        };
   }
 
   /// Creates the conversations. Throws std::runtime_error if that fails.
@@ -55,15 +56,16 @@ public:
     std::size_t waiting = conv_.size();
     for (std::size_t i = 0; i < conv_.size(); ++i)
       create(i, waiting);
-    auto& crowd = context_.crowd;
+    auto& client_pool = context_.client_pool;
     const auto all = context_.loop.run_until(deadline, [&] {
-      return waiting == 0 || !prepare_failure_.empty() || crowd.lost() > 0;
+      return waiting == 0 || !prepare_failure_.empty()
+             || client_pool.lost() > 0;
     });
     if (!prepare_failure_.empty())
       throw std::runtime_error{"conv.create failed: " + prepare_failure_};
-    if (!all || crowd.lost() > 0)
+    if (!all || client_pool.lost() > 0)
       throw std::runtime_error{"conversations were not created in time "
-                               + crowd.failure()};
+                               + client_pool.failure()};
   }
 
   void start() {
@@ -114,8 +116,9 @@ public:
     unread_ = conv_.size();
     for (std::size_t i = 0; i < conv_.size(); ++i)
       read_page(i, 0);
-    (void)context_.loop.run_until(
-      deadline, [this] { return unread_ == 0 || context_.crowd.lost() > 0; });
+    (void)context_.loop.run_until(deadline, [this] {
+      return unread_ == 0 || context_.client_pool.lost() > 0;
+    });
     auto result = found_->counts();
     result.whole = unread_ == 0;
     return result;
@@ -141,7 +144,7 @@ private:
     }
     const std::string kind
       = planned.direct ? R"("direct")" : R"("group","title":"load")";
-    context_.crowd[planned.creator].ask(
+    context_.client_pool[planned.creator].ask(
       "conv.create", R"(,"kind":)" + kind + R"(,"members":[)" + members + ']',
       [this, conversation, &waiting](const frame_item& item) {
         conv_[conversation] = string_after(item.text, R"("conv")");
@@ -159,7 +162,7 @@ private:
                         + R"(","body":{"n":)" + n + R"(,"pad":")" + padding_
                         + R"("})";
     sent_.push_back({due, static_cast<std::uint32_t>(speaker)});
-    context_.crowd[who.session].ask(
+    context_.client_pool[who.session].ask(
       "msg.send", fields,
       [this, number](const frame_item& item) { on_answer(number, item); });
   }
@@ -212,14 +215,14 @@ private:
     if (waiting == marks_max)
       return;
     ++waiting;
-    context_.crowd[session].ask("mark.delivered",
-                                conv_field(conversation) + R"(,"seq":)"
-                                  + std::to_string(seq),
-                                [this, &waiting](const frame_item& item) {
-                                  --waiting;
-                                  if (item.type == frame_item::kind::failure)
-                                    context_.count_error(item);
-                                });
+    context_.client_pool[session].ask(
+      "mark.delivered",
+      conv_field(conversation) + R"(,"seq":)" + std::to_string(seq),
+      [this, &waiting](const frame_item& item) {
+        --waiting;
+        if (item.type == frame_item::kind::failure)
+          context_.count_error(item);
+      });
   }
 
   void read_page(std::size_t conversation, std::uint64_t before) {
@@ -238,7 +241,7 @@ private:
       else
         --unread_;
     };
-    context_.crowd[context_.plan.conversations[conversation].creator].ask(
+    context_.client_pool[context_.plan.conversations[conversation].creator].ask(
       "msg.history", fields, on_page);
   }
 
@@ -269,7 +272,7 @@ public:
 
   void start() {
     running_ = true;
-    const auto sessions = context_.crowd.size();
+    const auto sessions = context_.client_pool.size();
     // Requests above this limit would only queue in the generator.
     const auto max = sessions * limits::pages_in_flight_max;
     for (std::size_t i = 0; i < std::min(context_.options.window, max); ++i)
@@ -294,11 +297,11 @@ private:
       if (running_)
         ask_page(session, now);
     };
-    context_.crowd[session].ask("msg.history",
-                                talk_.conv_field(conversation)
-                                  + R"(,"limit":50,"before":)"
-                                  + std::to_string(before),
-                                on_answer);
+    context_.client_pool[session].ask("msg.history",
+                                      talk_.conv_field(conversation)
+                                        + R"(,"limit":50,"before":)"
+                                        + std::to_string(before),
+                                      on_answer);
   }
 
   /// A random number from 0 to `bound - 1`.
@@ -318,13 +321,14 @@ private:
 /// Waits and prints progress. Returns early if a connection is lost.
 void pass_time(load_context& run, double seconds) {
   const auto end = clock::now() + span_of(seconds);
-  while (clock::now() < end && run.crowd.lost() == 0) {
+  while (clock::now() < end && run.client_pool.lost() == 0) {
     const auto next = std::min(end, clock::now() + progress::interval);
-    (void)run.loop.run_until(next, [&] { return run.crowd.lost() > 0; });
-    std::cerr << "  " << run.crowd.size() - run.crowd.lost() << " connections, "
-              << run.report.totals.acked << " messages acknowledged, "
-              << run.report.totals.delivered << " delivered, "
-              << run.report.errand.count() << " other requests\n";
+    (void)run.loop.run_until(next, [&] { return run.client_pool.lost() > 0; });
+    std::cerr << "  " << run.client_pool.size() - run.client_pool.lost()
+              << " connections, " << run.report.totals.acked
+              << " messages acknowledged, " << run.report.totals.delivered
+              << " delivered, " << run.report.errand.count()
+              << " other requests\n";
   }
 }
 
@@ -337,9 +341,9 @@ void warm_up(load_context& run) {
 void reconnect_all(load_context& run, double seconds) {
   for (const auto end = clock::now() + span_of(seconds); clock::now() < end;) {
     const auto began = clock::now();
-    run.crowd.open(run.loop, run.crowd.size(), began + reconnect_max, [&] {
-      run.report.errand.record_span(clock::now() - began);
-    });
+    run.client_pool.open(
+      run.loop, run.client_pool.size(), began + reconnect_max,
+      [&] { run.report.errand.record_span(clock::now() - began); });
   }
 }
 
@@ -375,9 +379,10 @@ void measure(load_context& run, void (*work)(load_context&, double seconds)) {
 void drain(load_context& run, const std::function<bool()>& is_quiet) {
   const auto deadline = clock::now() + setup_max;
   for (;;) {
-    const auto frames = run.crowd.frames();
+    const auto frames = run.client_pool.frames();
     const auto until = std::min(deadline, clock::now() + silence_max);
-    if (run.loop.run_until(until, is_quiet) || run.crowd.frames() == frames)
+    if (run.loop.run_until(until, is_quiet)
+        || run.client_pool.frames() == frames)
       return;
   }
 }
@@ -390,10 +395,10 @@ void write_history(load_context& run, talk& talking) {
   const auto full = run.loop.run_until(clock::now() + setup_max, [&] {
     const auto done = std::min(run.report.totals.acked, depth);
     written.show(done, depth);
-    return done == depth || run.crowd.lost() > 0;
+    return done == depth || run.client_pool.lost() > 0;
   });
   talking.stop();
-  if (!full || run.crowd.lost() > 0)
+  if (!full || run.client_pool.lost() > 0)
     throw std::runtime_error{"the conversation was not written in time"};
   drain(run, [&talking] { return talking.quiet(); });
 }
@@ -442,11 +447,11 @@ void run_plan(load_context& run, const std::string& prefix) {
                    ? make_accounts(run.target, prefix, options.users, setup_max)
                    : make_accounts_with_key(run, prefix);
   run.report.sessions.begin = usage_of(options.server);
-  run.crowd.add(run.accounts, run.plan.user_of_session);
+  run.client_pool.add(run.accounts, run.plan.user_of_session);
   progress meter{"connections"};
   std::size_t ready = 0;
-  run.crowd.open(run.loop, opening_max, clock::now() + setup_max,
-                 [&] { meter.show(++ready, run.crowd.size()); });
+  run.client_pool.open(run.loop, opening_max, clock::now() + setup_max,
+                       [&] { meter.show(++ready, run.client_pool.size()); });
   if (options.workload == scenario::idle)
     warm_up(run);
   run.report.sessions.end = usage_of(options.server);
@@ -473,9 +478,10 @@ load_report run_load(const load_options& options) {
     run_day(run, prefix);
   else
     run_plan(run, prefix);
-  run.report.totals.sessions_lost = run.crowd.lost();
-  if (run.crowd.lost() > 0)
-    std::cerr << "  a connection was lost: " << run.crowd.failure() << '\n';
+  run.report.totals.sessions_lost = run.client_pool.lost();
+  if (run.client_pool.lost() > 0)
+    std::cerr << "  a connection was lost: " << run.client_pool.failure()
+              << '\n';
   return run.report;
 }
 

@@ -39,7 +39,7 @@ using std::chrono::steady_clock;
 using tcp_sockets = std::vector<tcp::socket>;
 
 /// How the sockets probe sends.
-enum class send_way : std::uint8_t {
+enum class send_method : std::uint8_t {
   send, // one system call for each socket
   uring // io_uring: one for up to 1024 sockets
 };
@@ -50,7 +50,7 @@ struct probe_options {
   double seconds = 2;
   std::size_t connections = 100; // sockets
   double rate = 0;               // sockets: rounds per second; 0: no pause
-  send_way by = send_way::send;
+  send_method by = send_method::send;
 };
 
 /// Opens an unlinked temporary file, which disappears even after a crash.
@@ -113,8 +113,8 @@ private:
 /// Throws std::runtime_error if this machine does not support the method `by`.
 /// The arguments must outlive the result.
 send_round make_round(tcp_sockets& writers, const std::string& bytes,
-                      send_way by) {
-  if (by == send_way::send)
+                      send_method by) {
+  if (by == send_method::send)
     return [&] {
       for (auto& each : writers)
         checked(::send(each.native_handle(), bytes.data(), bytes.size(),
@@ -175,7 +175,7 @@ json send_rounds(tcp_sockets& writers, const probe_options& options) {
           {"connections", options.connections},
           {"bytes", options.bytes},
           {"rate", options.rate},
-          {"by", options.by == send_way::send ? "send" : "uring"},
+          {"by", options.by == send_method::send ? "send" : "uring"},
           {"sends_per_s", sends / passed.count()},
           {"cpu_us_per_send", (thread_cpu_seconds() - cpu) * 1e6 / sends}};
 }
@@ -239,7 +239,7 @@ runner add_probe(CLI::App& app) {
       "Rounds per second; each round sends to all sockets (0: unlimited)")
     ->check(CLI::Range(0.0, 1e9));
   add_choice(sockets, "--by", into.by,
-             {{"send", send_way::send}, {"uring", send_way::uring}},
+             {{"send", send_method::send}, {"uring", send_method::uring}},
              "send: one system call per socket; uring: one per 1024 sockets, "
              "if the kernel allows io_uring");
   for (auto* each : {&disk, &sockets}) {

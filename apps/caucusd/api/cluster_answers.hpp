@@ -94,7 +94,7 @@ struct file_stores {
   }
 };
 
-struct survived_failures : cluster::failure_margin {
+struct fault_tolerance : cluster::failure_margin {
   void describe(auto& d) const {
     d.object("Survives",
              "Fault tolerance: how many more nodes or zones can fail, in the "
@@ -117,7 +117,7 @@ struct cluster_state : admin_answer {
     d.required("health", health.level,
                "`critical` means that some users cannot send messages, or may "
                "be connected to a second cluster with the same name.");
-    d.required("survives", survived_failures{health.survives});
+    d.required("survives", fault_tolerance{health.survives});
     d.required("summary", health.summary,
                "A human-readable summary of the cluster's fault tolerance.");
     d.required("problems", health.problems,

@@ -188,9 +188,9 @@ void send_result(task<Result> work, const api_context& at,
 /// enough. API keys and `caucus admin` tokens are exempt.
 bool must_log_in_again(const api_context& at) {
   const auto& sender = at.sender;
-  const bool is_person
+  const bool is_user
     = sender.role == user_role::member && !sender.user.value().empty();
-  return is_person && at.request->declared.does != effect::reads
+  return is_user && at.request->declared.does != effect::reads
          && !auth::is_recent_login(sender.login_ms, sender.token,
                                    at.services().now());
 }
@@ -246,16 +246,16 @@ void http_frontend::authorize(std::string token, guarded_work work,
   api_context at{this, parts(), work.request};
   if (!at.parts)
     return done(net::http_error(errc::shutting_down, {}));
-  const bool is_person
+  const bool is_user
     = is_privileged(work.needed)
       && at.parts->tokens->is_login(token, at.services().now());
-  if (is_privileged(work.needed) && !is_person)
+  if (is_privileged(work.needed) && !is_user)
     if (const auto code = check_privilege(at, token, work.needed);
         code != errc::none) {
       audit_denial(at, code);
       return done(refuse_token(code, work.needed));
     }
-  if (!is_person && !work.needs_actor)
+  if (!is_user && !work.needs_actor)
     return work.start(at, done);
   done = answer_surely(std::move(done));
   // Spawn under the lock: shutdown waits for all actors spawned before `close`,
@@ -267,7 +267,7 @@ void http_frontend::authorize(std::string token, guarded_work work,
   at.actors().controller->home_system().spawn(
     [=](caf::event_based_actor* self) mutable {
       at.self = self;
-      if (!is_person)
+      if (!is_user)
         return work.start(at, done);
       check_operator(at, token).then(
         [=](const caf::expected<auth::claims>& person) mutable {

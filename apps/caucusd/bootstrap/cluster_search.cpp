@@ -84,7 +84,7 @@ public:
       auto round = greet_or_stop(deps_.others, deps_.others.find_addresses());
       const auto before = deps_.others.own_greeting().vote;
       const auto step = decide(round, begun);
-      if (step.action == found_cluster)
+      if (step.action == bootstrap_cluster)
         return std::nullopt;
       if (step.action == join)
         if (auto joined = ask_members(round))
@@ -173,8 +173,8 @@ std::optional<join_answer> search_cluster(search_deps deps) {
   return cluster_search{std::move(deps)}.run();
 }
 
-void refuse_rivals(neighbours& others, const identity& self,
-                   const cluster_config& options) {
+void reject_name_conflict(neighbours& others, const identity& self,
+                          const cluster_config& options) {
   if (const auto* kept = cluster::find_node(self.map, *self.node);
       kept != nullptr
       && kept->cluster_address != others.own_greeting().row.cluster_address)

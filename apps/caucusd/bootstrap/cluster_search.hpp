@@ -36,7 +36,7 @@ struct search_deps {
 /// has a member unknown to this node, or if this node `was_single` and another
 /// cluster has the same name. Only a single-node cluster that is about to grow
 /// runs discovery here, for limits::discovery_listen_time.
-void refuse_rivals(neighbours& others, const identity& self,
-                   const cluster_config& options);
+void reject_name_conflict(neighbours& others, const identity& self,
+                          const cluster_config& options);
 
 } // namespace caucus::node

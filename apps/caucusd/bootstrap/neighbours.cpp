@@ -97,7 +97,7 @@ std::set<std::string> neighbours::find_addresses() {
     book_.add(seen.address, now, seen.cluster.has_value());
   if (now >= search_at_) {
     search_at_ = now + in_ms(limits::discovery_ask_interval);
-    discovery_.look_again();
+    discovery_.rediscover();
   }
   auto addresses = book_.list(now);
   addresses.erase(own_address);
@@ -108,7 +108,7 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
   auto own = own_greeting();
   // Withhold the signing key: the recipient may have another cluster name.
   own.vote.proposal = {};
-  std::vector<std::future<expected<cluster::greeting, dial_problem>>> calls;
+  std::vector<std::future<expected<cluster::greeting, dial_error>>> calls;
   for (const auto& address : addresses)
     calls.push_back(std::async([this, &own, address] {
       return ask_for_greeting(system_, address, own);

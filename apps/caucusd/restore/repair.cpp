@@ -82,7 +82,7 @@ public:
     if (!who_.node)
       return;
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
-      stop_if(mend(shard_id{i}).error, shard_label(i));
+      stop_if(repair_shard(shard_id{i}).error, shard_label(i));
     if (alone())
       stop_if(begin_raft_groups(db_.log(), *who_.node));
   }
@@ -135,7 +135,7 @@ private:
 
   /// Re-registers a replica whose id was lost. In a single-node cluster, drops
   /// a Raft group whose membership configuration was lost.
-  storage::io_status mend(shard_id shard) {
+  storage::io_status repair_shard(shard_id shard) {
     const auto& [replica, members] = groups_[shard.value()];
     const auto self = std::ranges::find_if(
       members, [&](const auto& one) { return node_of(one.id) == who_.node; });
@@ -211,7 +211,7 @@ bool finish_fresh_store(const fs::path& data, const fs::path& fresh,
     stop_with("cannot repair " + data.string() + ": " + why.what()
               + ". Restore a backup (caucus admin restore)");
   }
-  list("Damaged, but recovered from redundant data:", report.mended);
+  list("Damaged, but recovered from redundant data:", report.recovered);
   list("Lost:", report.gone);
   std::cout << (report.gone.empty() ? "No loss was found"
                                     : "No other loss was found")
@@ -274,7 +274,7 @@ void repair(const fs::path& data) {
               + " is left over from an earlier repair: remove it first");
   const auto report = storage::repair(data, fresh);
   if (has_passed && report.error.empty() && report.gone.empty()
-      && report.mended.empty()) {
+      && report.recovered.empty()) {
     fs::remove_all(fresh);
     std::cout << "The database is intact. Nothing was changed.\n";
     return;

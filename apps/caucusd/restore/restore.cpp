@@ -262,7 +262,8 @@ private:
   void write_facts(storage::node_store& facts, unix_ms horizon_ms) const {
     if (horizon_ms != 0)
       stop_if(
-        facts.put(fact_sequencer_horizon, std::to_string(horizon_ms)).error);
+        facts.put(fact_sequencer_high_water_mark, std::to_string(horizon_ms))
+          .error);
     stop_if(save_identity(facts, {self_, cluster_id{random_number()}, {}}));
   }
 

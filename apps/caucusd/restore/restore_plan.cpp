@@ -62,10 +62,10 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
   stop_if(load_identity(db->node(), source.owner), where);
   if (!source.owner.node)
     stop_with(where + "the data belongs to a node that never started");
-  const auto horizon = load_high_water_mark(db->node());
-  if (!horizon)
+  const auto high_water_mark = load_high_water_mark(db->node());
+  if (!high_water_mark)
     stop_with(where + "the high-water mark for message ids is damaged");
-  source.horizon_ms = *horizon;
+  source.horizon_ms = *high_water_mark;
   source.cluster_version = storage::load_cluster_version(db->node());
   if (is_survivor)
     source.disks = load_disk_report(db->node());

@@ -18,9 +18,10 @@ void unpack_backup(backups::repository& from, const backups::manifest& backup,
   auto& db = *opened;
   backups::unpack(from, backup, db, to / files::local_folder, on_damage);
   if (backup.horizon_ms != 0)
-    stop_if(db.node()
-              .put(fact_sequencer_horizon, std::to_string(backup.horizon_ms))
-              .error);
+    stop_if(
+      db.node()
+        .put(fact_sequencer_high_water_mark, std::to_string(backup.horizon_ms))
+        .error);
   if (!backup.token_key.empty())
     stop_if(auth::store_secret(token_key_file(to), backup.token_key));
   stop_if(save_identity(db.node(), {backup.writer, from.cluster(), {}}));

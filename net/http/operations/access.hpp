@@ -13,8 +13,9 @@ namespace caucus::http_ops {
 // -- keys and reset links -----------------------------------------------------
 
 struct key_list {
-  static constexpr declaration declared{
-    "key.list", access::operators, effect::reads, price::request, logged::yes};
+  static constexpr declaration declared{"key.list", access::operators,
+                                        effect::reads, rate_class::request,
+                                        logged::yes};
   using answer = struct shown_keys;
 
   void describe(auto& d) {
@@ -28,8 +29,9 @@ struct key_add {
   user_role role = user_role::service;
   std::uint32_t expires_s = 0;
 
-  static constexpr declaration declared{
-    "key.add", access::operators, effect::signals, price::request, logged::yes};
+  static constexpr declaration declared{"key.add", access::operators,
+                                        effect::signals, rate_class::request,
+                                        logged::yes};
   using answer = struct new_key;
 
   void describe(auto& d) {
@@ -70,7 +72,7 @@ struct named_key {
 
 struct key_remove : named_key {
   static constexpr declaration declared{"key.remove", access::operators,
-                                        effect::takes_away, price::request,
+                                        effect::takes_away, rate_class::request,
                                         logged::yes};
   using answer = struct shown_keys;
 
@@ -85,7 +87,7 @@ struct key_rotate : named_key {
   std::uint32_t expires_s = 0;
 
   static constexpr declaration declared{"key.rotate", access::operators,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::yes};
   using answer = struct new_key;
 
@@ -104,7 +106,7 @@ struct key_rotate : named_key {
 
 struct key_retire : named_key {
   static constexpr declaration declared{"key.retire", access::operators,
-                                        effect::takes_away, price::request,
+                                        effect::takes_away, rate_class::request,
                                         logged::yes};
   using answer = struct shown_keys;
 
@@ -119,8 +121,9 @@ struct key_retire : named_key {
 struct key_trace : named_key {
   user_id after;
 
-  static constexpr declaration declared{
-    "key.trace", access::operators, effect::reads, price::request, logged::yes};
+  static constexpr declaration declared{"key.trace", access::operators,
+                                        effect::reads, rate_class::request,
+                                        logged::yes};
   using answer = struct trace_page;
 
   void describe(auto& d) {
@@ -136,7 +139,7 @@ struct key_revoke : named_key {
   user_id after;
 
   static constexpr declaration declared{"key.revoke", access::operators,
-                                        effect::takes_away, price::request,
+                                        effect::takes_away, rate_class::request,
                                         logged::yes};
   using answer = struct trace_page;
 
@@ -154,7 +157,7 @@ struct token_key_rotate {
   bool ends_older = false;
 
   static constexpr declaration declared{"token_key.rotate", access::operators,
-                                        effect::takes_away, price::request,
+                                        effect::takes_away, rate_class::request,
                                         logged::yes};
   using answer = struct new_token_key;
 
@@ -178,7 +181,7 @@ struct reset_create {
   user_id user;
 
   static constexpr declaration declared{"reset.create", access::operators,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::yes};
   using answer = struct new_reset_link;
 
@@ -201,7 +204,7 @@ struct reset_create {
 
 struct webhook_list {
   static constexpr declaration declared{"webhook.list", access::service_keys,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::yes};
   using answer = struct shown_webhooks;
 
@@ -247,7 +250,7 @@ struct check_options : check_policy {
 
 struct webhook_put : named_webhook {
   static constexpr declaration declared{"webhook.put", access::service_keys,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::yes};
   using answer = struct shown_webhooks;
 
@@ -281,7 +284,7 @@ struct webhook_put : named_webhook {
 
 struct webhook_remove : named_webhook {
   static constexpr declaration declared{"webhook.remove", access::service_keys,
-                                        effect::takes_away, price::request,
+                                        effect::takes_away, rate_class::request,
                                         logged::yes};
   using answer = struct shown_webhooks;
 
@@ -294,7 +297,7 @@ struct webhook_remove : named_webhook {
 
 struct webhook_rotate : named_webhook {
   static constexpr declaration declared{"webhook.rotate", access::service_keys,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::yes};
   using answer = struct shown_webhooks;
 
@@ -310,7 +313,7 @@ struct webhook_rotate : named_webhook {
 
 struct webhook_retire : named_webhook {
   static constexpr declaration declared{"webhook.retire", access::service_keys,
-                                        effect::takes_away, price::request,
+                                        effect::takes_away, rate_class::request,
                                         logged::yes};
   using answer = struct shown_webhooks;
 
@@ -325,7 +328,7 @@ struct webhook_rewind : named_webhook {
   unix_ms to_ms = 0;
 
   static constexpr declaration declared{"webhook.rewind", access::service_keys,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::yes};
   using answer = struct shown_webhooks;
 

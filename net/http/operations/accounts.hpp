@@ -140,7 +140,7 @@ void describe_credentials(auto& d, net::credentials& who) {
 
 struct registration_info {
   static constexpr declaration declared{"registration.info", access::anybody,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::no};
   using answer = entry_points;
 
@@ -152,7 +152,7 @@ struct registration_info {
 
 struct account_register : net::credentials {
   static constexpr declaration declared{"account.register", access::visitor,
-                                        effect::stores, price::login,
+                                        effect::stores, rate_class::login,
                                         logged::afterwards};
   using answer = account;
 
@@ -192,7 +192,7 @@ struct account_register : net::credentials {
 /// as reads so that they work on a full disk.
 struct account_login : net::credentials {
   static constexpr declaration declared{"account.login", access::visitor,
-                                        effect::reads, price::login,
+                                        effect::reads, rate_class::login,
                                         logged::afterwards};
   using answer = login;
 
@@ -211,8 +211,9 @@ struct account_login : net::credentials {
 };
 
 struct token_refresh {
-  static constexpr declaration declared{
-    "token.refresh", access::user, effect::reads, price::login, logged::no};
+  static constexpr declaration declared{"token.refresh", access::user,
+                                        effect::reads, rate_class::login,
+                                        logged::no};
   using answer = login;
 
   void describe(auto& d) {
@@ -230,7 +231,7 @@ struct account_logout {
   bool everywhere = false;
 
   static constexpr declaration declared{"account.logout", access::user,
-                                        effect::takes_away, price::request,
+                                        effect::takes_away, rate_class::request,
                                         logged::afterwards};
   using answer = account;
 
@@ -252,7 +253,7 @@ struct password_change {
   std::string new_password;
 
   static constexpr declaration declared{"password.change", access::user,
-                                        effect::takes_away, price::login,
+                                        effect::takes_away, rate_class::login,
                                         logged::afterwards};
   using answer = login;
 
@@ -269,8 +270,9 @@ struct password_change {
 };
 
 struct reset_check : net::reset_request {
-  static constexpr declaration declared{
-    "reset.check", access::visitor, effect::reads, price::login, logged::no};
+  static constexpr declaration declared{"reset.check", access::visitor,
+                                        effect::reads, rate_class::login,
+                                        logged::no};
   using answer = account;
 
   void describe(auto& d) {
@@ -284,7 +286,7 @@ struct reset_check : net::reset_request {
 
 struct password_reset : net::reset_request {
   static constexpr declaration declared{"password.reset", access::visitor,
-                                        effect::takes_away, price::login,
+                                        effect::takes_away, rate_class::login,
                                         logged::afterwards};
   using answer = login;
 
@@ -309,8 +311,9 @@ struct password_reset : net::reset_request {
 struct invite_preview {
   std::string code;
 
-  static constexpr declaration declared{
-    "invite.preview", access::anybody, effect::reads, price::login, logged::no};
+  static constexpr declaration declared{"invite.preview", access::anybody,
+                                        effect::reads, rate_class::login,
+                                        logged::no};
   using answer = previewed_invite;
 
   void describe(auto& d) {
@@ -333,8 +336,9 @@ struct sign_on_step : net::sign_on_request {
 };
 
 struct sign_on_start : sign_on_step {
-  static constexpr declaration declared{
-    "oidc.start", access::visitor, effect::reads, price::sign_on, logged::no};
+  static constexpr declaration declared{"oidc.start", access::visitor,
+                                        effect::reads, rate_class::sign_on,
+                                        logged::no};
   using answer = address;
 
   void describe(auto& d) {
@@ -350,7 +354,7 @@ struct sign_on_start : sign_on_step {
 
 struct sign_on_finish : sign_on_step {
   static constexpr declaration declared{"oidc.finish", access::visitor,
-                                        effect::stores, price::sign_on,
+                                        effect::stores, rate_class::sign_on,
                                         logged::afterwards};
   using answer = login;
 
@@ -375,8 +379,9 @@ struct sign_on_finish : sign_on_step {
 struct node_route {
   user_id user;
 
-  static constexpr declaration declared{
-    "node.route", access::anybody, effect::reads, price::request, logged::no};
+  static constexpr declaration declared{"node.route", access::anybody,
+                                        effect::reads, rate_class::request,
+                                        logged::no};
   using answer = address;
 
   void describe(auto& d) {
@@ -389,7 +394,7 @@ struct node_route {
 
 struct node_fallbacks {
   static constexpr declaration declared{"node.fallbacks", access::anybody,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::no};
   using answer = node_urls;
 
@@ -401,8 +406,9 @@ struct node_fallbacks {
 };
 
 struct push_key {
-  static constexpr declaration declared{
-    "push.key", access::anybody, effect::reads, price::request, logged::no};
+  static constexpr declaration declared{"push.key", access::anybody,
+                                        effect::reads, rate_class::request,
+                                        logged::no};
   using answer = public_push_key;
 
   void describe(auto& d) {

@@ -14,7 +14,7 @@ inline constexpr auto node_number = api::number(0, limits::node_count_max - 1);
 
 struct cluster_status {
   static constexpr declaration declared{"cluster.status", access::admin_keys,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::no};
   using answer = struct cluster_state;
 
@@ -39,7 +39,7 @@ struct node_change {
 
 struct node_drain : node_change {
   static constexpr declaration declared{"node.drain", access::admin_keys,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::yes};
   using answer = struct cluster_state;
 
@@ -54,7 +54,7 @@ struct node_drain : node_change {
 
 struct node_undrain : node_change {
   static constexpr declaration declared{"node.undrain", access::admin_keys,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::yes};
   using answer = struct cluster_state;
 
@@ -67,7 +67,7 @@ struct node_undrain : node_change {
 
 struct node_remove : node_change {
   static constexpr declaration declared{"node.remove", access::admin_keys,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::yes};
   using answer = struct cluster_state;
 
@@ -85,7 +85,7 @@ struct upgrade_check {
   std::optional<node_id> node;
 
   static constexpr declaration declared{"upgrade.check", access::admin_keys,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::no};
   using answer = struct stop_check;
 
@@ -101,7 +101,7 @@ struct upgrade_check {
 
 struct upgrade_finish {
   static constexpr declaration declared{"upgrade.finish", access::operators,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::yes};
   using answer = struct cluster_state;
 
@@ -117,7 +117,7 @@ struct upgrade_finish {
 
 struct setting_list {
   static constexpr declaration declared{"setting.list", access::operators,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::no};
   using answer = struct shown_settings;
 
@@ -143,7 +143,7 @@ struct setting_put {
   bool is_confirmed = false;
 
   static constexpr declaration declared{"setting.put", access::operators,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::by_handler};
   using answer = struct shown_settings;
 
@@ -174,8 +174,9 @@ struct setting_put {
 struct backup {
   std::string dir;
 
-  static constexpr declaration declared{
-    "backup", access::operators, effect::signals, price::request, logged::yes};
+  static constexpr declaration declared{"backup", access::operators,
+                                        effect::signals, rate_class::request,
+                                        logged::yes};
   using answer = struct backup_result;
 
   void describe(auto& d) {
@@ -196,7 +197,7 @@ struct backup {
 
 struct files_move : move_files {
   static constexpr declaration declared{"files.move", access::operators,
-                                        effect::signals, price::request,
+                                        effect::signals, rate_class::request,
                                         logged::yes};
   using answer = struct cluster_state;
 
@@ -225,7 +226,7 @@ struct files_move : move_files {
 
 struct purge {
   static constexpr declaration declared{"purge", access::operators,
-                                        effect::takes_away, price::request,
+                                        effect::takes_away, rate_class::request,
                                         logged::yes};
   using answer = struct shown_purge;
 
@@ -240,7 +241,7 @@ struct erasure_list {
   user_id after;
 
   static constexpr declaration declared{"erasure.list", access::operators,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::yes};
   using answer = struct erasure_page;
 
@@ -263,7 +264,7 @@ struct cluster_activity {
   activity_period period{};
 
   static constexpr declaration declared{"cluster.activity", access::admin_keys,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::no};
   using answer = struct activity_curves;
 
@@ -282,7 +283,7 @@ struct msg_explain {
   user_id after;
 
   static constexpr declaration declared{"msg.explain", access::operators,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::yes};
   using answer = struct explained_delivery;
 
@@ -307,8 +308,9 @@ struct msg_explain {
 };
 
 struct push_list {
-  static constexpr declaration declared{
-    "push.list", access::operators, effect::reads, price::request, logged::yes};
+  static constexpr declaration declared{"push.list", access::operators,
+                                        effect::reads, rate_class::request,
+                                        logged::yes};
   using answer = struct dead_pushes;
 
   void describe(auto& d) {

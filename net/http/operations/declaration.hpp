@@ -23,7 +23,7 @@ enum class access : std::uint8_t {
 }
 
 /// The per-IP limits that an operation counts against.
-enum class price : std::uint8_t {
+enum class rate_class : std::uint8_t {
   request,
   login,   // also the login rate limit
   sign_on, // like `login`, plus the limit on concurrent SSO requests
@@ -43,7 +43,7 @@ struct declaration {
   std::string_view name;
   access sender;
   effect does;
-  price cost;
+  rate_class cost;
   logged audit;
 };
 

@@ -49,7 +49,7 @@ struct listed_logins : net::account_answer {
 /// limit.
 struct login_list {
   static constexpr declaration declared{
-    "login.list", access::user, effect::reads, price::request, logged::no};
+    "login.list", access::user, effect::reads, rate_class::request, logged::no};
   using answer = listed_logins;
 
   void describe(auto& d) {
@@ -64,7 +64,7 @@ struct login_end {
   std::string id;
 
   static constexpr declaration declared{"login.end", access::user,
-                                        effect::takes_away, price::request,
+                                        effect::takes_away, rate_class::request,
                                         logged::afterwards};
   using answer = account;
 

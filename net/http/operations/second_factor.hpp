@@ -93,7 +93,7 @@ struct second_factor_page {
 
 struct second_factor_info {
   static constexpr declaration declared{"second_factor.info", access::user,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::no};
   using answer = second_factor_state;
 
@@ -107,7 +107,7 @@ struct second_factor_start {
   user_id user;
 
   static constexpr declaration declared{"second_factor.start", access::visitor,
-                                        effect::reads, price::request,
+                                        effect::reads, rate_class::request,
                                         logged::no};
   using answer = totp_secret;
 
@@ -122,8 +122,8 @@ struct second_factor_start {
 
 /// Every 2FA change requires the same credentials as a login.
 template <net::second_factor_change::kind Action>
-struct proven_change : net::second_factor_change {
-  proven_change() { action = Action; }
+struct authenticated_change : net::second_factor_change {
+  authenticated_change() { action = Action; }
 
   void describe(auto& d) {
     describe_credentials(d, *this);
@@ -134,9 +134,9 @@ struct proven_change : net::second_factor_change {
 };
 
 struct second_factor_enable
-  : proven_change<net::second_factor_change::kind::enable> {
+  : authenticated_change<net::second_factor_change::kind::enable> {
   static constexpr declaration declared{"second_factor.enable", access::visitor,
-                                        effect::takes_away, price::login,
+                                        effect::takes_away, rate_class::login,
                                         logged::afterwards};
   using answer = enrollment;
 
@@ -145,7 +145,7 @@ struct second_factor_enable
             "If 2FA is already enabled, pass `otp` to replace the current "
             "authenticator.");
     d.route("POST", "/api/v1/second-factor/enable", "enableSecondFactor");
-    proven_change::describe(d);
+    authenticated_change::describe(d);
     d.required("secret", secret, api::text(32, 32).matching("^[A-Z2-7]+$"),
                "The TOTP secret returned by `second_factor.start`.");
     d.required(
@@ -156,31 +156,31 @@ struct second_factor_enable
 };
 
 struct second_factor_disable
-  : proven_change<net::second_factor_change::kind::disable> {
+  : authenticated_change<net::second_factor_change::kind::disable> {
   static constexpr declaration declared{"second_factor.disable",
                                         access::visitor, effect::takes_away,
-                                        price::login, logged::afterwards};
+                                        rate_class::login, logged::afterwards};
   using answer = account;
 
   void describe(auto& d) {
     d.about("Disables 2FA.");
     d.route("POST", "/api/v1/second-factor/disable", "disableSecondFactor");
-    proven_change::describe(d);
+    authenticated_change::describe(d);
     d.error(errc::forbidden, "The server requires 2FA for this user.");
   }
 };
 
 struct second_factor_renew
-  : proven_change<net::second_factor_change::kind::renew> {
+  : authenticated_change<net::second_factor_change::kind::renew> {
   static constexpr declaration declared{"second_factor.renew", access::visitor,
-                                        effect::takes_away, price::login,
+                                        effect::takes_away, rate_class::login,
                                         logged::afterwards};
   using answer = recovery_codes;
 
   void describe(auto& d) {
     d.about("Replaces all recovery codes.");
     d.route("POST", "/api/v1/second-factor/renew", "renewRecoveryCodes");
-    proven_change::describe(d);
+    authenticated_change::describe(d);
   }
 };
 
@@ -189,7 +189,7 @@ struct second_factor_list {
 
   static constexpr declaration declared{"second_factor.list",
                                         access::admin_keys, effect::reads,
-                                        price::request, logged::yes};
+                                        rate_class::request, logged::yes};
   using answer = second_factor_page;
 
   void describe(auto& d) {
@@ -204,7 +204,7 @@ struct second_factor_remove {
 
   static constexpr declaration declared{"second_factor.remove",
                                         access::operators, effect::takes_away,
-                                        price::request, logged::yes};
+                                        rate_class::request, logged::yes};
   using answer = removed_second_factor;
 
   void describe(auto& d) {

@@ -225,7 +225,7 @@ TEST_CASE_FIXTURE(fixture, "a page waits for memory for a limited time") {
   CHECK(sent() == "a");
   finish('a');
   CHECK(sent() == "b");
-  sent_after(in_ms(limits::page_room_wait_max) - 1);
+  sent_after(in_ms(limits::page_memory_wait_max) - 1);
   CHECK(rejected.empty());
   CHECK(sent_at_deadline().empty());
   CHECK(rejected.at('c') == errc::rate_limited);

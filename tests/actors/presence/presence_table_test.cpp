@@ -149,11 +149,11 @@ TEST_CASE("sessions of a lost node are dropped unless it reports them again") {
   users.up(ann, session_id{1}, here, false);
   users.up(ann, session_id{2}, there, false);
   users.up(bob, session_id{3}, there, false);
-  users.doubt(there);
+  users.mark_unverified(there);
   users.up(bob, session_id{3}, there, true);
   users.up(bob, session_id{4}, there, false);
   std::vector<std::uint64_t> gone;
-  users.each_doubted(there, [&](const user_id& user, session_id id) {
+  users.each_unverified(there, [&](const user_id& user, session_id id) {
     gone.push_back(id.value());
     users.down(user, id);
   });

@@ -69,7 +69,7 @@ using list = std::vector<std::string>;
 TEST_CASE(
   "each node is asked once, for its own users, in the order of the request") {
   const auto all = named({"a1", "b1", "a2", "b2"});
-  const auto shared = share_out(all, where);
+  const auto shared = group_by_node(all, where);
   CHECK(shared.nodes == std::vector{node_id{1}, node_id{2}});
   CHECK(shared.parts[0].size() == 2);
   CHECK(shared.parts[1][1].conv == conv_id{"b2"});
@@ -77,7 +77,7 @@ TEST_CASE(
 }
 
 TEST_CASE("the whole query waits if one part has no node") {
-  CHECK(share_out(named({"a1", "?"}), where).lacks_node);
+  CHECK(group_by_node(named({"a1", "?"}), where).lacks_node);
 }
 
 TEST_CASE("users that no node knows are returned as missing, in the order of "
@@ -96,7 +96,7 @@ TEST_CASE("members from all nodes are sorted and listed once") {
 
 TEST_CASE("rows come in the order of the request, without missing ones") {
   const auto all = named({"a1", "b1", "a2", "b2", "a3"});
-  const auto shared = share_out(all, where);
+  const auto shared = group_by_node(all, where);
   const auto merged = merge_summaries(
     shared, all, {{row("a1"), row("a3")}, {row("b1"), row("b2")}});
   CHECK(ids(merged) == list{"a1", "b1", "b2", "a3"});
@@ -104,7 +104,7 @@ TEST_CASE("rows come in the order of the request, without missing ones") {
 
 TEST_CASE("the list ends where a node's full page ends") {
   const auto all = named({"a1", "b1", "a2", "a3", "b2"});
-  const auto shared = share_out(all, where);
+  const auto shared = group_by_node(all, where);
   const auto merged = merge_summaries(
     shared, all,
     {{row("a1", limits::page_bytes_max - 1000), row("a2", 1000)},
@@ -115,7 +115,7 @@ TEST_CASE("the list ends where a node's full page ends") {
 
 TEST_CASE("the whole list stays below the byte limit of one page") {
   const auto all = named({"a1", "b1", "a2", "b2"});
-  const auto shared = share_out(all, where);
+  const auto shared = group_by_node(all, where);
   const auto third = limits::page_bytes_max / 3;
   const auto merged = merge_summaries(shared, all,
                                       {{row("a1", third), row("a2", third)},
@@ -126,7 +126,7 @@ TEST_CASE("the whole list stays below the byte limit of one page") {
 
 TEST_CASE("sync continues after the node whose page was full") {
   const auto all = named({"a1", "b1", "a2", "b2", "a3", "b3"});
-  const auto shared = share_out(all, where);
+  const auto shared = group_by_node(all, where);
   const auto merged = merge_sync(
     shared, all, {synced({"a1", "a2"}, true), synced({"b2", "b3"}, false)});
   // The page ends here, because a3 has not been read.
@@ -136,7 +136,7 @@ TEST_CASE("sync continues after the node whose page was full") {
 
 TEST_CASE("sync is complete if no node's page was full") {
   const auto all = named({"a1", "b1", "a2"});
-  const auto shared = share_out(all, where);
+  const auto shared = group_by_node(all, where);
   const auto merged
     = merge_sync(shared, all, {synced({"a2"}, false), synced({}, false)});
   CHECK(ids(merged) == list{"a2"});

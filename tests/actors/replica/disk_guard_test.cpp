@@ -51,21 +51,21 @@ TEST_CASE_FIXTURE(
   REQUIRE(told.size() == 1);
   CHECK(told[0].node == node_id{3});
   CHECK(told[0].obstacle == lead_obstacle::slow_disk);
-  CHECK(services->status.room == disk_room::enough);
+  CHECK(services->status.space_level == disk_space_level::enough);
 }
 
 TEST_CASE_FIXTURE(guarded_disk, "all actors see the free space, and the "
                                 "rebalancer is notified once per change") {
   *free = 900;
   advance(limits::disk_look_interval);
-  CHECK(services->status.room == disk_room::low);
+  CHECK(services->status.space_level == disk_space_level::low);
   *free = 200;
   advance(4 * limits::disk_look_interval);
-  CHECK(services->status.room == disk_room::exhausted);
+  CHECK(services->status.space_level == disk_space_level::exhausted);
   CHECK(rebalancer->all<node_fitness>().size() == 1);
   *free = 2000;
   advance(limits::disk_look_interval);
-  CHECK(services->status.room == disk_room::enough);
+  CHECK(services->status.space_level == disk_space_level::enough);
   const auto told = rebalancer->all<node_fitness>();
   REQUIRE(told.size() == 2);
   CHECK(told[0].obstacle == lead_obstacle::low_disk);
@@ -77,15 +77,15 @@ TEST_CASE_FIXTURE(
   "writes are allowed if the file system does not report its free space") {
   free->reset();
   advance(limits::disk_look_interval);
-  CHECK(services->status.room == disk_room::enough);
+  CHECK(services->status.space_level == disk_space_level::enough);
 }
 
 TEST_CASE_FIXTURE(guarded_disk, "uploads stop before messages do") {
   for (const auto bytes : {1999U, 2000U}) {
     *free = bytes;
     advance(limits::disk_look_interval);
-    CHECK(services->status.room == disk_room::enough);
-    CHECK(services->status.has_room_for_uploads.load() == (bytes == 2000));
+    CHECK(services->status.space_level == disk_space_level::enough);
+    CHECK(services->status.has_space_for_uploads.load() == (bytes == 2000));
   }
 }
 

@@ -20,7 +20,7 @@ log_bounds small() {
   out.every_entries = 50;
   out.every_bytes = 512 * kib;
   out.keep_time = 10min;
-  out.keep_patience = 30s;
+  out.keep_timeout = 30s;
   return out;
 }
 

@@ -384,7 +384,7 @@ TEST_CASE("a leader without free space refuses writes, and its successor "
     return cluster.ask<apply_result>(cluster.replica(at),
                                      replica_cluster::user(n));
   };
-  cluster.node(*old).services->status.room = disk_room::low;
+  cluster.node(*old).services->status.space_level = disk_space_level::low;
   CHECK(ask(*old, 0).error() == errc::unavailable);
   const auto next = hand_over(cluster, *old);
   cluster.advance(100ms);
@@ -407,7 +407,7 @@ TEST_CASE("if no node has free space, clients are refused without retries") {
         .error());
   };
   for (std::size_t i = 0; i < 3; ++i)
-    cluster.node(i).services->status.room = disk_room::low;
+    cluster.node(i).services->status.space_level = disk_space_level::low;
   // Retryable, because the next leader may have free space.
   CHECK(refused(0) == errc::unavailable);
   cluster.advance(limits::leadership_transfer_timeout);
@@ -423,7 +423,7 @@ TEST_CASE("if no node has free space, clients are refused without retries") {
       propose{replica_cluster::shard,
               std::make_shared<const std::string>(encode_command(small))}));
   for (std::size_t i = 0; i < 3; ++i)
-    cluster.node(i).services->status.room = disk_room::enough;
+    cluster.node(i).services->status.space_level = disk_space_level::enough;
   CHECK(cluster.ask<apply_result>(cluster.replica(*leader),
                                   replica_cluster::user(2)));
 }
@@ -435,9 +435,9 @@ TEST_CASE(
   REQUIRE(leader.has_value());
   cluster.advance(1s);
   const auto poor = (*leader + 1) % 3;
-  auto& room = cluster.node(poor).services->status.room;
+  auto& room = cluster.node(poor).services->status.space_level;
   const auto before = cluster.status(poor);
-  room = disk_room::exhausted;
+  room = disk_space_level::exhausted;
   for (std::size_t n = 0; n < 10; ++n)
     CHECK(cluster.ask<apply_result>(cluster.replica(*leader),
                                     replica_cluster::user(n)));
@@ -445,7 +445,7 @@ TEST_CASE(
   CHECK(cluster.leader(0s) == *leader);
   CHECK(cluster.status(poor).last == before.last);
   CHECK(cluster.status(poor).term == before.term); // no election has started
-  room = disk_room::enough;
+  room = disk_space_level::enough;
   cluster.advance(3s);
   CHECK(cluster.leader(0s) == *leader);
   CHECK(everywhere(cluster, 9));
@@ -459,12 +459,13 @@ TEST_CASE("access can still be revoked until the disks are completely full") {
   const auto revoke
     = make_proposal(replica_cluster::shard, end_all_tokens{user_id{"u"}});
   for (std::size_t i = 0; i < 3; ++i)
-    cluster.node(i).services->status.room = disk_room::low;
+    cluster.node(i).services->status.space_level = disk_space_level::low;
   cluster.advance(10s);
   CHECK_FALSE(cluster.ask<apply_result>(cluster.replica(*leader),
                                         replica_cluster::user(0)));
   CHECK(cluster.ask<apply_result>(cluster.replica(*leader), revoke));
-  cluster.node(*leader).services->status.room = disk_room::exhausted;
+  cluster.node(*leader).services->status.space_level
+    = disk_space_level::exhausted;
   CHECK_FALSE(cluster.ask<apply_result>(cluster.replica(*leader), revoke));
 }
 
@@ -478,7 +479,7 @@ TEST_CASE("a leader with free space respects the disk reserve of its quorum") {
   };
   auto& first = *cluster.node((*leader + 1) % 3).services;
   auto& second = *cluster.node((*leader + 2) % 3).services;
-  first.status.room = second.status.room = disk_room::low;
+  first.status.space_level = second.status.space_level = disk_space_level::low;
   auto& known = cluster.node(*leader).services->status.low_disks;
   known.put(first.actors.node, true);
   // The second follower's low disk has not been reported to the leader yet.

@@ -63,11 +63,11 @@ using lessee = outbox_worker_actor::stateful_impl<lessee_state>;
 
 struct fixture : caucus::test::deterministic {
   sequencer_actor start() {
-    auto keeper
+    auto mark_writer
       = keep(spawn_high_water_mark_writer(system(), &store, fatal.handler()));
     return keep(spawn_sequencer(system(), {node_id{3}, [this] { return now; },
                                            load_high_water_mark(store).value(),
-                                           keeper, &events}));
+                                           mark_writer, &events}));
   }
 
   small_store store;

@@ -97,7 +97,7 @@ TEST_CASE("the control group and invalid shards have no floor") {
 TEST_CASE(
   "a link sends the floors that have risen, and all of them to a new peer") {
   read_floor floor;
-  told_positions told;
+  sent_positions told;
   CHECK(told.take(floor).empty());
   floor.heard({five, log_index{4}});
   floor.showing(six, log_index{9});

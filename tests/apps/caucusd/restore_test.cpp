@@ -53,7 +53,7 @@ struct backups {
     self.map.version = 1;
     self.map.nodes = {{node_id{1}}, {node_id{2}}, {node_id{3}}};
     REQUIRE(save_identity(db->node(), self).empty());
-    REQUIRE(db->node().put(fact_sequencer_horizon, horizon).ok());
+    REQUIRE(db->node().put(fact_sequencer_high_water_mark, horizon).ok());
     for (const auto i : groups)
       begin(*db, number, shard_id{i});
     if (std::count(groups.begin(), groups.end(), home_shard.value()) > 0)
@@ -152,7 +152,7 @@ TEST_CASE_FIXTURE(old_node, "restored data is available in a new cluster") {
   CHECK(self.node == node_id{3});
   CHECK(self.cluster != cluster_id{77});
   CHECK(self.map.version == 0);
-  CHECK(db->node().get(fact_sequencer_horizon) == "1800000000000");
+  CHECK(db->node().get(fact_sequencer_high_water_mark) == "1800000000000");
   CHECK(said.at(said.size() - 2) == "64 of 64 shards");
   CHECK(said.back().starts_with("warning: access that was revoked"));
   CHECK_FALSE(std::filesystem::exists(fresh.string() + ".part"));
@@ -236,7 +236,7 @@ TEST_CASE_FIXTURE(backups,
   identity self;
   REQUIRE(load_identity(db->node(), self).empty());
   CHECK(self.node == node_id{1});
-  CHECK(db->node().get(fact_sequencer_horizon) == "1800000000020");
+  CHECK(db->node().get(fact_sequencer_high_water_mark) == "1800000000020");
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log found;
     REQUIRE(db->log().load(shard_id{i}, found).ok());

@@ -70,10 +70,10 @@ TEST_CASE_FIXTURE(watching,
 
 TEST_CASE_FIXTURE(watching, "a restarted node uses its peers' absence reports "
                             "until it has seen the node") {
-  watch.hear_overdue(peer);
+  watch.record_overdue_report(peer);
   CHECK(is_overdue_after(1));
   CHECK_FALSE(is_overdue_after_visit(10));
-  watch.hear_overdue(peer);
+  watch.record_overdue_report(peer);
   CHECK_FALSE(is_overdue_after(1));
 }
 
@@ -103,7 +103,7 @@ TEST_CASE_FIXTURE(watching,
 TEST_CASE_FIXTURE(watching, "a node that joins again has time for its links") {
   CHECK(is_overdue_after(60));
   watch.forget(peer);
-  watch.hear_overdue(peer);
+  watch.record_overdue_report(peer);
   CHECK_FALSE(is_overdue_after(0));
   CHECK_FALSE(is_overdue_after(69));
   CHECK(is_overdue_after(1));

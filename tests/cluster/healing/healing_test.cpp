@@ -54,7 +54,7 @@ struct zoned_cluster : test::toy_cluster {
 
   [[nodiscard]] bool survives_any_zone() const {
     return all_voters([this](node_id node, const auto& nodes) {
-      return 2 * (count_zone_mates(map, node, nodes) + 1) < nodes.size();
+      return 2 * (count_in_same_zone(map, node, nodes) + 1) < nodes.size();
     });
   }
 

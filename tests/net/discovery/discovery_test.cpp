@@ -41,7 +41,7 @@ discovery_options on_loopback(std::uint16_t port, std::string own,
 bool finds(discovery& who, const sighting& wanted) {
   const auto end = std::chrono::steady_clock::now() + 10s;
   while (std::chrono::steady_clock::now() < end) {
-    who.look_again();
+    who.rediscover();
     const auto found = who.found(100ms);
     if (std::find(found.begin(), found.end(), wanted) != found.end())
       return true;
@@ -104,7 +104,7 @@ TEST_CASE("a member finds another one when it searches again") {
   const auto end = std::chrono::steady_clock::now() + 10s;
   bool found = false;
   while (!found && std::chrono::steady_clock::now() < end) {
-    one.look_again(); // an answer may be late or lost
+    one.rediscover(); // an answer may be late or lost
     for (const auto& seen : one.found(1s))
       found |= seen == sighting{"127.0.0.1:1002", cluster_id{7}};
   }

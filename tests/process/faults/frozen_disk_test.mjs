@@ -9,7 +9,7 @@ import { SlowDisks } from "../lib/faults/slow_disk.mjs";
 import { Node } from "../lib/node.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
-/// Longer than limits::sequencer_horizon. The next send then waits for the
+/// Longer than limits::high_water_mark_lead. The next send then waits for the
 /// sequencer's write, and never reaches the Raft log.
 const idleMs = 3000;
 

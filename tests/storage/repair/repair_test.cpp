@@ -105,7 +105,7 @@ struct damaged_node : test::folder {
     const auto to = dir.path() / "new";
     report = repair(dir.path(), to);
     REQUIRE_MESSAGE(report.error.empty(), report.error);
-    for (const auto* lines : {&report.gone, &report.mended})
+    for (const auto* lines : {&report.gone, &report.recovered})
       for (const auto& line : *lines)
         told += line + '\n';
     auto opened = database::open({.dir = to}).value();
@@ -160,7 +160,7 @@ TEST_CASE_FIXTURE(damaged_node, "a few damaged bytes in the log lose nothing") {
   // Each message is in both the Raft log and the tables, and one copy was
   // intact.
   CHECK(intact(found) == count);
-  CHECK(says(report.mended, "damaged in the middle"));
+  CHECK(says(report.recovered, "damaged in the middle"));
   refuses("is damaged"); // the original directory is unchanged
 }
 
@@ -268,7 +268,7 @@ TEST_CASE_FIXTURE(damaged_node, "a complete log replaces a damaged table") {
   const auto found = messages(*db);
   CHECK(found.size() == count);
   CHECK(intact(found) == count); // the tables or the log had a second copy
-  CHECK(report.gone.size() + report.mended.size() > 0);
+  CHECK(report.gone.size() + report.recovered.size() > 0);
 }
 
 TEST_CASE_FIXTURE(damaged_node,
@@ -315,7 +315,7 @@ TEST_CASE_FIXTURE(damaged_node, "a lost state row is created again") {
   const auto db = repaired(report);
   CHECK(db->state().applied(shard) == log_index{count + 2});
   CHECK(intact(messages(*db)) == count);
-  CHECK(says(report.mended, "the applied index"));
+  CHECK(says(report.recovered, "the applied index"));
   CHECK(report.gone.empty());
 }
 
@@ -413,7 +413,7 @@ TEST_CASE_FIXTURE(damaged_node, "repairing an intact store loses nothing") {
   const auto db = repaired(report);
   CHECK(intact(messages(*db)) == count);
   CHECK(report.gone.empty());
-  CHECK(report.mended.empty());
+  CHECK(report.recovered.empty());
 }
 
 } // namespace repair_test

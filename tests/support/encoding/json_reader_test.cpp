@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t depth = 32;
 
 bool is_json(std::string_view text) {
-  return json_fault(text, depth).empty();
+  return find_json_error(text, depth).empty();
 }
 
 const std::vector<std::string> samples{
@@ -74,15 +74,15 @@ TEST_CASE("the depth is limited") {
     return std::string(levels, '[') + std::string(levels, ']');
   };
   CHECK(is_json(nested(depth)));
-  CHECK(json_fault(nested(depth + 1), depth) == "nested too deeply");
-  CHECK(json_fault(std::string(1 << 20, '['), depth) == "invalid JSON");
+  CHECK(find_json_error(nested(depth + 1), depth) == "nested too deeply");
+  CHECK(find_json_error(std::string(1 << 20, '['), depth) == "invalid JSON");
 }
 
 TEST_CASE("values that nest too deeply are listed with their positions") {
   const std::string deep(1 << 20, '[');
   const std::string end(1 << 20, ']');
   json_flaws flaws;
-  CHECK(json_fault("[[1],[[[2]]]," + deep + end + "]", 2, flaws) == "");
+  CHECK(find_json_error("[[1],[[[2]]]," + deep + end + "]", 2, flaws) == "");
   REQUIRE(flaws.size() == 2);
   CHECK(flaws[0].at == 6);
   CHECK(flaws[1].at == 14);
@@ -90,7 +90,7 @@ TEST_CASE("values that nest too deeply are listed with their positions") {
 
 TEST_CASE("invalid characters are found and replaced by U+FFFD") {
   using row = std::pair<std::string_view, std::string_view>;
-  for (const auto& [json, mended] :
+  for (const auto& [json, recovered] :
        {row{R"("\ud83d")", "\"\xEF\xBF\xBD\""},
         row{R"("\ude00\ud83d")", "\"\xEF\xBF\xBD\xEF\xBF\xBD\""},
         row{R"("\ud83d\u0041")", "\"\xEF\xBF\xBD\\u0041\""},
@@ -101,7 +101,7 @@ TEST_CASE("invalid characters are found and replaced by U+FFFD") {
     CAPTURE(std::string{json});
     CHECK(is_json(json));
     CHECK_FALSE(json_whole(json));
-    CHECK(json_sanitized(json) == mended);
+    CHECK(json_sanitized(json) == recovered);
     CHECK(json_string(json_root(json_sanitized(json))).has_value());
   }
   for (const std::string_view json :
@@ -204,10 +204,10 @@ TEST_CASE("code points are converted to UTF-8") {
 
 TEST_CASE("numbers beyond the range of a double are refused") {
   for (const auto* good : {"1e308", "-1.5e-300", "18446744073709551616", "0"})
-    CHECK(json_fault(good, 8) == "");
+    CHECK(find_json_error(good, 8) == "");
   for (const auto& bad :
        {std::string{"1e999"}, std::string{"-1e9999"}, std::string(400, '9')})
-    CHECK(json_fault(bad, 8) == "a number is out of range");
+    CHECK(find_json_error(bad, 8) == "a number is out of range");
 }
 
 } // namespace caucus::json_reader_test

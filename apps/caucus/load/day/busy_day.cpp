@@ -26,15 +26,16 @@ constexpr auto input_poll_interval = std::chrono::milliseconds{10};
 busy_day::busy_day(load_context& run, const std::string& prefix)
   : run_(run), companies_(plan_companies(prefix, run.options.users)) {
   run.accounts = create_companies(run, companies_);
-  run.crowd.add(run.accounts, run.plan.user_of_session);
+  run.client_pool.add(run.accounts, run.plan.user_of_session);
   for (auto& firm : companies_)
     for (std::size_t person = 0; person < firm.size; ++person)
-      pages_.emplace_back(run, run.crowd[pages_.size()], firm, person);
-  run.crowd.greet
+      pages_.emplace_back(run, run.client_pool[pages_.size()], firm, person);
+  run.client_pool.greet
     = [this](const client& session) { pages_[session.number].on_open(); };
-  run.crowd.on_event = [this](const client& session, const frame_item& event) {
-    pages_[session.number].on_event(event);
-  };
+  run.client_pool.on_event
+    = [this](const client& session, const frame_item& event) {
+        pages_[session.number].on_event(event);
+      };
 }
 
 void busy_day::connect_all() {
@@ -49,17 +50,18 @@ void busy_day::connect_all() {
       open_by_share(pages_[started]);
       pages_[started].connect();
     }
-    return ready == pages_.size() || run_.crowd.lost() > 0 || !errors.empty();
+    return ready == pages_.size() || run_.client_pool.lost() > 0
+           || !errors.empty();
   });
   if (ready < pages_.size())
     throw std::runtime_error{
       "only " + std::to_string(ready) + " users came online "
-      + (errors.empty() ? run_.crowd.failure() : errors.begin()->first)};
+      + (errors.empty() ? run_.client_pool.failure() : errors.begin()->first)};
 }
 
 void busy_day::start() {
   is_running_ = true;
-  run_.crowd.reconnect = [this](const client& session) {
+  run_.client_pool.reconnect = [this](const client& session) {
     ++run_.report.totals.errors["connection_lost"];
     pages_[session.number].disconnect();
     return_at(loop::clock::now() + reconnect_pause, session.number);
@@ -70,7 +72,7 @@ void busy_day::start() {
 
 void busy_day::stop() {
   is_running_ = false;
-  run_.crowd.reconnect = {};
+  run_.client_pool.reconnect = {};
   for (const auto person : std::exchange(away_, {}))
     pages_[person].connect();
 }
@@ -85,7 +87,7 @@ void busy_day::count_losses() {
   totals.delivered = totals.expected;
   for (std::size_t i = 0; i < pages_.size(); ++i) {
     totals.delivered -= std::min(totals.delivered, pages_[i].count_missing());
-    totals.unanswered += run_.crowd[i].unanswered();
+    totals.unanswered += run_.client_pool[i].unanswered();
   }
 }
 

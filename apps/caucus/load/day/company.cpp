@@ -42,9 +42,9 @@ void plan_rooms(company& firm) {
 }
 
 /// Creates companies over a connection authenticated with the API key.
-class company_founder {
+class company_creator {
 public:
-  explicit company_founder(load_context& run)
+  explicit company_creator(load_context& run)
     : run_(run), service_{account{.user = "", .token = run.options.key}} {
     session_.add(service_, {0});
     session_.open(run.loop, 1, loop::clock::now() + setup_max, [] {});
@@ -150,7 +150,7 @@ private:
 
   load_context& run_;
   std::vector<account> service_;
-  crowd session_;
+  client_pool session_;
   std::mt19937 random_{1};
   std::size_t paused_ = 0; // commands that wait for their next attempt
 };
@@ -183,7 +183,7 @@ std::vector<company> plan_companies(const std::string& prefix,
 
 std::vector<account> create_companies(load_context& run,
                                       const std::vector<company>& companies) {
-  company_founder founder{run};
+  company_creator founder{run};
   progress meter{"users and their conversations"};
   std::vector<account> accounts;
   for (const auto& firm : companies) {
@@ -201,7 +201,7 @@ std::vector<account> make_accounts_with_key(load_context& run,
   std::vector<account> accounts;
   for (std::size_t i = 0; i < run.options.users; ++i)
     accounts.push_back({.user = fmt::format("{}-{}", prefix, i), .token = ""});
-  company_founder founder{run};
+  company_creator founder{run};
   founder.create_users(accounts);
   founder.add_tokens(accounts);
   return accounts;

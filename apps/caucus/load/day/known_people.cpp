@@ -48,7 +48,7 @@ void known_presence::want(const people_set& people, bool with_last_seen) {
   fresh_last_seen_ |= whole;
 }
 
-void known_presence::doubt(const people_set& people) {
+void known_presence::mark_unverified(const people_set& people) {
   fresh_status_ &= ~people;
   fresh_last_seen_ &= ~people;
 }

@@ -17,7 +17,7 @@ using people_set = std::bitset<habits::company_size + 1>;
 class known_names {
 public:
   void want(const people_set& people);
-  void doubt(const people_set& people) { fresh_ &= ~people; }
+  void mark_unverified(const people_set& people) { fresh_ &= ~people; }
 
   /// The fields for the next `profile.get`. Empty if nothing is needed, or a
   /// request is in flight.
@@ -33,7 +33,7 @@ private:
 class known_presence {
 public:
   void want(const people_set& people, bool with_last_seen);
-  void doubt(const people_set& people);
+  void mark_unverified(const people_set& people);
   /// Takes an object with `user` and `status`.
   void take(const company& firm, std::string_view row);
 

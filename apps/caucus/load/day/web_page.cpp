@@ -23,7 +23,7 @@ constexpr double checkpoint_seconds = 30;
 constexpr double sync_soon_seconds = 0.5;
 constexpr double name_life_seconds = 600;
 constexpr auto settings_life = std::chrono::minutes{1};
-constexpr auto hole_patience = std::chrono::milliseconds{250};
+constexpr auto gap_fill_delay = std::chrono::milliseconds{250};
 
 std::string conv_field_of(const web_page::chat& shown) {
   return R"(,"conv":")" + shown.room->conv + '"';
@@ -249,7 +249,7 @@ void web_page::take_gap(std::string_view event) {
             std::max(sync_soon_seconds,
                      static_cast<double>(number_after(event, R"("within_ms")"))
                        / 1000));
-  names_.doubt(~people_set{});
+  names_.mark_unverified(~people_set{});
   if (is_online_)
     on_ready();
 }
@@ -397,7 +397,7 @@ void web_page::take_entry(chat& shown, std::uint64_t seq, std::size_t author) {
 void web_page::fill_hole(chat& shown) {
   if (shown.seen >= shown.head || std::exchange(shown.is_filling, true))
     return;
-  run_.loop.at(loop::clock::now() + hole_patience, [this, &shown] {
+  run_.loop.at(loop::clock::now() + gap_fill_delay, [this, &shown] {
     shown.is_filling = is_online_ && shown.seen < shown.head;
     if (!shown.is_filling)
       return;
@@ -419,11 +419,11 @@ void web_page::confirm(chat& shown) {
   fill_hole(shown);
   if (shown.last_author != me_ && shown.last > shown.delivered.seq
       && !is_large_chat(shown))
-    owe_mark(shown, shown.delivered);
+    schedule_receipt(shown, shown.delivered);
 }
 
 /// Schedules a receipt for the newest message.
-void web_page::owe_mark(chat& shown, own_mark& mark) {
+void web_page::schedule_receipt(chat& shown, own_mark& mark) {
   mark.seq = shown.last;
   if (std::exchange(mark.is_owed, true))
     return;
@@ -460,7 +460,7 @@ void web_page::send_mark(chat& shown, own_mark& mark) {
 // -- web client behaviour -----------------------------------------------------
 
 void web_page::on_ready() {
-  presence_.doubt(~people_set{});
+  presence_.mark_unverified(~people_set{});
   ask("block.list", R"(,"limit":100)");
   if (!std::exchange(has_contacts_, true))
     ask("contact.list", R"(,"limit":100)");
@@ -491,10 +491,10 @@ void web_page::watch_current() {
           return;
         is_watching_ = true;
         const auto others = (~partners_).reset(me_);
-        presence_.doubt(shown->members & others);
+        presence_.mark_unverified(shown->members & others);
         if (std::exchange(was_watched_, true))
           return;
-        names_.doubt(others);
+        names_.mark_unverified(others);
         if (is_large_chat(*shown) && shown->members.any())
           shown->has_members = false;
       });
@@ -505,7 +505,7 @@ void web_page::draw() {
   if (!is_online_)
     return;
   if (const auto now = loop::clock::now(); now >= names_expire_) {
-    names_.doubt(~people_set{});
+    names_.mark_unverified(~people_set{});
     names_expire_ = now + span_of(name_life_seconds);
   }
   if (current_ && current_->is_known)
@@ -528,7 +528,7 @@ void web_page::prepare(chat& shown) {
                std::clamp(shown.unread + 10, screen_lines, 2 * screen_lines));
   } else if (shown.unread > 0 && is_looking_) {
     shown.unread = 0;
-    owe_mark(shown, shown.read);
+    schedule_receipt(shown, shown.read);
   }
   if (!std::exchange(shown.has_members, true))
     load_members(shown);

@@ -114,7 +114,7 @@ private:
   void take_entry(chat& shown, std::uint64_t seq, std::size_t author);
   void fill_hole(chat& shown);
   void confirm(chat& shown);
-  void owe_mark(chat& shown, own_mark& mark);
+  void schedule_receipt(chat& shown, own_mark& mark);
   void send_mark(chat& shown, own_mark& mark);
 
   // These mirror web/.

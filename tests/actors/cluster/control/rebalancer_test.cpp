@@ -208,10 +208,10 @@ TEST_CASE_FIXTURE(
   rebalancer_node,
   "a leader that should step down adds a successor if it has none") {
   tell(rebalancer, node_fitness{here, lead_obstacle::low_disk});
-  services->status.room = disk_room::exhausted;
+  services->status.space_level = disk_space_level::exhausted;
   place({here, there});
   CHECK(led.members.size() == 1);
-  services->status.room = disk_room::low;
+  services->status.space_level = disk_space_level::low;
   advance(limits::orphan_interval);
   REQUIRE_FALSE(given.empty());
   CHECK(given.front() == there);

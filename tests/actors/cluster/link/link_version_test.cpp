@@ -20,9 +20,10 @@ caf::message answer_done(const caf::message&) {
   return caf::make_message(frame::reply{frame::done{}});
 }
 
-std::string problem_at(two_nodes& nodes, const link_manager_actor& keeper) {
+std::string problem_at(two_nodes& nodes,
+                       const link_manager_actor& link_manager) {
   const auto all
-    = nodes.ask<std::vector<link_report>>(keeper, read_links_status{});
+    = nodes.ask<std::vector<link_report>>(link_manager, read_links_status{});
   REQUIRE(all);
   return all->at(0).problem;
 }

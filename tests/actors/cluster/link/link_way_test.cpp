@@ -34,8 +34,8 @@ public:
   }
 
   void connect() {
-    for (const auto& keeper : keepers)
-      tell(keeper, map_of({"0", "1", "2"}));
+    for (const auto& link_manager : keepers)
+      tell(link_manager, map_of({"0", "1", "2"}));
     run();
   }
 
@@ -198,13 +198,13 @@ TEST_CASE("a link suspects the direct path after several silent ticks, not "
   link_pulse pulse;
   mono_ms now = 10'000;
   pulse.tick(now);
-  CHECK_FALSE(pulse.doubts());
+  CHECK_FALSE(pulse.suspects_peer());
   pulse.tick(now += 60'000); // the process was suspended
-  CHECK_FALSE(pulse.doubts());
+  CHECK_FALSE(pulse.suspects_peer());
   pulse.tick(now += interval);
-  CHECK(pulse.doubts());
+  CHECK(pulse.suspects_peer());
   pulse.heard();
-  CHECK_FALSE(pulse.doubts());
+  CHECK_FALSE(pulse.suspects_peer());
 }
 
 TEST_CASE("a node that was frozen does not mistake the peer's suspicion for a "

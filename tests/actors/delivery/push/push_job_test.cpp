@@ -37,8 +37,9 @@ struct job_fixture {
 } // namespace
 
 TEST_CASE("the answer of the push service decides whether to retry") {
-  const auto of
-    = [](int status) { return judge({.status = status, .text = {}}); };
+  const auto of = [](int status) {
+    return classify_response({.status = status, .text = {}});
+  };
   CHECK(of(201) == push_outcome::sent);
   CHECK(of(404) == push_outcome::gone);
   CHECK(of(410) == push_outcome::gone);
@@ -46,9 +47,11 @@ TEST_CASE("the answer of the push service decides whether to retry") {
     CHECK(of(status) == push_outcome::later);
   for (const int status : {302, 400, 401, 403, 413})
     CHECK(of(status) == push_outcome::refused);
-  CHECK(judge({.forbidden = true, .text = {}}) == push_outcome::refused);
-  CHECK(judge({.status = 400, .text = R"({"reason":"BadDeviceToken"})"})
-        == push_outcome::gone);
+  CHECK(classify_response({.forbidden = true, .text = {}})
+        == push_outcome::refused);
+  CHECK(
+    classify_response({.status = 400, .text = R"({"reason":"BadDeviceToken"})"})
+    == push_outcome::gone);
 }
 
 TEST_CASE_FIXTURE(job_fixture, "a push ends when all devices have answered") {

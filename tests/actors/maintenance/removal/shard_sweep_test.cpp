@@ -159,7 +159,7 @@ TEST_CASE_FIXTURE(scene, "sweep: deleted users share a pass, round-robin") {
   for (std::size_t i = 0; i < limits::sweep_people_max; ++i)
     at_group(start_sweep{test::user_in(shard_of(ann), i), removal_mode::erase});
   at_group(start_sweep{last});
-  finish({store, shard, shard_sweep{store, shard}.last_person()});
+  finish({store, shard, shard_sweep{store, shard}.last_swept_user()});
   CHECK_FALSE(store.sweep(shard, last).has_value());
   CHECK(store.positions(shard, {storage::data_table::sweep}, {}, 9).size()
         == 1);

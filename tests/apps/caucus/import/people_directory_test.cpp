@@ -25,13 +25,13 @@ TEST_CASE("a contested id goes only to the user with the best claim") {
   people.add({.key = "2", .user = "ann", .state = person_state::deactivated});
   people.add({.key = "3", .user = "sam"});
   people.add({.key = "4", .user = "sam"});
-  people.add({.key = "5", .user = program_id("builds")});
+  people.add({.key = "5", .user = bot_id("builds")});
   CHECK(people.assign_ids({}).size() == 4);
   CHECK(people.find("1")->user == derive_id("ann", "1"));
   CHECK(people.find("2")->user == "ann");
   CHECK(people.find("3")->user == derive_id("sam", "3"));
   CHECK(people.find("4")->user == derive_id("sam", "4"));
-  CHECK(people.find("5")->user != program_id("builds"));
+  CHECK(people.find("5")->user != bot_id("builds"));
 }
 
 TEST_CASE("a user can be renamed, but not to another user's id") {
@@ -47,11 +47,11 @@ TEST_CASE("a user can be renamed, but not to another user's id") {
 }
 
 TEST_CASE("a bot gets a valid id that users cannot register") {
-  CHECK(program_id("Jenkins CI") == "Jenkins_CI~bot");
-  CHECK(program_id("\u00e4") != program_id("\u00f6"));
+  CHECK(bot_id("Jenkins CI") == "Jenkins_CI~bot");
+  CHECK(bot_id("\u00e4") != bot_id("\u00f6"));
   for (const auto& name : {std::string(300, 'x'), std::string{"\u00e4"}}) {
-    CHECK(valid_user_id(program_id(name)));
-    CHECK_FALSE(valid_own_name(program_id(name)));
+    CHECK(valid_user_id(bot_id(name)));
+    CHECK_FALSE(valid_own_name(bot_id(name)));
   }
 }
 
