@@ -1,5 +1,6 @@
 // The admin Activity tab: live charts of cluster-wide metrics.
 
+import { StaleGuard } from "../../client/stale_guard.js";
 import { errorText } from "../../i18n/errors.js";
 import { t } from "../../i18n/i18n.js";
 import { h } from "../../ui/dom.js";
@@ -30,12 +31,14 @@ export function activityTab({ operate, signal }) {
     { "aria-label": t("Period"), onChange: refresh },
     Object.entries(periods()).map(([value, label]) => h("option", { value }, label)),
   );
-  let timer, newest;
-  async function refresh() {
+  const guard = new StaleGuard();
+  let timer;
+  function refresh() {
     clearTimeout(timer);
-    const request = (newest = operate("GET", `admin/activity/${period.value}`));
-    const [{ value: activity, reason }] = await Promise.allSettled([request]);
-    if (request !== newest || signal.aborted) return;
+    guard.runLatest(() => Promise.allSettled([operate("GET", `admin/activity/${period.value}`)]), show);
+  }
+  function show([{ value: activity, reason }]) {
+    if (signal.aborted) return;
     timer = setTimeout(refresh, POLL_MS);
     problem.textContent = reason ? errorText(reason) : "";
     note.textContent = activity ? noteOf(activity) : t("Trying again…");
