@@ -14,10 +14,10 @@ const SESSION_KEY = keyOf("session");
 /** The server's limit on sessions per user. */
 const LOGINS_MAX = 100;
 /** Timeout for the requests that delay the login form. */
-const PATIENCE_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 
 function fetchSoon(url, options) {
-  return withSignal(fetch, AbortSignal.timeout(PATIENCE_MS))(url, options);
+  return withSignal(fetch, AbortSignal.timeout(REQUEST_TIMEOUT_MS))(url, options);
 }
 
 function textOf(error) {

@@ -11,7 +11,7 @@ import { CaucusClient } from "./caucus.js";
 import { baseOf } from "./client/account.js";
 import { followDevice } from "./device.js";
 import { enter, followEntryLinks } from "./entry/entry.js";
-import { farewellCard } from "./entry/farewell.js";
+import { deletionNotice } from "./entry/deletion_notice.js";
 import { entryLinkIn } from "./entry/links.js";
 import { showResetNotice } from "./entry/reset_notice.js";
 import { WaitingFiles } from "./files/waiting_files.js";
@@ -106,7 +106,7 @@ function accountActions(store, session, notifications, written) {
       )
         await logOut();
     },
-    onRemove: () => showOwnRemoval(store, session, () => session.logOut(farewellCard(session, () => showEntry({})))),
+    onRemove: () => showOwnRemoval(store, session, () => session.logOut(deletionNotice(session, () => showEntry({})))),
     onPassword: session.hasPassword && (() => showPasswordDialog(store.me, changePassword)),
     onSecondFactor: () =>
       store.attempt(async () =>
@@ -142,7 +142,7 @@ function showConversations(remembered) {
   const notifications = new Notifications(client);
   const alerts = new Alerts(store, notifications, ended.signal);
   const session = new Session(remembered, client, {
-    onEnd: (expired, farewell) => {
+    onEnd: (expired, finalScreen) => {
       ended.abort();
       client.cache.erase();
       // The next user of this browser must not get notifications about this
@@ -153,7 +153,7 @@ function showConversations(remembered) {
         forgetFilesOf(remembered.user);
         forgetAddress();
       }
-      if (farewell) show(farewell);
+      if (finalScreen) show(finalScreen);
       else showEntry({ expired: expired ? remembered : null });
     },
   });

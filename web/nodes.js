@@ -5,7 +5,7 @@ import { fetchJson } from "./client/http.js";
 import { NodeList } from "./client/node_list.js";
 
 /** If node discovery takes longer than this, the web client runs without failover nodes. */
-const PATIENCE_MS = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 
 /** The failover list for HTTP requests. */
 export let nodes = new NodeList(BASE);
@@ -13,7 +13,7 @@ let search = null;
 
 async function loadNodes() {
   const { urls = [] } = await fetchJson(fetch, `${BASE}/api/v1/nodes`, {
-    signal: AbortSignal.timeout(PATIENCE_MS),
+    signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
   }).catch(() => ({}));
   nodes = new NodeList([BASE, ...urls.map(url => url.replace(/\/$/, ""))]);
 }

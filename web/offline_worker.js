@@ -10,7 +10,7 @@ const CACHE_PREFIX = `caucus ${scope} `;
 const CACHE = CACHE_PREFIX + BUILD.version;
 const PAGES = ["", "index.html", "admin"];
 /** Network timeout before the cached page is served. On a poor connection, a request can hang for minutes. */
-const PATIENCE_MS = 4000;
+const REQUEST_TIMEOUT_MS = 4000;
 
 /** Precaches this build. On failure, the old worker stays active and the next visit retries. */
 async function keepBuild() {
@@ -50,7 +50,7 @@ async function loadPage(request) {
   const fetched = fetch(request);
   const response = await Promise.race([
     fetched.catch(() => null),
-    new Promise(resolve => setTimeout(resolve, PATIENCE_MS)),
+    new Promise(resolve => setTimeout(resolve, REQUEST_TIMEOUT_MS)),
   ]);
   // Also use the cache on a 5xx status, which a reverse proxy returns when the node is down.
   return response?.status < 500 ? response : ((await findKept(scope)) ?? fetched);

@@ -65,10 +65,10 @@ export class Session {
     }
   }
 
-  /** Logs out all tabs in this browser. `farewell`, passed to `onEnd`, is an optional screen to show afterwards. */
-  logOut(farewell) {
+  /** Logs out all tabs in this browser. `finalScreen`, passed to `onEnd`, is an optional screen to show afterwards. */
+  logOut(finalScreen) {
     forgetUser(this.#session);
-    this.#end(false, farewell);
+    this.#end(false, finalScreen);
     logOut(this.#session);
   }
 
@@ -108,11 +108,11 @@ export class Session {
     else this.#client.connect();
   }
 
-  #end(expired, farewell) {
+  #end(expired, finalScreen) {
     this.#ended = true;
     this.#client.close();
     // Leave an expired session in storage. Removing it could race with another tab that is saving a newer one.
     if (!expired) forgetSession(this.#session);
-    this.#onEnd(expired, farewell);
+    this.#onEnd(expired, finalScreen);
   }
 }

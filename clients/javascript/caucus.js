@@ -98,7 +98,7 @@ export class CaucusClient extends BatchCommands {
   #sender;
   #preconditions;
   #catchUp;
-  #keeper;
+  #tokenManager;
   #status;
   #active;
   #rights;
@@ -127,13 +127,13 @@ export class CaucusClient extends BatchCommands {
     this.#rights = new Rights({ ...shared, client: this, random: this.#options.random });
     this.#typists = new Typists({ ...shared, emit: event => this.emit("typing", event) });
     this.on("state", ({ state }) => state !== "online" && this.#typists.endAll());
-    this.#keeper = new TokenManager(options.token, {
+    this.#tokenManager = new TokenManager(options.token, {
       ...shared,
       random: this.#options.random,
       renewToken: options.renewToken,
       onToken: answer => this.emit("token", answer),
     });
-    this.on("state", () => this.#keeper.stop()); // pauses token renewal until the next `hello`
+    this.on("state", () => this.#tokenManager.stop()); // pauses token renewal until the next `hello`
     this.#inbox = new Inbox({
       ...shared,
       random: this.#options.random,
@@ -167,7 +167,7 @@ export class CaucusClient extends BatchCommands {
       storage: this.#options.storage,
       inbox: this.#inbox,
       catchUp: this.#catchUp,
-      keeper: this.#keeper,
+      tokenManager: this.#tokenManager,
       timers: this.#timers,
       onHello: hello => this.#onHello(hello),
     });
@@ -181,14 +181,14 @@ export class CaucusClient extends BatchCommands {
       timers: this.#timers,
       random,
       WebSocket: WebSocket ?? globalThis.WebSocket,
-      greet: connection => this.#greet(connection),
+      handshake: connection => this.#handshake(connection),
       onEvent: event => this.#catchUp.admits(event) && this.#onEvent(event),
       onState: state => this.emit("state", state),
       onFresh: () => this.#catchUp.dropCursor(),
-      prepare: () => this.#keeper.prepare(),
-      canRenew: error => this.#keeper.canRenew(error),
+      prepare: () => this.#tokenManager.prepare(),
+      canRenew: error => this.#tokenManager.canRenew(error),
       // If the token was replaced in the meantime, try the new one.
-      onUnauthorized: () => (this.#keeper.isNew ? this.connect() : this.emit("unauthorized")),
+      onUnauthorized: () => (this.#tokenManager.isNew ? this.connect() : this.emit("unauthorized")),
     });
   }
 
@@ -243,7 +243,7 @@ export class CaucusClient extends BatchCommands {
   }
 
   nodeTime(localMs = this.#timers.now()) {
-    return localMs + this.#keeper.clockOffsetMs;
+    return localMs + this.#tokenManager.clockOffsetMs;
   }
 
   connect() {
@@ -251,7 +251,7 @@ export class CaucusClient extends BatchCommands {
   }
 
   setToken(token) {
-    this.#keeper.token = token;
+    this.#tokenManager.token = token;
   }
 
   setUrl(url) {
@@ -269,7 +269,7 @@ export class CaucusClient extends BatchCommands {
   }
 
   /** Authenticates with `hello` and syncs. Returns a callback that the socket runs once its state is "online". */
-  async #greet(connection) {
+  async #handshake(connection) {
     await this.cache.loaded;
     this.#catchUp.planRollbackCheck();
     const { device, agent } = this.#options;
@@ -277,7 +277,7 @@ export class CaucusClient extends BatchCommands {
     this.#active.unsaid = null;
     this.#onHello(
       await connection.request("hello", {
-        token: this.#keeper.say(),
+        token: this.#tokenManager.takeForHello(),
         device,
         agent,
         ...(status && { status }),
@@ -286,7 +286,7 @@ export class CaucusClient extends BatchCommands {
     );
     const resumed = await this.#catchUp.begin(connection);
     return () => {
-      this.#keeper.watch(this.hello.token_s ?? Infinity);
+      this.#tokenManager.watch(this.hello.token_s ?? Infinity);
       this.emit("ready", { resumed });
       this.#sender.resume();
       this.#status.say();
@@ -407,7 +407,7 @@ export class CaucusClient extends BatchCommands {
   async upload(conv, file, options = {}) {
     const findTarget = () => {
       if (this.state === "stopped") throw new CaucusError("disconnected", "The client is closed.");
-      return { base: baseOf(this.url), headers: { Authorization: bearer(this.#keeper.token) } };
+      return { base: baseOf(this.url), headers: { Authorization: bearer(this.#tokenManager.token) } };
     };
     return new Upload(conv, file, {
       ...checkedOptions(options, "name", "onProgress", "onRetry", "signal"),
@@ -617,7 +617,7 @@ export class CaucusClient extends BatchCommands {
   #onHello(hello) {
     const { user, status, commands, token_s } = hello;
     this.hello = hello;
-    this.#keeper.setClock(token_s);
+    this.#tokenManager.setClock(token_s);
     this.commands = commands;
     this.outbox.user = user;
     if (this.me !== null && this.me !== user)

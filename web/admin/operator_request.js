@@ -3,7 +3,7 @@
 import { BASE } from "../base_url.js";
 import { fetchJson } from "../client/http.js";
 
-const PATIENCE_MS = 20_000;
+const REQUEST_TIMEOUT_MS = 20_000;
 
 /**
  * Always uses the node that served this page, because these endpoints reject cross-origin requests. Returns the
@@ -14,6 +14,6 @@ export function operatorRequest(token, method, path, fields) {
     method,
     body: fields && JSON.stringify(fields),
     headers: { Authorization: `Bearer ${token}` },
-    signal: AbortSignal.timeout(PATIENCE_MS),
+    signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
   });
 }

@@ -129,7 +129,7 @@ async function removeSecondFactor(person, { operate, store, list }) {
   });
 }
 
-function removePerson({ user, name }, tab) {
+function deleteAccount({ user, name }, tab) {
   async function remove(options) {
     const removed = await tab.client.removeUser(user, options);
     await tab.store.profiles.reload(user);
@@ -206,7 +206,7 @@ function menuOf(person, tab) {
     operator && person.claimed && { label: t("Reset 2FA"), icon: "lock", run: run(removeSecondFactor) },
     canLogIn && { label: t("End sessions"), icon: "devices", run: run(endSessions) },
     { label: person.disabled ? t("Enable") : t("Disable"), icon: "block", run: run(toggleDisabled) },
-    !person.operator && { label: t("Remove"), icon: "trash", run: run(removePerson) },
+    !person.operator && { label: t("Remove"), icon: "trash", run: run(deleteAccount) },
   ];
 }
 

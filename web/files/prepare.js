@@ -28,7 +28,7 @@ const THUMBNAIL_QUALITY = 0.6;
 const THUMBNAIL_BYTES_MAX = 1024 * 1024;
 const AVATAR_SIDE = 256;
 /** If a video does not load within this time, it is sent without dimensions and placeholder. */
-const VIDEO_PATIENCE_MS = 3000;
+const VIDEO_TIMEOUT_MS = 3000;
 
 function isPhoto({ type, name }) {
   return PHOTO_TYPE.test(type) || PHOTO_NAME.test(name);
@@ -105,7 +105,7 @@ async function measureVideo(file) {
   const video = h("video", { ".muted": true, preload: "auto", src: URL.createObjectURL(file) });
   await new Promise(resolve => {
     video.onloadeddata = video.onerror = resolve;
-    setTimeout(resolve, VIDEO_PATIENCE_MS);
+    setTimeout(resolve, VIDEO_TIMEOUT_MS);
   });
   const { videoWidth: width, videoHeight: height } = video;
   const measured = width > 0 ? measure(video, { width, height }) : {};

@@ -24,7 +24,7 @@ export async function removeMember({ client, profiles }, conv, user) {
       name,
     }),
   });
-  if (isWanted) await keepOut(client, conv, user);
+  if (isWanted) await banMember(client, conv, user);
   return isWanted;
 }
 
@@ -32,7 +32,7 @@ export async function removeMember({ client, profiles }, conv, user) {
  * Removes and bans a user. That requires a member record, which the author of an imported message may lack. In that
  * case, a zero-length `conv.mute` creates the record first.
  */
-async function keepOut(client, conv, user) {
+async function banMember(client, conv, user) {
   try {
     await client.removeMembers(conv, [user]);
   } catch (error) {

@@ -67,11 +67,11 @@ export class Composer {
       this.replyText,
       iconButton("close", t("Cancel reply"), () => this.reply(null)),
     );
-    this.toRoom = h("input", { type: "checkbox" });
-    this.toRoomRow = h(
+    this.alsoToConversation = h("input", { type: "checkbox" });
+    this.alsoToConversationRow = h(
       "label",
       { class: "check-row to-room", hidden: true },
-      this.toRoom,
+      this.alsoToConversation,
       t("Also send to the conversation"),
     );
   }
@@ -150,7 +150,7 @@ export class Composer {
         this.attachButton,
         this.sendButton,
       ),
-      this.toRoomRow,
+      this.alsoToConversationRow,
     );
   }
 
@@ -217,7 +217,7 @@ export class Composer {
     this.#stopTyping();
     this.#conv = conv;
     this.#thread = thread;
-    this.toRoom.checked = false;
+    this.alsoToConversation.checked = false;
     this.#draftKey = draftKey;
     this.#tray.open(conv, draftKey);
     this.#load();
@@ -256,7 +256,8 @@ export class Composer {
   }
 
   #drawReply() {
-    this.toRoomRow.hidden = !this.#thread || this.#edited !== null || !this.#store.client.knows("mark.thread");
+    this.alsoToConversationRow.hidden =
+      !this.#thread || this.#edited !== null || !this.#store.client.knows("mark.thread");
     // `#conv` may no longer be the open conversation, in which case the quote cannot be looked up.
     this.replyBar.hidden = !this.#replyTo || this.#edited !== null || this.#store.current?.conv !== this.#conv;
     if (this.replyBar.hidden) return;
@@ -369,10 +370,10 @@ export class Composer {
     // Send before the draft is deleted, so that an error does not lose the text.
     const sender = this.#tray.hasFiles ? this.#tray : this.#store;
     sender.send(text, this.#replyTo ?? this.#findThreadMessage(), {
-      thread_only: !this.toRoomRow.hidden && !this.toRoom.checked,
+      thread_only: !this.alsoToConversationRow.hidden && !this.alsoToConversation.checked,
       link_preview: this.cardBar.takeCard?.(),
     });
-    this.toRoom.checked = false;
+    this.alsoToConversation.checked = false;
     this.#replyTo = undefined;
     this.#show("");
     this.#keep();

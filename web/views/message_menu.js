@@ -17,7 +17,7 @@ async function copy(store, text) {
 export function menuItemsOf(message, store, button) {
   const { conv, seq } = message;
   const isOwn = message.from === store.me;
-  const isInRoom = !message.thread_only;
+  const isInConversation = !message.thread_only;
   return [
     store.client.knows("msg.get") && {
       icon: "thread",
@@ -29,8 +29,9 @@ export function menuItemsOf(message, store, button) {
       label: t("Go to original message"),
       run: () => store.reading.goTo(message.reply_to),
     },
-    isOwn && isInRoom && { icon: "checks", label: t("Read receipts"), run: () => showReaders(button, seq, store) },
-    isInRoom && {
+    isOwn &&
+      isInConversation && { icon: "checks", label: t("Read receipts"), run: () => showReaders(button, seq, store) },
+    isInConversation && {
       icon: "unread",
       label: t("Mark as unread"),
       run: () => store.attempt(() => store.client.markUnread(conv, seq)),

@@ -26,7 +26,7 @@ function nextReady(client) {
 }
 
 /** Retries a read until it succeeds or fails permanently. If the client is closed, waits for it to reconnect. */
-async function readPatiently(client, read) {
+async function readWithRetries(client, read) {
   for (;;)
     try {
       return await read();
@@ -40,7 +40,7 @@ async function readPatiently(client, read) {
 /** Yields the clicks with a seq in (after, last]. */
 async function* readClicks(client, conv, after, last) {
   while (after < last) {
-    const page = await readPatiently(client, () =>
+    const page = await readWithRetries(client, () =>
       client.history(conv, { after, seen: last, entries: true, limit: PAGE_MAX }),
     );
     yield* page.messages.filter(entry => isClick(entry) && entry.seq <= last);

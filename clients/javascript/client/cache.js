@@ -53,7 +53,7 @@ export class Cache {
   #timer = null;
   #dueAt = Infinity;
 
-  /** `options`: {storage, inbox, catchUp, keeper, timers, onHello}. */
+  /** `options`: {storage, inbox, catchUp, tokenManager, timers, onHello}. */
   constructor(client, options) {
     this.#client = client;
     this.#options = options;
@@ -118,7 +118,7 @@ export class Cache {
   }
 
   #makeRecords() {
-    const { inbox, catchUp, keeper } = this.#options;
+    const { inbox, catchUp, tokenManager } = this.#options;
     const position = catchUp.save();
     if (!position) return new Map();
     const records = this.#saveConversations();
@@ -130,9 +130,9 @@ export class Cache {
       JSON.stringify({
         format: FORMAT,
         heardAt: this.#heardAt,
-        subject: claimsOf(keeper.token).sub,
+        subject: claimsOf(tokenManager.token).sub,
         hello: { ...this.#client.hello, rights: this.#client.rights, status: this.#client.status },
-        clockOffsetMs: keeper.clockOffsetMs,
+        clockOffsetMs: tokenManager.clockOffsetMs,
         position,
         marks: inbox.marks.save(),
         parts: [...this.#parts].map(([name, part]) => [name, part.save()]),
@@ -164,14 +164,14 @@ export class Cache {
   }
 
   async #load() {
-    const { keeper, timers } = this.#options;
+    const { tokenManager, timers } = this.#options;
     let timer;
     const records = await new Promise((resolve, reject) => {
       timer = timers.set(() => resolve(new Map()), LOAD_TIMEOUT_MS);
       this.#storage.update(stored => stored).then(resolve, reject);
     }).finally(() => timers.clear(timer));
     const head = headOf(records);
-    if (head?.format === FORMAT && (!keeper.token || head.subject === claimsOf(keeper.token).sub))
+    if (head?.format === FORMAT && (!tokenManager.token || head.subject === claimsOf(tokenManager.token).sub))
       this.#restore(
         head,
         [...records].filter(([key]) => key !== HEAD),
@@ -180,8 +180,8 @@ export class Cache {
   }
 
   #restore({ heardAt, hello, clockOffsetMs, position, marks, parts }, records) {
-    const { inbox, catchUp, keeper, onHello } = this.#options;
-    keeper.clockOffsetMs = clockOffsetMs;
+    const { inbox, catchUp, tokenManager, onHello } = this.#options;
+    tokenManager.clockOffsetMs = clockOffsetMs;
     // Parse all records first, so that a corrupt record leaves the inbox empty.
     const conversations = records.map(([, text]) =>
       Conversation.restore(this.#withoutExpired(JSON.parse(text), hello), hello.user),

@@ -107,19 +107,19 @@ export class Inbox {
           // The restore may have lost this message, so send it again.
           this.#outbox.setState(entry, "queued");
     }
-    this.#doubtRow(row.conv);
+    this.#invalidateRequest(row.conv);
     this.takeRow(row, isRestored);
     if (restored) this.#emit("restarted", restored);
   }
 
   /** Marks an in-flight `conv.info` request as stale, because its response may predate what was just received. */
-  #doubtRow(conv, doubt = { isStale: true }) {
-    Object.assign(this.#asked.get(conv) ?? {}, doubt);
+  #invalidateRequest(conv, flags = { isStale: true }) {
+    Object.assign(this.#asked.get(conv) ?? {}, flags);
   }
 
   /** Refetches a conversation's summary, discarding the response of any request that is already in flight. */
   #reloadRow(conv) {
-    this.#doubtRow(conv);
+    this.#invalidateRequest(conv);
     this.loadRow(conv).catch(() => {});
   }
 
@@ -184,7 +184,7 @@ export class Inbox {
 
   /** Handles `conv.added`. The event usually arrives twice and may be stale, so the current summary is fetched. */
   takeAdded({ conv }) {
-    this.#doubtRow(conv, { wasAdded: true });
+    this.#invalidateRequest(conv, { wasAdded: true });
     if (this.conversations.get(conv)?.unknown ?? true) this.loadRow(conv).catch(() => {});
   }
 
@@ -198,7 +198,7 @@ export class Inbox {
 
   /** Removes a conversation that the user is no longer in. */
   drop(conv) {
-    this.#doubtRow(conv);
+    this.#invalidateRequest(conv);
     if (!this.conversations.has(conv)) return;
     for (const entry of this.#outbox.pending(conv)) this.#outbox.discard(entry);
     this.forget(conv);
@@ -251,13 +251,13 @@ export class Inbox {
   takeOwnMark(event) {
     const one = this.conversations.get(event.conv);
     if (one) this.raiseMarks(one, event);
-    else this.#doubtRow(event.conv);
+    else this.#invalidateRequest(event.conv);
   }
 
   /** Handles the `conv.preferences` event. */
   takePreferences(event) {
     const { conv } = event;
-    this.#doubtRow(conv);
+    this.#invalidateRequest(conv);
     const one = this.ensure(conv, event.head);
     one.takePreferences(event);
     this.#emit("conversation", one);

@@ -47,7 +47,7 @@ export class ReconnectingSocket {
    * Options:
    * - `url`: one URL, or a list for failover.
    * - `roams`: whether to follow the redirect URL in a `goaway` event.
-   * - `greet(connection)`: authenticates and syncs.
+   * - `handshake(connection)`: authenticates and syncs.
    * - `onFresh()`: called when the client cannot resume and needs a full sync.
    * - `prepare()`: returns a promise if the connection attempt must wait for a token.
    * - `canRenew(error)`: whether a new token can be obtained after the server rejected the current one.
@@ -142,17 +142,17 @@ export class ReconnectingSocket {
         onEnd: code => this.#onEnd(connection, code),
       });
       this.#connection = connection;
-      this.#greet(connection);
+      this.#handshake(connection);
     } catch (error) {
       // The URL is malformed, or there is no WebSocket implementation.
       this.#onLoss(CaucusError.cannotConnect(error));
     }
   }
 
-  async #greet(connection) {
+  async #handshake(connection) {
     try {
       await connection.opened();
-      const ready = await this.#options.greet(connection);
+      const ready = await this.#options.handshake(connection);
       if (this.#connection !== connection) return; // the connection closed in the meantime
       this.#onlineAt = this.#timers.now();
       this.#hasWorked = true;

@@ -43,7 +43,7 @@ export class TokenManager {
   }
 
   /** Returns the token for a `hello`. */
-  say() {
+  takeForHello() {
     this.#said = this.token;
     return this.token;
   }

@@ -27,7 +27,7 @@ describe("a socket", () => {
       random: () => 0,
       onEvent() {},
       onState() {},
-      greet: () => greeted,
+      handshake: () => greeted,
     });
     socket.connect();
     await settled();

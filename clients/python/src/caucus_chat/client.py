@@ -29,7 +29,7 @@ from .transport import Access, bearer
 from .types import Event, Right
 from .typists import Typists
 
-_PATIENCE_S = 30.0
+_RETRY_TIMEOUT_S = 30.0
 """The retry deadline for commands. After this long, the caller may no longer want the command to run."""
 _STEADY_S = 15.0
 """The reconnect backoff resets only after a connection has lasted this long."""
@@ -175,7 +175,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
         With `repeat`, retries lost responses and temporary errors for up to 30 s.
         """
-        return await self._ask(op, checked_fields(fields), repeat, _PATIENCE_S)
+        return await self._ask(op, checked_fields(fields), repeat, _RETRY_TIMEOUT_S)
 
     async def set_active(self, active: bool) -> None:
         """Reports whether the user is actively using this client, which defers push notifications.
@@ -184,7 +184,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         """
         self._session["active"] = bool(active)
         if self._tasks:  # the dict is passed by reference, so a retry sends the latest value
-            await self._ask("session.set", self._session, True, _PATIENCE_S)
+            await self._ask("session.set", self._session, True, _RETRY_TIMEOUT_S)
 
     async def watch_group(self, conv: str) -> None:
         """Subscribes to a group's `typing` and `presence.batch` events.
@@ -221,7 +221,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     @contextlib.asynccontextmanager
     async def _access(self) -> AsyncIterator[Access]:
         try:
-            await asyncio.wait_for(self._connection(), _PATIENCE_S)
+            await asyncio.wait_for(self._connection(), _RETRY_TIMEOUT_S)
         except TimeoutError:
             raise self._problem from None
         urls = [

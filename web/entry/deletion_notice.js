@@ -8,7 +8,7 @@ import { messageCard } from "./card.js";
 const POLL_MS = 1000;
 
 /** Polls the deletion's progress, which the server reports as the `reason` for rejecting the old token. */
-export function farewellCard({ token }, onClose) {
+export function deletionNotice({ token }, onClose) {
   const card = messageCard(t("Goodbye"), t("Your account is being deleted."), onClose, t("OK"));
   card.querySelector(".login-foot").remove(); // the footer says that messages are stored safely
   const line = card.querySelector(".lead");
