@@ -877,7 +877,7 @@ runner add_admin(CLI::App& app) {
             "Purge deleted text from the disks of all nodes now");
   add_webhooks(admin, into);
   add_verb(admin, into, "secret", print_cluster_secret,
-           "Generate a secret for --cluster-secret-file");
+           "Generate a cluster secret or a backup encryption key");
   return [options] {
     if (options->data.empty() && options->token.empty())
       options->data = find_local_data_folder();

@@ -353,6 +353,15 @@ public:
     return location_of(said.substr(2, colon - 2)) + said.substr(colon);
   }
 
+  /// CLI11 merges consecutive lines for one option, and ignores later ones.
+  /// This is only a warning, because release 1.0.0 accepts such files.
+  void warn_of_repeated_options() const {
+    for (auto item = items_.begin(); item != items_.end(); ++item)
+      if (std::ranges::find(items_, item->name, &CLI::ConfigItem::name) != item)
+        std::cerr << "caucusd: " << file() << ": " << item->name
+                  << " is set more than once; ignoring the later value\n";
+  }
+
 private:
   /// Does not call as(): in CLI11 2.4 it crashes if the option has no value.
   [[nodiscard]] std::string file() const {
@@ -561,6 +570,7 @@ parsed parse(int argc, const char* const* argv) {
     app.parse(argc, argv);
     read_ignored_env(app);
     warn_of_unknown_env(app);
+    sources->warn_of_repeated_options();
     std::erase_if(out.settings, [&app](auto& given) {
       return app.count("--" + given.first) == 0;
     });
