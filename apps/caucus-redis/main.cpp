@@ -77,7 +77,7 @@ void add_limits(CLI::App& app, client_limits& into) {
   app
     .add_option(
       "--user-bytes-per-day", into.user_bytes_per_day,
-      "Storage quota per user and UTC day, such as 500M or 2G (0: unlimited)")
+      "Write quota per user per day (UTC), such as 500M or 2G (0: unlimited)")
     ->transform(CLI::AsSizeValue{false})
     ->type_name("SIZE")
     ->default_str("2G");

@@ -37,7 +37,9 @@ std::string describe_missing(right_set missing) {
   std::string names;
   for (const auto name : missing.names())
     names.append(names.empty() ? "" : "` and `").append(name);
-  return "you lack the permission `" + names + "`";
+  const auto* prefix = missing.names().size() > 1 ? "you lack the permissions `"
+                                                  : "you lack the permission `";
+  return prefix + names + "`";
 }
 
 } // namespace caucus

@@ -100,8 +100,7 @@ std::vector<std::string> make_hook_bodies(const slack_text& converted,
   }
   // Most senders never retry, so truncate an alert instead of rejecting it.
   if (!text.empty() || converted.is_cut)
-    bodies.push_back(
-      write_body("The post was too long: the rest is left out."));
+    bodies.push_back(write_body("The message was too long and was truncated."));
   return bodies;
 }
 

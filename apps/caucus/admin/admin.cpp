@@ -309,7 +309,7 @@ int retire_key(const admin_options& options) {
   check_name(options.name);
   (void)ask(options, "POST",
             std::string{keys_path} + '/' + options.name + "/retire");
-  std::cout << "key " << options.name << " has only its newest secret\n";
+  std::cout << "key " << options.name << ": the old secrets are retired\n";
   return 0;
 }
 
@@ -400,7 +400,7 @@ int rotate_webhook(const admin_options& options) {
   for (const auto& webhook : answer.at("webhooks"))
     std::cout << webhook.value("secret", "");
   std::cout << std::endl;
-  std::cerr << "  switch the receiver to this secret, then run `caucus admin "
+  std::cerr << "  switch the endpoint to this secret, then run `caucus admin "
                "webhook retire "
             << options.name << "`\n";
   return 0;
@@ -408,7 +408,7 @@ int rotate_webhook(const admin_options& options) {
 
 int retire_webhook(const admin_options& options) {
   (void)ask(options, "POST", path_of_webhook(options) + "/retire");
-  std::cout << "webhook " << options.name << " has only its newest secret\n";
+  std::cout << "webhook " << options.name << ": the old secrets are retired\n";
   return 0;
 }
 
@@ -542,8 +542,9 @@ void add_access(CLI::App& command, admin_options& into) {
     ->type_name("FILE");
   add_data(command, into);
   command
-    .add_option("--token", into.token,
-                "Admin token from `caucus admin token`, used instead of --data")
+    .add_option(
+      "--token", into.token,
+      "Operator token from `caucus admin token`, used instead of --data")
     ->envname("CAUCUS_ADMIN_TOKEN");
   command.add_flag(
     "--allow-remote", into.allow_remote,
@@ -568,7 +569,7 @@ CLI::App& add_query(CLI::App& parent, admin_options& into, const char* name,
 
 void add_tokens(CLI::App& admin, admin_options& into) {
   auto& token
-    = add_verb(admin, into, "token", print_token, "Print an admin token");
+    = add_verb(admin, into, "token", print_token, "Print an operator token");
   add_data(token, into);
   token.add_option("--minutes", into.minutes, "Token lifetime in minutes")
     ->capture_default_str()
@@ -621,7 +622,7 @@ void add_diagnosis(CLI::App& admin, admin_options& into) {
   auto& explain = add_query(admin, into, "explain", explain_message,
                             "Show where a message is stored and which members "
                             "have received it, without its content");
-  explain.add_option("conv", into.conv, "Conversation ID, such as d:ann:bob")
+  explain.add_option("conv", into.conv, "Conversation id, such as d:ann:bob")
     ->required();
   explain.add_option("seq", into.seq, "Sequence number of the message")
     ->required();
@@ -646,7 +647,7 @@ void add_node_verbs(CLI::App& admin, admin_options& into) {
   const auto add = [&](const char* name, int (*run)(const admin_options&),
                        const char* help) {
     auto& command = add_request(admin, into, name, run, help);
-    command.add_option("node", into.node, "Node ID")
+    command.add_option("node", into.node, "Node number")
       ->required()
       ->check(CLI::Range(0, limits::node_count_max - 1));
     return &command;
@@ -670,7 +671,8 @@ void add_upgrade(CLI::App& admin, admin_options& into) {
   auto& check = add_query(
     upgrade, into, "check", check_upgrade,
     "Check whether a node can be stopped safely. Exit codes: 0 yes, 1 no");
-  check.add_option("node", into.node_to_stop, "Node ID (default: any node)")
+  check
+    .add_option("node", into.node_to_stop, "Node number (default: any node)")
     ->check(CLI::Range(0, limits::node_count_max - 1));
   check
     .add_option("--wait", into.wait_s, "Seconds to wait for the check to pass")
@@ -811,7 +813,7 @@ void add_webhooks(CLI::App& admin, admin_options& into) {
   auto& fresh = *add(
     "add", add_webhook,
     "Create a webhook and print its signing secret, or update a webhook");
-  fresh.add_option("receiver", into.receiver, "https:// URL of the receiver")
+  fresh.add_option("receiver", into.receiver, "https:// URL of the endpoint")
     ->required();
   fresh
     .add_option(

@@ -132,7 +132,7 @@ CLI::Option* add_backup_options(CLI::App& command, admin_options& into) {
                  ->type_name("LOCATION");
   command
     .add_option("--cluster", into.cluster,
-                "Cluster ID, if --from has backups of several clusters")
+                "Cluster id, if --from has backups of several clusters")
     ->type_name("ID");
   command
     .add_option("--backup", into.backup, "Backup name (default: the newest)")

@@ -65,7 +65,7 @@ void add_lagging_nodes(const admin_options& options, json& answer) {
   const auto status = json::parse(ask(options, "GET", "/api/v1/admin/cluster"));
   auto& obstacles = answer.at("obstacles");
   if (!status.contains("controller"))
-    obstacles.push_back("the controller does not respond");
+    obstacles.push_back("the cluster controller does not respond");
   for (const auto& node : status.at("nodes"))
     if (node.at("lag") != 0 && node.at("node") != options.node_to_stop)
       obstacles.push_back("node " + node.at("node").dump() + " is catching up");
@@ -93,7 +93,7 @@ conv_id parse_conversation(const std::string& text) {
   const conv_id conv{net::path_decoded(text).value_or("")};
   if (!valid_conv_id(conv.value()))
     throw wrong_options{
-      "expected a conversation ID, such as d:ann:bob or g:123"};
+      "expected a conversation id, such as d:ann:bob or g:123"};
   const auto people = people_in(conv);
   return people.empty() ? conv : direct_conv_id(people.front(), people.back());
 }

@@ -544,10 +544,10 @@ runner add_chat(CLI::App& app) {
                   "Use the token in this file instead of a password");
   chat
     .add_option("--open", into.open,
-                "Name or ID of the conversation to open at startup")
+                "Name or id of the conversation to open at startup")
     ->type_name("CONV");
   chat.add_flag("--ids", into.shows_ids,
-                "Show user IDs instead of display names");
+                "Show user ids instead of display names");
   chat.add_flag("--plain", into.plain,
                 "Print lines instead of a full screen. This is the default if "
                 "input or output is not a terminal");

@@ -21,7 +21,7 @@ struct export_options {
 int export_data(const export_options& options) {
   // An empty `--user "$NAME"` must never export all users.
   if (!options.all && !valid_user_id(options.user))
-    throw wrong_options{"pass --user with a user ID, or --all"};
+    throw wrong_options{"pass --user with a user id, or --all"};
   const auto summary = write_export(open_http_api(options.service),
                                     options.folder, options.user);
   std::cout << options.folder << ": " << counted_noun(summary.users, "user")

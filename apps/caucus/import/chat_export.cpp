@@ -12,7 +12,7 @@ void chat_export::choose_topic(old_room& room, std::string_view topic,
   const auto text = topic.empty() ? purpose : topic;
   room.topic = line_form(text, limits::topic_characters_max);
   if (room.topic != line_form(text, limits::topic_characters_max + 2))
-    ++extras_left_out["ends of long topics"];
+    ++extras_left_out["topic text beyond the length limit"];
   if (!topic.empty() && !purpose.empty())
     ++extras_left_out["purposes of channels that also have a topic"];
 }

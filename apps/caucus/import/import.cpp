@@ -127,14 +127,14 @@ void add_file_options(CLI::App& source, import_options& into) {
              {{"name", id_source::name},
               {"email", id_source::email},
               {"id", id_source::id}},
-             "Source field to use as the user ID");
+             "Source field to use as the user id");
 }
 
 void add_account_options(CLI::App& source, import_options& into) {
   source
     .add_option("--existing-user", into.existing_users,
                 "Existing Caucus account that belongs to the source user with "
-                "the same ID")
+                "the same id")
     ->type_name("NAME")
     ->allow_extra_args(false);
   source
@@ -147,7 +147,7 @@ void add_account_options(CLI::App& source, import_options& into) {
 void add_rename_option(CLI::App& source, import_options& into) {
   source
     .add_option("--rename-user", into.renames,
-                "Import a user under a different ID")
+                "Import a user under a different id")
     ->type_name("NAME=OTHER")
     ->allow_extra_args(false);
 }

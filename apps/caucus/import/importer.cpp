@@ -172,7 +172,7 @@ private:
     throw std::runtime_error{
       text
       + "Their owners could read the messages of the imported users with the "
-        "same IDs.\nIf an account belongs to the same user, add "
+        "same ids.\nIf an account belongs to the same user, add "
         "--existing-user NAME. If not, add --rename-user NAME=OTHER."};
   }
 

@@ -88,14 +88,14 @@ std::vector<std::string> people_directory::assign_ids(
     if (const auto rename = unused.extract(person.user))
       person.user = rename.mapped();
     if (!taken.insert(person.user).second)
-      throw std::runtime_error{"two users would get the ID " + person.user};
+      throw std::runtime_error{"two users would get the id " + person.user};
     if (person.user != wanted)
       changes.push_back(wanted + " is " + person.user);
     if (person.user != wanted && person.name.empty())
       person.name = wanted;
   }
   if (!unused.empty())
-    throw std::runtime_error{"--rename-user: no user in the source has the ID "
+    throw std::runtime_error{"--rename-user: no user in the source has the id "
                              + unused.begin()->first};
   return changes;
 }

@@ -103,7 +103,7 @@ void add_load_shape(CLI::App& load, load_options& into) {
     ->check(CLI::Range(1, 10'000'000));
   load.add_option(
     "--conv", into.conv,
-    "history: ID of an existing conversation to read. It must have --depth "
+    "history: id of an existing conversation to read. It must have --depth "
     "messages, and members named with --user-prefix");
   load
     .add_option("--window", into.window,

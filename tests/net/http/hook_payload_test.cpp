@@ -123,7 +123,7 @@ TEST_CASE("an incoming webhook splits a long text") {
 
 TEST_CASE("an incoming webhook marks a truncated text") {
   const std::string text(131'050, 'x');
-  CHECK(posted(R"({"text":")" + text + "\"}").ends_with(" is left out."));
+  CHECK(posted(R"({"text":")" + text + "\"}").ends_with(" was truncated."));
 }
 
 TEST_CASE("the conversion ends at the limit of its output") {

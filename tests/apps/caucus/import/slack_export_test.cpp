@@ -113,7 +113,7 @@ TEST_CASE_FIXTURE(with_export,
                   "a day file with too deeply nested JSON is reported") {
   day = std::string(200'000, '[') + std::string(200'000, ']');
   CHECK(import_files().unreadable.lines
-        == texts{"tea/2017-12-01.json cannot be read: nested too deep"});
+        == texts{"tea/2017-12-01.json cannot be read: nested too deeply"});
 }
 
 TEST_CASE_FIXTURE(with_export, "a huge message is counted") {
