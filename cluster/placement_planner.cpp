@@ -323,10 +323,12 @@ private:
 
 using row_list = std::vector<nodes*>;
 using counts = std::map<node_id, std::size_t>;
-/// Maps each node that can become a leader to the row that it would take over.
+/// Maps each node that can receive a shard's leadership to that shard's
+/// placement row.
 using paths = std::map<node_id, nodes*>;
 
-/// All nodes that can get leadership from `from`, in one or more steps.
+/// Finds all nodes to which `from` can shift leadership, directly or through a
+/// chain of transfers.
 paths reach(const row_list& all, const counts& led, node_id from) {
   paths seen{{from, nullptr}};
   std::deque<node_id> next{from};

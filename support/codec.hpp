@@ -169,7 +169,8 @@ private:
     }
   };
 
-  /// Unlike a lambda, compiles once for all structs with the same field types.
+  /// Encodes a struct's fields. Unlike a lambda, this functor compiles only
+  /// once for all structs with the same field types.
   template <std::size_t Skip>
   struct field_writer {
     encoder& to;

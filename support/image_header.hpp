@@ -12,7 +12,7 @@ struct image_header {
   std::uint64_t pixels = 0; // width times height; never 0
 };
 
-/// Recognizes PNG, JPEG, GIF, WebP and BMP by their content, as browsers do.
+/// Recognises PNG, JPEG, GIF, WebP and BMP by their content, as browsers do.
 /// `bytes` is the start of a file. Returns nothing for other formats, and if
 /// the header is malformed or incomplete.
 ///

@@ -9,8 +9,9 @@
 
 namespace caucus {
 
-/// The status prefixes `text` with the nodes that report it, and merges equal
-/// texts into one warning. So `text` names neither the node nor a counter.
+/// `caucus admin status` merges problems with the same `text` into one warning,
+/// prefixed with the reporting nodes. `text` must therefore contain no node
+/// name or counter.
 struct node_problem {
   static constexpr version_number added_in = 4;
 

@@ -103,7 +103,7 @@ message rejection_of(const message& request, log_term current, log_index last) {
   return {.kind = message_kind::append_result,
           .term = current,
           .index = last,
-          // 0 would mean success.
+          // `rejected` is at least 1, because 0 means success.
           .rejected = std::max(request.index, log_index{1})};
 }
 

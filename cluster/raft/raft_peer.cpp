@@ -317,7 +317,8 @@ bool raft_peer::may_submit_change(const log_entry& entry) const {
   auto proposed = decode_configuration(*entry.payload);
   require(proposed.has_value(), "a malformed configuration was submitted");
   // Workaround G7: a new leader must commit an entry of its own term before it
-  // changes the membership (Ongaro's erratum of 2015).
+  // changes the membership, because it may not know of an earlier change until
+  // then (Ongaro's erratum of 2015).
   if (trail_.term_at(engine_.commit()) != engine_.state().term
       && !mutated(mutant::g7_no_fence))
     return false;

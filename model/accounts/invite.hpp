@@ -31,7 +31,8 @@ enum class invite_state : std::uint8_t {
   active = 0,
   used = 1,
   expired = 2,
-  // Also if the group was deleted, or the creator may no longer invite users.
+  // `revoked` also applies if the group was deleted, or the creator may no
+  // longer invite users.
   revoked = 3,
   last = revoked,
 };

@@ -35,7 +35,9 @@ namespace caucus {
 inline bool advance_marks(member_row& member, mark_pair wanted,
                           message_seq head, bool hidden) {
   auto read = std::max(member.read, std::min(wanted.read, head));
-  // The member's own message may be applied before an earlier read receipt.
+  // Advance past the member's own messages that directly follow `read`. Such a
+  // message may have been applied before this receipt, although it was sent
+  // later.
   for (const auto& own : member.sent_ahead)
     if (own.seq == next_seq(read) && own.count == 1)
       read = own.seq;

@@ -105,7 +105,8 @@ struct conv_add {
 
   void named_rights(auto& need) const {
     need.in_conversation(right::invite);
-    // Adding users shows them the title, which is a way to send them text.
+    // Users who are denied `send` may not add members, because new members see
+    // the group's title, which could carry a message.
     need.not_denied(right::send);
   }
 

@@ -34,7 +34,8 @@
 
 namespace caucus::frame {
 
-/// The decoder's search is linear, so frequent commands come first.
+/// Any client command. The decoder searches this list linearly, so frequent
+/// commands come first.
 using op = large_variant<
   joined_lists<session_ops, message_ops, stream_ops, button_ops,
                conversation_ops, moderation_ops, presence_ops, preference_ops,

@@ -49,7 +49,8 @@ struct invite_create {
     const bool to_server = conv.value().empty();
     need.own(right::invite, to_server, "for a server invite");
     need.in_conversation(right::invite, !to_server, "for a group invite");
-    // The link shows the group's title to non-members.
+    // Users who are denied `send` may not create group invites, because the
+    // link shows the group's title, which could carry a message.
     need.not_denied(right::send, !to_server, "for a group invite");
   }
   static constexpr bool is_compound = true;

@@ -361,8 +361,8 @@ struct presence_row {
   user_id user;
   presence_status status = presence_status::offline;
   unix_ms last_seen_ms = 0; // 0: never
-  /// True only while the stored `user_row::is_active` is. Never sent to
-  /// clients.
+  /// Whether the user is actively using a connection. Reported as true only
+  /// once `user_row::is_active` is stored. Never sent to clients.
   bool is_active = false;
 
   void describe(auto& d) const {

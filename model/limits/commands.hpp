@@ -36,8 +36,8 @@ inline constexpr std::size_t watches_max = 100;
 inline constexpr std::size_t group_watches_max = 20;
 /// Maximum size of a message body. Exceeding the limit returns `too_large`.
 inline constexpr std::size_t body_bytes_max = 16 * 1024;
-/// Maximum distinct reactions to a message, and reacting users. Exceeding the
-/// limit returns `too_large`.
+/// Maximum distinct reactions per message, and total reactions from all users.
+/// Exceeding either returns `too_large`.
 inline constexpr std::size_t reactions_max = 20;
 inline constexpr std::size_t reaction_users_max = 500;
 /// Maximum pinned messages per conversation. Exceeding the limit returns

@@ -51,8 +51,8 @@ inline constexpr std::size_t marks_pending_max = conversation_pending_max / 2;
 /// it returns `too_large`, and the stream stays open.
 inline constexpr std::size_t stream_body_bytes_max = 64 * 1024;
 /// Maximum open streams per conversation, and per author other than a service.
-/// Twelve authors cannot exhaust the total. Exceeding the limit returns
-/// `too_large`.
+/// The per-author limit is low enough that 12 authors cannot exhaust the total.
+/// Exceeding either returns `too_large`.
 inline constexpr std::size_t open_streams_max = 64;
 inline constexpr changed_limit open_streams_per_author_max{8, 3, 5};
 /// The bytes of text per row of an open stream. Part of the storage format:

@@ -31,10 +31,10 @@ inline constexpr std::uint64_t memory_bytes_per_connection = 32 * 1024;
 
 /// The buffer budget, as a percentage of total memory.
 inline constexpr std::uint64_t buffer_memory_percent = 25;
-/// The buffer quota per user or IP prefix; the actual budget replaces the 1024.
-/// Over quota, connections with unsent output receive only `heads` events and
-/// are not read, large commands return `rate_limited`, and file transfers use
-/// small chunks.
+/// The buffer quota per user or IP prefix. 1024 is a placeholder for the size
+/// of the budget, which is known only at run time. Over quota, connections with
+/// unsent output receive only `heads` events and are not read, large commands
+/// return `rate_limited`, and file transfers use small chunks.
 inline constexpr fair_share buffer_share{1024, 4};
 /// A lower quota for starting a paginated read, which keeps buffer space free
 /// for messages. Over quota, the read waits up to `page_memory_wait_max` and

@@ -82,7 +82,7 @@ inline constexpr std::uint64_t free_bytes_min = 256 * 1024 * 1024;
 
 // -- activity charts on the admin page ----------------------------------------
 
-/// How often each node sends a sample to all others.
+/// How often each node sends its activity metrics to all other nodes.
 inline constexpr std::chrono::seconds activity_step{10};
 /// How long a data point is withheld while other nodes' samples arrive.
 inline constexpr std::chrono::seconds activity_delay{2};

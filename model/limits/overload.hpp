@@ -25,8 +25,8 @@ inline constexpr auto overload_presence_interval = 10s;
 // -- per socket ---------------------------------------------------------------
 
 /// Maximum WebSocket messages read ahead of the connection actor. Further input
-/// stays in the socket. During overload the limit is 1, unless the client is
-/// not waiting for a response.
+/// stays in the socket. During overload, the limit is 1 for clients that have
+/// conversation requests in flight.
 inline constexpr std::size_t read_ahead_messages = 16;
 /// A command that arrives this soon after a rejection was probably already in
 /// transit, so it does not count as an early retry.

@@ -31,7 +31,8 @@ inline constexpr std::uint64_t log_trailing_entries_alone = 1024;
 inline constexpr auto log_keep_time = 10min;
 /// A follower whose log has not grown for this long is not catching up.
 inline constexpr auto log_keep_timeout = 30s;
-/// A snapshot is due after this many entries, or after this many bytes.
+/// A replica takes a snapshot after this many Raft log entries, or after this
+/// many bytes.
 inline constexpr std::uint64_t snapshot_every_entries = 8192;
 inline constexpr std::uint64_t snapshot_every_bytes = 32 * 1024 * 1024;
 /// Maximum bytes per Raft log read, during recovery and for follower catch-up.
@@ -71,7 +72,8 @@ inline constexpr std::size_t snapshot_bytes_per_second = 32 * 1024 * 1024;
 /// later.
 inline constexpr std::size_t snapshot_frozen_max = 8;
 /// An open snapshot pins deleted rows on disk, so it is released when it has
-/// been unread for `snapshot_idle_max` or is older than `snapshot_age_max`.
+/// been neither offered nor read for `snapshot_idle_max`. After
+/// `snapshot_age_max`, only reads keep it open.
 inline constexpr auto snapshot_idle_max = 30s;
 inline constexpr auto snapshot_age_max = std::chrono::minutes{10};
 /// The timeout per chunk request, and the time without progress after which a

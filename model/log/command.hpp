@@ -87,9 +87,10 @@ struct put_user {
   bool by_service = false;
 };
 
-/// Updates the last-seen time in the user's shard. The time moves backwards
-/// only by more than a minute, to correct a wrong clock. `status` distinguishes
-/// only `offline`, `away` and any other status.
+/// Updates the last-seen time in the user's shard. An earlier time is ignored,
+/// unless the stored time is more than a minute later, which indicates a wrong
+/// clock. Any `status` other than `offline` or `away` selects the user's chosen
+/// status.
 struct set_last_seen {
   static constexpr unsigned wire_id = 1;
 

@@ -9,7 +9,7 @@ namespace {
 template <class T, class... Commands>
 concept one_of = (std::is_same_v<T, Commands> || ...);
 
-/// No client must be able to fill the remaining space. A command that adds a
+/// A client must not be able to fill the remaining space. A command that adds a
 /// row is therefore allowed only if it undoes something, which cannot be
 /// repeated.
 struct full_disk_rules {

@@ -25,7 +25,8 @@ struct report_message {
     added_field{&report_message::target_id, 4}};
 };
 
-/// Never fails, so that admins cannot probe for direct conversations.
+/// Closes all reports about a message. Never fails, so that admins cannot probe
+/// for direct conversations.
 struct close_reports {
   static constexpr unsigned wire_id = 55;
 

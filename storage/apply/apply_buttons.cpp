@@ -23,8 +23,8 @@ apply_result check_click(const click_button& command,
   if (buttons.decision)
     return refused(errc::conflict,
                    buttons.decision->by.value() + " has already decided");
-  // An import includes the vote counts but not the voters, so users could vote
-  // twice.
+  // Reject clicks on imported messages. An import includes the vote counts but
+  // not the voters, so users could otherwise vote twice.
   if (message.imported)
     return refused(errc::conflict,
                    "buttons on an imported message cannot be clicked");

@@ -568,7 +568,8 @@ struct conversation_commands : state_machine {
 
   /// Records a departure, so that leaving neither ends a timeout nor evades a
   /// ban. `member` is null if the user has already left. Users unknown to the
-  /// group get no row, because removals are not charged to any storage quota.
+  /// group get no row, because removals do not count against the daily write
+  /// quota.
   void note_departure(const remove_people& command, const user_id& user,
                       const apply_view::cached_member* member, bool by_admin) {
     const auto key = keys_.mute(command.conv, user);

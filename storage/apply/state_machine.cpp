@@ -164,7 +164,7 @@ void state_machine::put_user_event(const user_id& user, unix_ms now_ms) {
              .log_seconds = view_.clock(shard_, keys_).seconds});
 }
 
-// Every message adds a row here, so this function must be fast.
+// Hot path: every message adds an event feed row.
 void state_machine::put_event(const feed_row& row, std::uint64_t number) {
   check_invariant(number >> feed_event_bits == 0
                     && number_ >> (feed_number_bits - feed_event_bits) == 0,

@@ -184,8 +184,8 @@ void repository::add_erasures(const erasure_list& found) {
       all.insert(all.end(), known.begin(), known.end());
       before = to_bytes(known);
     } catch (const damage&) {
-      // Safe to skip: either `found` was rebuilt in full, or another node has
-      // just merged this list into its own.
+      // Skip the list. If it is corrupt, `found` was rebuilt in full. If it is
+      // missing, another node has just merged it into a new list.
     }
   const auto after = to_bytes(without_repeats(std::move(all)));
   if (names.size() == 1 && after == before)

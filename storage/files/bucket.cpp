@@ -163,7 +163,7 @@ private:
     curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
     curl_easy_setopt(curl, CURLOPT_TIMEOUT, in_seconds(limits::store_call_max));
     curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
-    // Do not wait for DNS lookups.
+    // After a timeout, do not wait for a pending DNS lookup to finish.
     curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
     curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
     curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, abort_if_stopping);

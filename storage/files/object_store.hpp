@@ -34,8 +34,8 @@ public:
   /// not.
   virtual result write(const std::string& name, const std::string& text) = 0;
 
-  /// Adds the names of the objects and subfolders in `folder` that begin with
-  /// `prefix`. `folder` is empty or ends with a slash, and need not exist.
+  /// Appends the names of the objects and subdirectories in `folder` that begin
+  /// with `prefix`. `folder` is empty or ends with a slash, and need not exist.
   virtual result list(const std::string& folder, const std::string& prefix,
                       std::vector<std::string>& names)
     = 0;

@@ -48,7 +48,8 @@ std::string bucket_url::http_url() const {
   if (!endpoint.empty())
     return endpoint + '/' + bucket + prefix + '/';
   const auto host = "s3." + region + ".amazonaws.com";
-  // Amazon's certificate does not cover a bucket with a dot in its name.
+  // Amazon's wildcard certificate does not cover a bucket name that contains a
+  // dot, so such a bucket needs a path-style URL.
   const bool has_dot = bucket.find('.') != bucket.npos;
   return "https://" + (has_dot ? host + '/' + bucket : bucket + '.' + host)
          + prefix + '/';

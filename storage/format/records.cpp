@@ -14,7 +14,8 @@ namespace {
 template <class Row, class... Rows>
 constexpr bool row_is_one_of = (std::is_same_v<Row, Rows> || ...);
 
-/// The first field of these rows is in the key, so the value leaves it out.
+/// The number of leading fields that are stored in a row's key, and so are
+/// omitted from its value.
 template <class Row>
 constexpr std::size_t fields_in_key
   = row_is_one_of<Row, conversation_row, member_row, conv_entry, outbox_row,

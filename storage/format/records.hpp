@@ -226,7 +226,8 @@ struct former_row {
 struct purge_mark {
   /// Text deleted by Raft log entries up to this index is gone from disk.
   log_index through{};
-  /// The node has dropped its replica, whose rows are still in the files.
+  /// True if the node has dropped its replica, but the rows are still in SST
+  /// files.
   bool dropped = false;
 
   [[nodiscard]] bool covers(const job_queue& queue) const noexcept {

@@ -166,7 +166,7 @@ public:
 
   void run(repair_report& report) {
     copy_files(from_, copy_);
-    // Before RocksDB deletes the WAL.
+    // Read the WAL first, because opening the database deletes it.
     const auto logged = read_rocks_logs(copy_);
     stop_if(status_of(open_damaged(report)));
     find_lost_end(std::max(logged.empty() ? 0 : logged.back().end,
@@ -230,7 +230,7 @@ private:
   rocksdb::Status list_tables(rocksdb::DBOptions options,
                               const rocksdb::ColumnFamilyOptions& family) {
     for (const auto& file : fs::directory_iterator{copy_})
-      // Already read by `read_rocks_logs`.
+      // Delete the WAL files, which `read_rocks_logs` has already read.
       if (file.path().extension() == ".log")
         fs::remove(file);
     // RocksDB aborts if it begins another MANIFEST during a repair.

@@ -189,7 +189,8 @@ private:
     const bool is_damaged = !unseal(value);
     if (is_damaged)
       changes_.Delete(handles_.data, {key.data(), key.size()});
-    // `fill` reports missing entries.
+    // Corrupt conversation entries are not reported here, because `fill`
+    // reports the gaps that they leave.
     if (table == data_table::message || table == data_table::change) {
       const conv_id conv{std::string{name_in(key)}};
       if (conv != conv_

@@ -155,7 +155,7 @@ public:
   /// account erasure would miss their messages, and a new conversation with the
   /// same id would inherit their members.
   void delete_lost_conversations(unix_ms now_ms) {
-    // Minimal rows for the deletion.
+    // Stand-ins for the lost rows, with only the fields that deletion needs.
     std::map<std::string, conversation_row> lost;
     std::string intact; // the last intact conversation, cached to save reads
     const auto is_lost = [&](const std::string& name) {

@@ -327,7 +327,8 @@ database::open(const database_options& options, rocksdb::Env* env) {
     return std::unique_ptr<database>{new database{std::move(opened)}};
   } catch (const std::exception& e) { // std::filesystem throws too
     auto text = "data directory " + options.dir.string() + ": " + e.what();
-    // The repair advice applies to running nodes, not to backups.
+    // The repair advice applies to a node's own data directory, not to a
+    // backup.
     if (options.read_only && text.ends_with(damage_advice))
       text.resize(text.size() - damage_advice.size() - 1);
     // The text must be one line, even if RocksDB's message has several.

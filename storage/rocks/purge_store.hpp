@@ -23,7 +23,8 @@ class state_store;
 struct purge_state {
   shard_id shard{};
   log_index applied{};
-  /// The shard has a purge job, or this node's files have yet to be rewritten.
+  /// True if the shard has a queued purge job, or this node has yet to rewrite
+  /// its SST files.
   bool pending = false;
 
   bool operator==(const purge_state&) const = default;

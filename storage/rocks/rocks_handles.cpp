@@ -59,7 +59,8 @@ rocksdb::ColumnFamilyOptions large_family_options() {
   rocksdb::ColumnFamilyOptions options;
   options.max_write_buffer_number = 3;
   options.target_file_size_base = limits::table_file_bytes;
-  // Same as with the default file size.
+  // RocksDB derives this limit from the file size. Keep the value that it has
+  // with the default file size.
   options.max_compaction_bytes = 1600 * mib;
   return options;
 }

@@ -43,7 +43,8 @@ void shard_table::dropped(shard_id shard) {
   std::erase_if(outdated_, [shard](const auto& one) {
     return one.first == shard; // already deleted; generations may be reused
   });
-  // A chunk of a new snapshot may still be written after the deletion.
+  // Discard the staged snapshot too, because one of its chunks may still be
+  // written after the shard's deletion.
   give_up_staging(shard);
 }
 

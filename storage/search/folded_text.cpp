@@ -24,7 +24,7 @@ namespace {
 enum class shape : std::uint8_t { other, lower, upper, digit, hidden_blank };
 
 struct folded_character {
-  // Empty for an accent.
+  // The letters that the character folds to. Empty for a combining accent.
   std::vector<std::pair<char32_t, letter_kind>> letters{};
   shape form = shape::other;
 };

@@ -1,4 +1,4 @@
-// Finds where to split a text that is too long for one message.
+// Finds where to split text that is too long for one message.
 #pragma once
 
 #include <cstddef>
