@@ -365,7 +365,7 @@ private:
   std::shared_ptr<net::frame_sink> socket_;
   person* user_ = nullptr; // null before `hello`
   bool authenticated_ = false;
-  std::vector<frame::command> held_; // until `authenticated_`
+  std::vector<frame::command> held_; // commands queued until `authenticated_`
   std::size_t in_flight_ = 0;
   std::size_t pages_in_flight_ = 0;
   cancel_token client_ = cancel_token::of_client();

@@ -17,7 +17,7 @@ struct hub_services {
   hub here{data}; // only for the I/O thread
 };
 
-/// Makes an actor for each new client.
+/// Spawns an actor for each new connection.
 struct acceptor : net::session_acceptor {
   acceptor(caf::actor_system& sys, io_unit& unit, hub_services& shared)
     : sys(sys), unit(unit), shared(shared) {}

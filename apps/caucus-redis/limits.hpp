@@ -14,8 +14,9 @@ inline constexpr std::size_t redis_rooms_max = 1000;
 /// How many rooms one user can add another to. If exceeded: `too_large`.
 inline constexpr std::size_t redis_rooms_of_one_max = 250;
 
-/// Rate-limit costs for `user_commands_per_second`: rows that a script reads or
-/// writes, bytes to and from Redis, and members who are notified.
+/// One unit of the `user_commands_per_second` rate limit covers this many rows
+/// that a script reads or writes, or bytes to and from Redis. Notifying
+/// `redis_people_per_row` members counts as one row.
 inline constexpr std::size_t redis_rows_per_unit = 8;
 inline constexpr std::size_t redis_bytes_per_unit = 2048;
 inline constexpr std::size_t redis_people_per_row = 25;

@@ -157,7 +157,8 @@ public:
   }
 
 private:
-  /// The first command is a write, so a replica does not count as connected.
+  /// The first command is a write, so that connecting to a read-only replica
+  /// fails.
   void connect() {
     wire_.open(store_secret_);
     redis_is_up = bool{wire_};

@@ -1,5 +1,5 @@
-// The sub-commands of `caucus`. Each `add_` function adds one with its flags,
-// and returns the function that runs it.
+// The subcommands of `caucus`. Each `add_` function registers a subcommand and
+// its options, and returns the function that runs it.
 #pragma once
 
 #include <CLI/CLI.hpp>

@@ -18,7 +18,7 @@ namespace {
 /// Response size limit. A node's responses are far smaller.
 constexpr std::size_t answer_bytes_max = 8 << 20;
 
-/// Returning 0 ends the transfer.
+/// libcurl's write callback. Aborts the transfer (returns 0) at the size limit.
 std::size_t keep_answer(char* bytes, std::size_t, std::size_t count,
                         void* data) {
   auto& answer = *static_cast<std::string*>(data);
@@ -165,7 +165,7 @@ struct http_client::impl {
   clock::time_point deadline;
   std::string answer;
   std::array<char, CURL_ERROR_SIZE> error_text{};
-  // Last, because it points to the members above.
+  // Declared last, because the handle points to the members above.
   std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle{make_curl_handle(),
                                                              curl_easy_cleanup};
 };

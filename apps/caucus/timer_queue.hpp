@@ -24,7 +24,8 @@ public:
     due_.emplace(when, std::move(task));
   }
 
-  /// Runs due functions in order. Those added meanwhile wait for the next call.
+  /// Runs the due callbacks in order. Callbacks that they schedule run in a
+  /// later call.
   void run(clock::time_point now) {
     std::multimap<clock::time_point, std::function<void()>> ready;
     while (!due_.empty() && due_.begin()->first <= now)
@@ -33,7 +34,7 @@ public:
       task();
   }
 
-  /// The time of the next function. Empty if there is none.
+  /// When the next callback is due. Empty if none is scheduled.
   [[nodiscard]] std::optional<clock::time_point> next() const {
     return due_.empty() ? std::nullopt : std::optional{due_.begin()->first};
   }

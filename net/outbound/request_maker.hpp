@@ -70,7 +70,7 @@ private:
 
 /// Our credentials for the push services.
 struct accounts {
-  /// The cluster-wide secret from which the VAPID key is derived.
+  /// The cluster's first signing key, from which the VAPID key is derived.
   std::string secret;
   /// The operator's contact URI for VAPID (see `vapid`).
   std::string contact;

@@ -1,5 +1,5 @@
 // Replaces emoji shortcodes in text. The lookup table is generated from the web
-// client's emoji data (docs/internals/decisions/0038).
+// client's emoji data (decision 0038).
 #include "net/slack/emoji_codes.hpp"
 
 #include "support/encoding/utf8.hpp"

@@ -147,8 +147,8 @@ public:
     };
     if (ssl_ || !meter_.try_charge_input())
       read(room, std::move(counted));
-    // Avoid `any_handler`, which would cost an extra allocation for every idle
-    // connection.
+    // A plain TCP read bypasses `any_handler`, which would cost an extra
+    // allocation for every idle connection.
     else
       socket_.async_read_some(room, std::move(counted));
   }

@@ -57,7 +57,8 @@ protected:
   /// Call this when the kernel has accepted `bytes` of output.
   void count_written(std::size_t bytes);
 
-  /// Pass true while no pending read or write would notice a disconnect.
+  /// Enables polling for a disconnect. Use it while no read or write is pending
+  /// that would detect one.
   void poll_for_close(bool is_enabled);
 
   /// Permanently removes this connection from the monitor and the buffer

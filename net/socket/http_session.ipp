@@ -140,7 +140,8 @@ private:
     update_charge();
   }
 
-  /// The account's name cannot collide with a user id, which has no colon.
+  /// The budget account's name cannot collide with a user id, because user ids
+  /// contain no colon.
   void charge_buffers_to(address_key address) {
     open_account("ip:" + std::to_string(ip_prefix_of(address)));
   }

@@ -141,7 +141,7 @@ public:
 
   void on_timer(mono_ms now) override {
     auto keep_alive = this->shared_from_this();
-    // Reading the socket's counters costs a system call, so only during writes.
+    // Query the socket's counters only during a write: it costs a system call.
     auto taken = timer_.writing() ? ws_.next_layer().bytes_taken() : 0;
     auto [action, next] = timer_.check(now, taken);
     io_.wheel().schedule(*this, next);

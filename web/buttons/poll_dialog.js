@@ -5,7 +5,7 @@ import { t } from "../i18n/i18n.js";
 import { actionForm, field, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
-/** The first two are the node's limits (model/limits/buttons.hpp). */
+/** The next two constants mirror the server's limits (model/limits/buttons.hpp). */
 const OPTIONS_MAX = 10;
 const LABEL_LENGTH_MAX = 80;
 const QUESTION_LENGTH_MAX = 1000;

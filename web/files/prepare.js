@@ -24,7 +24,7 @@ const SMALL_BYTES_MAX = 48 * 1024;
 /** Thumbnail pixels per CSS pixel. */
 const THUMBNAIL_DENSITY = 2;
 const THUMBNAIL_QUALITY = 0.6;
-/** The node's limit. */
+/** The server's size limit for a thumbnail. */
 const THUMBNAIL_BYTES_MAX = 1024 * 1024;
 const AVATAR_SIDE = 256;
 /** If a video does not load within this time, it is sent without dimensions and placeholder. */

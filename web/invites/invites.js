@@ -18,7 +18,7 @@ const endChoices = () => [
   [30 * DAY_S, t("In 30 days")],
   [0, t("Never")],
 ];
-/** The node's limit. */
+/** The server's limit on uses per invite link. */
 const USES_MAX = 1_000_000;
 const endedTexts = () => ({ used: t("Limit reached"), expired: t("Expired"), revoked: t("Revoked") });
 

@@ -25,7 +25,7 @@ function askToReauthenticate(session) {
   return new Promise(resolve => dialog.addEventListener("close", () => resolve(dialog.returnValue === "confirmed")));
 }
 
-/** Wraps the function `send`. If the login is too old, it re-authenticates and sends again. */
+/** Wraps `send` to re-authenticate and retry when the server requires a more recent login. */
 export function withReauthentication(session, send) {
   return (...request) =>
     send(...request).catch(async error => {

@@ -13,8 +13,7 @@ import { NewConversation } from "./new_conversation.js";
 import { sidebarView } from "./sidebar.js";
 import { toastView } from "./toast.js";
 
-/** If more entries than this are missing, the client skips them. They are
- * loaded when the user scrolls up. */
+/** The largest gap, in entries, that the SDK backfills. It skips a larger gap, which loads when the user scrolls up. */
 export const LONGEST_HOLE = 500;
 
 /** Builds the sidebar, with the dialogs and shortcuts that open other conversations. */

@@ -31,7 +31,7 @@ std::string aligned(const std::vector<row>& rows) {
   return out.str();
 }
 
-/// A field as text. Strings have no quotes.
+/// Formats a JSON field for display. Strings are not quoted.
 std::string field_text(const json& object, const char* field) {
   const auto& value = object.at(field);
   return value.is_string() ? value.get<std::string>() : value.dump();

@@ -54,7 +54,7 @@ namespace caucus::cli {
 /// Where a backup is, and whether it is complete.
 [[nodiscard]] std::string lines_of_backup(const nlohmann::json& answer);
 
-/// A line for each node, and one for the result.
+/// Formats a purge response: one line per node, and the overall result.
 [[nodiscard]] std::string lines_of_purge(const nlohmann::json& answer);
 
 /// 0: all nodes have purged. 3: all reachable nodes have purged. 1: deleted

@@ -12,7 +12,8 @@ inline void print_progress(const std::string& line) {
   std::cerr << "  " << line << std::endl;
 }
 
-/// Throws std::runtime_error unless the operator agrees on a terminal.
+/// Prompts for confirmation. Throws std::runtime_error if the operator declines
+/// or there is no terminal.
 inline void confirm_on_terminal() {
   if (::isatty(STDIN_FILENO) == 0)
     throw std::runtime_error{"nothing was changed; to continue, add --yes"};

@@ -20,7 +20,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// /tmp is often in memory, and too small.
+/// Chooses the directory for the trial restore. /tmp is not the default,
+/// because it is often a small tmpfs.
 fs::path find_scratch_place() {
   const fs::path large{"/var/tmp"};
   return std::getenv("TMPDIR") == nullptr && fs::exists(large)

@@ -147,7 +147,7 @@ private:
                       headers);
   }
 
-  /// Empty at the end of the file.
+  /// Downloads one chunk. The response body is empty at the end of the file.
   http_reply read_chunk(const std::string& path, std::size_t offset) {
     http_.set_deadline(steady_clock::now() + api_chunk_timeout);
     auto reply = http_.send("GET", path, {},

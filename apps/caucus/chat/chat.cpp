@@ -236,8 +236,8 @@ public:
       return std::nullopt;
     return std::string_view{text_}.substr(0, end);
   }
-  /// Also drops the part of the line that has not arrived yet. Otherwise that
-  /// part could run as a command.
+  /// Discards the current line, including any part that has not arrived yet.
+  /// Otherwise that remainder could run as a command.
   void drop_line() {
     const auto end = text_.find('\n');
     is_skipping_ = end == text_.npos;
@@ -496,7 +496,8 @@ void check_flags(const options& flags) {
 int run_chat(options flags) {
   check_flags(flags);
   use_utf8_locale();
-  // A write reports a closed pipe. The other signals would kill the client.
+  // These signals would kill the client by default. With SIGPIPE ignored, a
+  // write to a closed pipe returns an error instead.
   for (const int one : {SIGPIPE, SIGALRM, SIGUSR1, SIGUSR2})
     std::signal(one, SIG_IGN);
   const auto password

@@ -30,12 +30,12 @@ constexpr auto presence_retry = 2s;
 constexpr auto marks_delay = 200ms;
 /// Limits receipts in flight, to leave request slots for messages.
 constexpr std::size_t marks_in_flight_max = 32;
-/// Time for missing entries to arrive by themselves before we fetch them.
+/// How long to wait for out-of-order entries before fetching them.
 constexpr auto hole_grace = 250ms;
 /// The retry delay if the error has no `retry_after_ms`.
 constexpr std::uint64_t resend_ms = 1000;
 constexpr auto retry_delay = 1500ms;
-/// Longest `since` in bytes. The command must fit into one frame.
+/// The size limit for the `since` field, so that `sync` fits into one frame.
 constexpr std::size_t since_bytes_max = 40 * 1024;
 /// Only `sync` advances the cursor. When more conversations than this have
 /// changed, a background `sync` (a checkpoint) keeps the next reconnect cheap.
@@ -44,7 +44,8 @@ constexpr std::size_t touched_max = 4;
 constexpr auto checkpoint_delay = 30'000ms;
 /// If more entries are missing, the client skips them and notifies the user.
 constexpr std::uint64_t hole_max = 5000;
-/// The rollback check gives up if the user has left this many conversations.
+/// Maximum number of conversations that the rollback check tries. It gives up
+/// if the user has left all of them.
 constexpr std::size_t unverified_max = 10;
 
 /// Whether a close code (docs/reference/protocol/errors.md) says that the node
@@ -735,7 +736,8 @@ void client::ask_history(const conversation& of, json command, answer then) {
   command.update({{"op", "msg.history"},
                   {"conv", of.conv()},
                   {"limit", limits::history_page_max},
-                  // This node may be behind the one that we used before.
+                  // This node may lag behind the node that the client used
+                  // earlier.
                   {"seen", of.log.head()}});
   ask(command, std::move(then));
 }
@@ -795,7 +797,7 @@ void client::watch(const conversation& opened) {
   const auto conv = opened.about.kind == "group" ? opened.conv() : "";
   if (!watched_.empty() && watched_ != conv)
     ask({{"op", "presence.unwatch"}, {"conv", watched_}}, [](const packet&) {
-      // At the latest, the watch ends with the connection.
+      // Ignore errors: the subscription also ends on disconnect.
     });
   watched_ = conv;
   start_watch();
@@ -846,7 +848,9 @@ void client::take_batch(const packet& packet) {
     const bool is_new
       = registry_.people.insert_or_assign(person.user, person.status).second;
     watcher_.presence_changed(person.user);
-    if (is_new) // not a direct chat: goes stale when the watch ends
+    // Cache only direct-message peers. Other users' presence would go stale
+    // when the group subscription ends.
+    if (is_new)
       registry_.people.erase(person.user);
   }
 }

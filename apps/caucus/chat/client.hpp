@@ -68,7 +68,7 @@ enum class client_state : std::uint8_t {
 struct client_options {
   std::string user{};
   std::string token{};
-  std::vector<std::string> urls{}; // at least one; tried in turn
+  std::vector<std::string> urls{}; // failover list; must not be empty
   std::string cid_prefix{};        // different for each client
   std::function<double()> random{};
   bool shows_ids = false; // instead of display names
@@ -155,7 +155,7 @@ public:
 
   // -- state ------------------------------------------------------------------
 
-  /// The time of the last input.
+  /// The most recent `now` that the caller has passed in.
   [[nodiscard]] clock::time_point now() const noexcept { return now_; }
   [[nodiscard]] client_state state() const noexcept { return state_; }
   /// Why the client is not online, for the user. Empty if unknown.
@@ -194,7 +194,8 @@ private:
     return state_ == client_state::catching_up
            || state_ == client_state::online;
   }
-  /// Calls `task` after `delay`, unless there is another connection by then.
+  /// Calls `task` after `delay`, unless the connection has been replaced by
+  /// then.
   void later(clock::duration delay, std::function<void()> task);
   /// Jitter, so that clients do not all act at the same moment.
   [[nodiscard]] clock::duration random_up_to(std::uint64_t ms) const;
@@ -236,7 +237,7 @@ private:
   void reload_everything();
   void load_list(json command);
   void load_changes(const std::string& cursor, const std::string& after);
-  /// Notes that a conversation has changed since the cursor.
+  /// Records that a conversation has changed since the sync cursor was issued.
   void touch(const std::string& conv);
   [[nodiscard]] std::map<std::string, std::uint64_t>
   since(const std::string& after);

@@ -46,7 +46,8 @@ struct conversation {
   }
 
   [[nodiscard]] const std::string& conv() const noexcept { return about.conv; }
-  /// For scripts: the title, else the other user's id, else `conv`.
+  /// The name used in scripts: the title, or else the peer's user ID, or else
+  /// the conversation ID.
   [[nodiscard]] const std::string& name() const noexcept;
   [[nodiscard]] std::uint64_t all_unread() const noexcept {
     return unread + unread_replies.size();
@@ -96,7 +97,7 @@ public:
   [[nodiscard]] std::string label(const conversation& conversation) const;
 
   name_cache names;
-  /// The status of each user. Empty while there is no connection.
+  /// Each user's presence status. Empty while disconnected.
   std::map<std::string, std::string> people;
 
 private:

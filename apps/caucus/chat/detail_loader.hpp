@@ -17,7 +17,8 @@ public:
 
   explicit detail_loader(client& asker) : client_(asker) {}
 
-  /// Both call `show` immediately if nothing is missing and the queue is empty.
+  /// Both `load_` functions call `show` immediately if nothing is missing and
+  /// the queue is empty.
   void load_names(const std::vector<std::string>& users,
                   std::function<void()> show);
   void load_entries(const std::vector<entry>& entries,

@@ -72,7 +72,7 @@ std::uint64_t take_number(std::string_view& rest) {
   return parse_number<std::uint64_t>(word).value_or(0);
 }
 
-/// `choices`: words with `|` between them.
+/// Whether `word` is in the `|`-separated list `choices`.
 bool is_one_of(const std::string& choices, const std::string& word) {
   return word.find('|') == word.npos
          && ('|' + choices + '|').find('|' + word + '|') != word.npos;
@@ -134,7 +134,8 @@ std::string_view name_of_command(std::string_view line) {
   return line.substr(0, line.find(' ')).substr(1);
 }
 
-/// The row for a line such as `/open club`, or `std::end(commands)`.
+/// Finds the table entry for a line such as `/open club`. Returns
+/// `std::end(commands)` for an unknown command.
 const known_command* find_command(std::string_view line) {
   return std::ranges::find(commands, name_of_command(line),
                            &known_command::name);

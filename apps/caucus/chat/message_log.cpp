@@ -120,8 +120,8 @@ void message_log::change(const entry& one) {
     return apply_change(*message, one);
   if (one.target > base_)
     return;
-  // The message may still arrive, in a page that the node read before the
-  // change. So we keep the change.
+  // Buffer the update: its message may still arrive in a history page that the
+  // node read before the update.
   early_.push_back(one);
   if (early_.size() > early_max)
     early_.pop_front();

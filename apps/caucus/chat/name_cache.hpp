@@ -14,7 +14,8 @@ public:
 
   void put(const std::string& user, const std::string& name);
 
-  /// Whether to ask the node for this user's name. True only once.
+  /// Whether to fetch this user's name. Returns true at most once per user,
+  /// until `mark_outdated`.
   [[nodiscard]] bool start_asking(const std::string& user);
   /// Allows refetching after missed events. Cached names stay until replaced.
   void mark_outdated() { asked_.clear(); }

@@ -70,7 +70,8 @@ struct entry {
   std::uint64_t reply_to = 0; // 0: not a reply
   bool thread_only = false;
   std::vector<std::string> participants{};
-  /// State of a streamed message: open, done, cancelled or failed.
+  /// The status of a streamed message, also in `message.closed`: open, done,
+  /// cancelled or failed.
   std::string stream{};
   std::vector<message_button> actions{};
   winning_click decided{};
@@ -169,7 +170,7 @@ struct packet {
   // -- the `msg.appended` event
   std::uint64_t offset = 0; // bytes
   std::string text{};
-  bool checked = false; // `msg.send`: a moderation webhook ran
+  bool checked = false; // `msg.send`: moderation may have replaced the body
 };
 
 /// Returns the objects of one frame, in order. Empty if the frame breaks the

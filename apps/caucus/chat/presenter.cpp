@@ -134,7 +134,7 @@ void presenter::run(const line_command& line) {
                 "/new group TITLE USER...");
 }
 
-/// Runs a line that is about the open conversation.
+/// Runs an input line that applies to the open conversation.
 void presenter::run_here(const line_command& line, conversation& conversation) {
   auto command = command_of(line);
   const bool has_target = command.contains("seq");

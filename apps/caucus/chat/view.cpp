@@ -28,7 +28,8 @@ std::string names(const std::vector<std::string>& users,
   return text;
 }
 
-/// `Look [cat.png, 12 kB]`. Not yet safe to print.
+/// Formats a message as in `Look [cat.png, 12 kB]`. The caller must sanitise
+/// the result with `safe_text`.
 std::string text_with_files(const entry& message) {
   auto text = message.text;
   for (const auto& file : message.files)
@@ -50,7 +51,8 @@ std::string decision_text(const entry& message, const name_cache& book) {
          + (message.edited > decided.ts ? ", before the edit" : "");
 }
 
-/// ` <Tea: 2> <Coffee: 0>` for a poll, and ` <Yes: Ann> <No>` after a decision.
+/// Formats a poll as ` <Tea: 2> <Coffee: 0>`, and a decided approval as
+/// ` <Yes: Ann> <No>`.
 std::string buttons_text(const entry& message, const name_cache& book) {
   std::string text;
   for (std::size_t i = 0; i < message.actions.size(); ++i) {

@@ -21,7 +21,8 @@ namespace caucus::cli::chat {
 [[nodiscard]] std::vector<std::string>
 lines_of(const entry& one, const message_log& log, const name_cache& book);
 
-/// `2 club (group, 3 members, 4 unread) g:...`. The id comes last.
+/// Formats a line of the conversation list, with the ID last:
+/// `2 club (group, 3 members, 4 unread) g:...`.
 [[nodiscard]] std::string list_line(const conversation& one,
                                     const conversation_registry& known);
 

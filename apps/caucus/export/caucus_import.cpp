@@ -593,7 +593,7 @@ private:
     for (const auto file : message["files"]) {
       if (const auto id = context_.upload(file, {.conv = conv_}))
         uploads.push_back(write_file(*id, file));
-      else if (body == "{}") // or the message would be empty
+      else if (body == "{}") // a placeholder avoids an empty message
         body
           = json_object{}.set("text", '[' + file["name"].text() + ']').text();
     }
@@ -619,7 +619,8 @@ private:
     return fields.text();
   }
 
-  /// `msg.import` nests a body deeper than `msg.send` does.
+  /// A body that `msg.send` accepted can exceed the JSON depth limit here,
+  /// because `msg.import` nests it deeper.
   std::string choose_body(json_view body, std::size_t extra_levels = 0) {
     if (body.is_null())
       return "{}";

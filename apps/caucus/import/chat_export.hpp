@@ -97,7 +97,8 @@ inline constexpr const char* bodies
 inline constexpr const char* refused = "rejected by the node";
 } // namespace reasons
 
-/// Lines for the summary. Keeps `limits::summary_lines_max`, and counts all.
+/// Lines for the import summary. Stores at most `limits::summary_lines_max`,
+/// and only counts the rest.
 struct line_list {
   void add(std::string line);
 

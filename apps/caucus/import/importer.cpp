@@ -27,7 +27,8 @@ namespace caucus::cli {
 
 namespace {
 
-/// Members in one `conv.put`: their names must fit into a request.
+/// Maximum number of members per `conv.put`, so that their IDs fit into one
+/// request.
 constexpr std::size_t members_at_once = 500;
 
 /// The `data` of a group that an import has created.

@@ -13,7 +13,8 @@ namespace caucus::cli {
 
 namespace {
 
-/// Older exports list names, newer ones objects.
+/// Reads a member list, which has usernames in older exports and objects in
+/// newer ones.
 std::set<std::string> names_in(json_view members) {
   std::set<std::string> names;
   for (const auto member : members)

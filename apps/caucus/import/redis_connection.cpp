@@ -15,7 +15,7 @@ namespace {
 
 constexpr timeval redis_timeout{30, 0};
 
-/// Treats a key of another type like a key that does not exist.
+/// Converts a hiredis reply. A WRONGTYPE error is treated like a missing key.
 redis_answer read_reply(const redisReply& reply) {
   const std::string text{reply.str == nullptr ? "" : reply.str, reply.len};
   if (reply.type == REDIS_REPLY_ERROR && !text.starts_with("WRONGTYPE"))

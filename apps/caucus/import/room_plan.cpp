@@ -30,7 +30,8 @@ person_list only_active(person_list people) {
   return people;
 }
 
-/// A name with a `~` could be the derived id of another room.
+/// Never uses a name with a `~` as it is, because it could collide with another
+/// room's derived ID.
 std::string choose_group_id(const std::string& name) {
   const auto conv = "a:" + name;
   return valid_conv_id(conv) && name.find('~') == std::string::npos

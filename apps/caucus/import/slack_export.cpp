@@ -213,7 +213,7 @@ private:
   void add_room(json_view entry, room_kind kind, std::string base) {
     const auto name = entry["name"].text();
     const auto id = first_text({entry["id"], entry["name"]});
-    // Workspaces that share a channel all list it.
+    // A shared channel appears in the list of every workspace that has it.
     const auto position = find_room(slack_prefix + id);
     for (const auto& folder : {name, id})
       if (!folder.empty())

@@ -35,7 +35,8 @@ std::size_t rss_of(int pid) {
 process_usage usage_of(const std::vector<int>& pids) {
   process_usage sum;
   for (const auto pid : pids) {
-    // /proc/PID/stat counts only in hundredths of a second.
+    // Use the process's CPU clock, because /proc/PID/stat has a resolution of
+    // only 10 ms.
     clockid_t clock{};
     timespec spent{};
     const auto rss = rss_of(pid);

@@ -41,7 +41,7 @@ using tcp_sockets = std::vector<tcp::socket>;
 /// How the sockets probe sends.
 enum class send_method : std::uint8_t {
   send, // one system call for each socket
-  uring // io_uring: one for up to 1024 sockets
+  uring // io_uring: one system call per 1024 sockets
 };
 
 struct probe_options {

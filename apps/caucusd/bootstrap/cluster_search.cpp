@@ -134,8 +134,8 @@ private:
       return std::move(*answer);
     const auto& problem = answer.error();
     if (problem.code == errc::node_taken && own.wanted) {
-      // Accept any node number: the requested one may belong to this machine's
-      // lost disk.
+      // Retry with any node number. The preferred number may still be
+      // registered to this machine from before it lost its disk.
       own.wanted.reset();
       deps_.others.set_own_greeting(std::move(own));
     } else if (problem.code == errc::node_taken

@@ -57,7 +57,8 @@ struct access_config {
   std::filesystem::path tls_cert{};
   std::filesystem::path tls_key{};
   net::address_rules addresses{};
-  std::filesystem::path metrics_token_file{}; // optional
+  /// A token for /metrics. If unset, scraping requires admin credentials.
+  std::filesystem::path metrics_token_file{};
 
   [[nodiscard]] bool tls() const { return !tls_cert.empty(); }
 };

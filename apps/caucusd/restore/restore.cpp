@@ -244,8 +244,9 @@ private:
                       ? std::vector<remove_user>{}
                       : storage::find_removals(store, now_ms());
     for (auto erasure : request_.erasures) {
-      // Replay a known deletion as a self-deletion, to preserve the abuse
-      // reports that it left open.
+      // If the restored data already has this deletion, replay it as a
+      // self-deletion. That preserves the abuse reports that the original
+      // deletion left open, which are evidence.
       const auto account = store.state().user(erasure.user);
       erasure.by_self
         = account && account->removal && account->removal->mode >= erasure.mode;

@@ -13,7 +13,7 @@ const FRAME_COMMANDS_MAX = 60;
 const FRAME_BYTES_MAX = 60 * 1024;
 /** The server's limit on concurrent paginated requests. Further requests are queued in the client. */
 const PAGES_IN_FLIGHT_MAX = 4;
-/** Longer than the node's own limit of 15 s for a command. */
+/** The request timeout, which exceeds the server's own 15 s limit for a command. */
 const REPLY_TIMEOUT_MS = 17_000;
 /** A no-op command used as a liveness probe. The server responds to it immediately. */
 const PROBE = ["presence.unwatch", { conv: "g:0" }];

@@ -43,7 +43,7 @@ export class Conversation {
   mutedUntil = 0;
   readOnly = "off";
   history = "shared";
-  /** For a group whose id was chosen by a backend: whether users may join it while `open` is set. */
+  /** For a group with a backend-chosen id: whether the backend allows self-joining. Joining also requires `open`. */
   public = false;
   /** The group's retention period in seconds, or 0 if it has none of its own. */
   keepMessagesS = 0;

@@ -8,7 +8,7 @@ export function isMessage(entry) {
   return entry.ev === undefined || entry.ev === "message";
 }
 
-/** Whether an entry changes the message `entry.target`. */
+/** Whether an entry modifies the message with seq `entry.target`, as an edit or a reaction does. */
 export function isChange(entry) {
   return entry.ev?.startsWith("message.") ?? false;
 }

@@ -1,7 +1,7 @@
 // Fills gaps in a conversation's log. Waits briefly for the missing entries to arrive, then fetches them from history.
 
 const PAGE = 100;
-/** Missing entries often arrive a moment later. */
+/** How long to wait for out-of-order entries before fetching them. */
 const GRACE_MS = 250;
 const RETRY_MS = 1500;
 

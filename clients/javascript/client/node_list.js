@@ -8,7 +8,7 @@ import { realTimers } from "./timers.js";
 const PROBE_TIMEOUT_MS = 2_000;
 /** Interval between health probes of a node while a request to it is pending. */
 const PROBE_INTERVAL_MS = 3_000;
-/** The node cannot serve the request, or its proxy cannot reach it. */
+/** HTTP statuses that trigger a failover: the node is unavailable, or its reverse proxy cannot reach it. */
 const NODE_FAILURES = [502, 503, 504];
 
 export class NodeList {

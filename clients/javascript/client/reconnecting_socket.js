@@ -10,7 +10,7 @@ const SILENCE_MS = 45_000;
 const PROBE_TIMEOUT_MS = 5_000;
 /** The backoff resets only after a connection has lasted this long, to avoid a tight reconnect loop. */
 const STEADY_MS = 15_000;
-/** No close frame came (RFC 6455, 7.4.1), so the node may be dead. */
+/** The close code when no close frame was received (RFC 6455, 7.4.1). The node may be down. */
 const ABNORMAL_CLOSURE = 1006;
 
 /** Converts a node's HTTP base URL, which may include a path, to its WebSocket URL. */

@@ -6,7 +6,7 @@ import { CaucusError } from "./errors.js";
 
 /** Maximum number of conversations to try. The rollback check gives up if the user has left all of them. */
 const CANDIDATES_MAX = 10;
-/** From this cluster version on, the server compares ids itself. */
+/** The first cluster version at which the server supports message id preconditions. */
 const PRECONDITIONS_VERSION = 4;
 const MESSAGE_OPS = ["msg.edit", "msg.delete", "msg.react", "msg.pin", "msg.act", "msg.close", "msg.report"];
 

@@ -29,7 +29,7 @@ constexpr int frame_rows = 3;
 /// The indent of a wrapped line's continuation rows.
 constexpr std::size_t indent = 4;
 
-/// The size of the terminal, but never too small for the frame.
+/// The terminal height, clamped so that the fixed rows always fit.
 int height() noexcept {
   return std::max(4, ::getmaxy(stdscr));
 }
@@ -122,7 +122,7 @@ std::vector<keystroke> read_waiting_keys() {
 } // namespace
 
 screen_view::screen_view() {
-  // `initscr` would end the process after an error.
+  // Use `newterm`, because `initscr` exits the process on an error.
   if (::newterm(nullptr, stdout, stdin) == nullptr)
     throw std::runtime_error{"unknown terminal type (TERM): use --plain"};
   ::cbreak();
@@ -332,7 +332,7 @@ void screen_view::draw_pane(int column, int columns) {
     loading_ = true;
     of_->load_page([this] { loading_ = false; });
     found = rows_of(conversation, remarks_, unsent, size, scroll_,
-                    book); // may show an error
+                    book); // `load_page` may have added an error line
   }
   if (!loading_) // the new page will fill the rows above
     scroll_ = found.scroll;

@@ -15,7 +15,7 @@ namespace caucus::cli {
 
 namespace {
 
-/// As in web/views/composer.js.
+/// The interval between typing events, as in web/views/composer.js.
 constexpr double typing_repeat_seconds = 3;
 /// No jitter: unlike real clients, a failed node's users reconnect all at once.
 constexpr auto reconnect_pause = std::chrono::milliseconds{100};

@@ -76,7 +76,8 @@ inline constexpr double roaming_seconds = 2;
 /// the users are disconnected at any time.
 inline constexpr double absence_seconds = 30;
 
-/// The body has 100 bytes as JSON, as in the other scenarios.
+/// The length of a message's text. It makes the JSON body 100 bytes, as in the
+/// other scenarios.
 inline constexpr std::size_t text_bytes = 89;
 /// The words follow Zipf's law, so that the search index has real work.
 inline constexpr double vocabulary = 20'000;

@@ -1,5 +1,5 @@
 // Tracks which profiles and presence a simulated web client must fetch. Mirrors
-// the caching in the real web client.
+// profiles.js and presence.js in clients/javascript/store/.
 #pragma once
 
 #include "apps/caucus/load/day/company.hpp"
@@ -34,10 +34,10 @@ class known_presence {
 public:
   void want(const people_set& people, bool with_last_seen);
   void mark_unverified(const people_set& people);
-  /// Takes an object with `user` and `status`.
+  /// Records a presence update, a JSON object with `user` and `status`.
   void take(const company& firm, std::string_view row);
 
-  /// As in known_names, for `presence.get`.
+  /// The fields for the next `presence.get`; see `known_names::begin_request`.
   [[nodiscard]] std::string begin_request(const company& firm);
   void end_request() { is_loading_ = false; }
 

@@ -68,7 +68,8 @@ public:
   void close();
   /// Shows the conversation with this index in `chats()`.
   void open(std::size_t index);
-  // These need a connection, and all but `search` an open conversation.
+  // These actions require a connection. All except `search` also require an
+  // open conversation.
   void look(bool is_looking);
   void type();
   void send(const std::string& text, loop::clock::time_point due);

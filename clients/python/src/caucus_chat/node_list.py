@@ -20,7 +20,7 @@ _PROBE_TIMEOUT_S = 2.0
 _PROBE_INTERVAL_S = 3.0
 """Interval between health probes of a node while a request to it is pending."""
 _NODE_FAILURES = (502, 503, 504)
-"""The node cannot serve the request, or its proxy cannot reach it."""
+"""HTTP statuses that trigger a failover: the node is unavailable, or its reverse proxy cannot reach it."""
 
 Urls = str | Iterable[str]
 """The URL of one node, or the URLs of several nodes in the same cluster."""

@@ -12,7 +12,7 @@ from .errors import CaucusError
 _IDS_MAX = 10_000
 """The size of the id cache. Commands on evicted messages are protected only if the caller passes `id`."""
 _VERSION = 4
-"""From this cluster version on, the server compares ids itself."""
+"""The first cluster version at which the server supports message id preconditions."""
 _FIELDS = {"msg.send": ("reply_to", "reply_to_id")} | {
     f"msg.{verb}": ("seq", "id") for verb in ("edit", "delete", "react", "pin", "act", "close", "report")
 }
