@@ -171,12 +171,11 @@ int run(int argc, const char* const* argv) {
   take_signals();
   ::umask(077); // data files contain messages and password hashes
   auto settings = parse(argc, argv);
-  if (!settings.value)
-    return settings.exit_code;
-  start_logging(settings.value->check_config ? "off"
-                                             : settings.value->log_level);
-  if (settings.value->repair)
-    return repair_folder(settings.value->data);
+  if (!settings)
+    return settings.error();
+  start_logging(settings->check_config ? "off" : settings->log_level);
+  if (settings->repair)
+    return repair_folder(settings->data);
   const auto files = raise_file_limit();
   if (files < limits::files_min)
     return refuse_to_start("the open file limit (ulimit -n) is "
@@ -185,24 +184,24 @@ int run(int argc, const char* const* argv) {
   auto shares = share_files(files);
   shares.connections = std::min<std::size_t>(
     shares.connections,
-    settings.value->allowed.memory_bytes / limits::memory_bytes_per_connection);
+    settings->allowed.memory_bytes / limits::memory_bytes_per_connection);
   if (!auth::initialise())
     return refuse_to_start("the system has no source of random numbers");
   init_meta_objects();
-  if (settings.value->check_config)
-    return report_dry_run(*settings.value);
+  if (settings->check_config)
+    return report_dry_run(*settings);
 
   storage::database_options options;
-  options.dir = settings.value->data;
-  options.block_cache_bytes = settings.value->sizes.block_cache_mib << 20;
-  options.cache_percent = settings.value->sizes.cache_percent;
+  options.dir = settings->data;
+  options.block_cache_bytes = settings->sizes.block_cache_mib << 20;
+  options.cache_percent = settings->sizes.cache_percent;
   options.open_files_max = shares.store;
-  auto opened = open_data_folder(options, settings.value->cluster);
+  auto opened = open_data_folder(options, settings->cluster);
   if (!opened)
     return refuse_to_start(opened.error());
 
-  node self{*settings.value, std::move(*opened), shares};
-  return run_node(self, *settings.value, files, shares);
+  node self{*settings, std::move(*opened), shares};
+  return run_node(self, *settings, files, shares);
 }
 
 } // namespace caucus::node

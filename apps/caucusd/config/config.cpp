@@ -350,7 +350,11 @@ public:
     const auto colon = said.find(": ");
     if (!said.starts_with("--") || colon == std::string::npos)
       return said;
-    return location_of(said.substr(2, colon - 2)) + said.substr(colon);
+    const auto location = location_of(said.substr(2, colon - 2));
+    // CLI11 has no exception type of its own for a repeated option.
+    if (ascii_lowercase(said.substr(colon)).starts_with(": at most 1 "))
+      return location + ": expected one value, but got several";
+    return location + said.substr(colon);
   }
 
   /// CLI11 merges consecutive lines for one option, and ignores later ones.
@@ -558,7 +562,7 @@ void warn_of_unknown_env(const CLI::App& app) {
 
 } // namespace
 
-parsed parse(int argc, const char* const* argv) {
+expected<config, int> parse(int argc, const char* const* argv) {
   CLI::App app{"caucusd: the Caucus chat server"};
   const auto sources = std::make_shared<option_sources>(app, argc, argv);
   app.config_formatter(sources);
@@ -578,14 +582,14 @@ parsed parse(int argc, const char* const* argv) {
     check_access(out.access);
     check_cluster(out.cluster, multicast);
   } catch (const CLI::Success& done) {
-    return {std::nullopt, app.exit(done)};
+    return unexpected{app.exit(done)};
   } catch (const CLI::ParseError& why) {
     std::cerr << "caucusd: " << sources->explain(why) << " (see --help)\n";
-    return {std::nullopt, usage_error};
+    return unexpected{usage_error};
   }
   out.allowed = read_resources();
   out.sizes = choose_sizing(out.sizes, out.allowed);
-  return {std::move(out), 0};
+  return out;
 }
 
 } // namespace caucus::node

@@ -10,6 +10,7 @@
 #include "net/admission/client_address.hpp"
 #include "storage/backup/cipher.hpp"
 #include "storage/backup/policy.hpp"
+#include "support/expected.hpp"
 #include "support/host_port.hpp"
 #include "support/outbound_proxy.hpp"
 
@@ -98,15 +99,9 @@ struct config {
   std::string initial_registration{};
 };
 
-/// The result of `parse`: a configuration, or the exit code of the program (0
-/// after --help or --version, 2 after an error, which was printed).
-struct parsed {
-  std::optional<config> value;
-  int exit_code = 0;
-};
-
 /// Parses and validates all options, and fills in automatic sizes. Prints help
 /// to stdout and errors to stderr. Call once, on the main thread.
-[[nodiscard]] parsed parse(int argc, const char* const* argv);
+/// The error is the exit code: 0 after --help or --version, otherwise 2.
+expected<config, int> parse(int argc, const char* const* argv);
 
 } // namespace caucus::node

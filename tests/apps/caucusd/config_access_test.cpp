@@ -18,8 +18,8 @@ namespace {
 access_config accepted(const flags& options) {
   const auto result = parse_flags(options);
   CAPTURE(result.refused);
-  REQUIRE(result.got.value);
-  return result.got.value->access;
+  REQUIRE(result.got);
+  return result.got->access;
 }
 
 parsed_settings obeyed(const flags& options) {
@@ -65,7 +65,7 @@ TEST_CASE("allowed origins come from all sources of options") {
   const char* args[]{"caucusd", "--allow-origin", "https://a.example",
                      "--allow-origin=https://b.example"};
   const auto repeated = parse(4, args);
-  REQUIRE(repeated.value);
+  REQUIRE(repeated);
   const auto origins = caucus::test::values_of(repeated).origins;
   CHECK(origins.may_read("https://a.example", "/"));
   CHECK(origins.may_read("https://b.example", "/"));

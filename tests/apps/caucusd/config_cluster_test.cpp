@@ -21,8 +21,8 @@ flags on_loopback() {
 cluster_config accepted(const flags& options) {
   const auto result = parse_flags(options);
   CAPTURE(result.refused);
-  REQUIRE(result.got.value);
-  return result.got.value->cluster;
+  REQUIRE(result.got);
+  return result.got->cluster;
 }
 
 void give_tls(flags& options) {

@@ -17,7 +17,7 @@ namespace caucus::test {
 using flags = std::map<std::string, std::string>;
 
 struct flags_result {
-  node::parsed got;
+  expected<node::config, int> got;
   /// The name of the invalid option, or empty if all are valid.
   std::string refused{};
 };
@@ -48,9 +48,8 @@ inline std::string refused(const flags& options) {
 
 /// Returns the effective settings of a new single node. Works only for settings
 /// that read no file.
-inline node::parsed_settings values_of(const node::parsed& got) {
-  return node::node_settings{
-    {.is_loopback = true}, got.value.value().settings, {}}
+inline node::parsed_settings values_of(const expected<node::config, int>& got) {
+  return node::node_settings{{.is_loopback = true}, got.value().settings, {}}
     .get()
     .values;
 }

@@ -21,7 +21,8 @@ using namespace caucus::node;
 
 namespace {
 
-parsed parse_args(std::initializer_list<const char*> args) {
+caucus::expected<config, int>
+parse_args(std::initializer_list<const char*> args) {
   std::vector<const char*> argv{"caucusd"};
   argv.insert(argv.end(), args);
   return parse(static_cast<int>(argv.size()), argv.data());
@@ -40,8 +41,8 @@ std::string complaint_of(std::initializer_list<const char*> args,
   std::cerr.rdbuf(before);
   if (name != nullptr)
     ::unsetenv(name);
-  CHECK_FALSE(got.value);
-  CHECK(got.exit_code == 2);
+  CHECK_FALSE(got);
+  CHECK(got.error() == 2);
   const auto text = said.str();
   CHECK(std::count(text.begin(), text.end(), '\n') == 1);
   return text;
@@ -52,24 +53,24 @@ std::string complaint_of(std::initializer_list<const char*> args,
 TEST_CASE(
   "the defaults apply without options, and there is at least one thread") {
   const auto got = parse_args({});
-  REQUIRE(got.value);
-  CHECK(got.value->host == "127.0.0.1");
-  CHECK(got.value->port == 8080);
-  CHECK(got.value->sizes.io_threads >= 1);
-  CHECK(got.value->sizes.worker_threads >= 1);
-  CHECK(got.value->sizes.reader_threads >= 1);
-  CHECK(got.value->sizes.account_threads >= 1);
+  REQUIRE(got);
+  CHECK(got->host == "127.0.0.1");
+  CHECK(got->port == 8080);
+  CHECK(got->sizes.io_threads >= 1);
+  CHECK(got->sizes.worker_threads >= 1);
+  CHECK(got->sizes.reader_threads >= 1);
+  CHECK(got->sizes.account_threads >= 1);
 }
 
 TEST_CASE("options are parsed") {
   const auto got = parse_args({"--data", "/x/y", "--listen", "[::1]:0",
                                "--io-threads", "3", "--log-level", "warn"});
-  REQUIRE(got.value);
-  CHECK(got.value->data == "/x/y");
-  CHECK(got.value->host == "::1");
-  CHECK(got.value->port == 0);
-  CHECK(got.value->sizes.io_threads == 3);
-  CHECK(got.value->log_level == "warn");
+  REQUIRE(got);
+  CHECK(got->data == "/x/y");
+  CHECK(got->host == "::1");
+  CHECK(got->port == 0);
+  CHECK(got->sizes.io_threads == 3);
+  CHECK(got->log_level == "warn");
 }
 
 TEST_CASE("an invalid option or value exits with 2") {
@@ -84,8 +85,8 @@ TEST_CASE("an invalid option or value exits with 2") {
     std::vector<const char*> argv{"caucusd"};
     argv.insert(argv.end(), args.begin(), args.end());
     const auto got = parse(static_cast<int>(argv.size()), argv.data());
-    CHECK_FALSE(got.value);
-    CHECK(got.exit_code == 2);
+    CHECK_FALSE(got);
+    CHECK(got.error() == 2);
   }
 }
 
@@ -94,21 +95,20 @@ TEST_CASE(
   const auto got
     = parse_args({"--commands-per-second", "0", "--logins-per-minute", "5",
                   "--unlimited-address", "192.0.2.1,192.0.2.2"});
-  REQUIRE(got.value);
-  const auto& access = got.value->access;
+  REQUIRE(got);
+  const auto& access = got->access;
   const auto clients = caucus::test::values_of(got).clients;
   CHECK(clients.commands_per_second == 0);
   CHECK(clients.logins_per_minute == 5);
   CHECK(clients.connections_per_user == caucus::limits::connections_per_user);
   CHECK(access.addresses.free.size() == 2);
-  CHECK(parse_args({"--connections-per-user", "-1"}).exit_code == 2);
+  CHECK(parse_args({"--connections-per-user", "-1"}).error() == 2);
 }
 
 TEST_CASE("the daily limit of a user is a size, and 0 means unlimited") {
   const auto bytes = [](const char* text) {
     const auto got = parse_args({"--user-bytes-per-day", text});
-    return got.value ? caucus::test::values_of(got).clients.user_bytes_per_day
-                     : 1;
+    return got ? caucus::test::values_of(got).clients.user_bytes_per_day : 1;
   };
   CHECK(caucus::test::values_of(parse_args({})).clients.user_bytes_per_day
         == 2ULL << 30);
@@ -121,8 +121,8 @@ TEST_CASE("the daily limit of a user is a size, and 0 means unlimited") {
 
 TEST_CASE("--help exits with 0") {
   const auto got = parse_args({"--help"});
-  CHECK_FALSE(got.value);
-  CHECK(got.exit_code == 0);
+  CHECK_FALSE(got);
+  CHECK(got.error() == 0);
 }
 
 TEST_CASE("a file sets options, the command line overrides it, and unknown "
@@ -131,13 +131,13 @@ TEST_CASE("a file sets options, the command line overrides it, and unknown "
   const auto file = (dir.path() / "caucus.conf").string();
   std::ofstream{file} << "listen = \"127.0.0.1:7000\"\nnode = 3\n";
   auto got = parse_args({"--config", file.c_str(), "--node", "4"});
-  REQUIRE(got.value);
-  CHECK(got.value->port == 7000);
-  CHECK(got.value->node == 4);
+  REQUIRE(got);
+  CHECK(got->port == 7000);
+  CHECK(got->node == 4);
   std::ofstream{file} << "lissten = \"127.0.0.1:7000\"\n";
   got = parse_args({"--config", file.c_str()});
-  CHECK_FALSE(got.value);
-  CHECK(got.exit_code == 2);
+  CHECK_FALSE(got);
+  CHECK(got.error() == 2);
 }
 
 TEST_CASE("an error in a file names the file") {
@@ -163,6 +163,8 @@ TEST_CASE("an error in a file names the file") {
 }
 
 TEST_CASE("an error for an invalid value says where it comes from") {
+  CHECK(complaint_of({"--data", "a", "--data", "b"})
+          .starts_with("caucusd: --data: expected one value"));
   CHECK(complaint_of({"--node", "5000"}).rfind("caucusd: --node: ", 0) == 0);
   CHECK(complaint_of({"--bootstrap"})
           .rfind("caucusd: --bootstrap: no longer exists", 0)
@@ -185,7 +187,7 @@ TEST_CASE("an unknown environment variable is reported and ignored") {
   ::setenv("CAUCUS_PORT", "tcp://10.0.0.1:8080", 1); // Kubernetes sets this
   std::ostringstream said;
   auto* before = std::cerr.rdbuf(said.rdbuf());
-  CHECK(parse_args({}).value);
+  CHECK(parse_args({}));
   std::cerr.rdbuf(before);
   ::unsetenv("CAUCUS_PORT");
   CHECK(said.str()
@@ -194,7 +196,7 @@ TEST_CASE("an unknown environment variable is reported and ignored") {
        {"CAUCUS_TEST_X", "CAUCUS_ADMIN_TOKEN", "CAUCUS_KEY", "CAUCUS_PASSWORD",
         "CAUCUS_SEED", "CAUCUSD", "CAUCU"}) {
     ::setenv(name, "1", 1);
-    CHECK(parse_args({}).value);
+    CHECK(parse_args({}));
     ::unsetenv(name);
   }
 }
@@ -215,8 +217,8 @@ TEST_CASE(
   const auto read = [&file](std::vector<const char*> args) {
     args.insert(args.begin(), {"caucusd", "--config", file.c_str()});
     auto got = parse(static_cast<int>(args.size()), args.data());
-    REQUIRE(got.value);
-    return *got.value;
+    REQUIRE(got);
+    return *got;
   };
   const auto from_file = read({});
   CHECK(from_file.port == 1);
@@ -268,8 +270,8 @@ TEST_CASE("an invalid value that is overridden is ignored") {
   ::setenv("CAUCUS_NODE", "2", 1);
   const auto got = parse_args({"--config", file.c_str()});
   ::unsetenv("CAUCUS_NODE");
-  REQUIRE(got.value);
-  CHECK(got.value->node == 2);
+  REQUIRE(got);
+  CHECK(got->node == 2);
 }
 
 TEST_CASE(
@@ -281,11 +283,11 @@ TEST_CASE(
   std::ofstream{two} << "node = 2\n";
   ::setenv("CAUCUS_CONFIG", one.c_str(), 1);
   auto got = parse_args({});
-  REQUIRE(got.value);
-  CHECK(got.value->node == 1);
+  REQUIRE(got);
+  CHECK(got->node == 1);
   got = parse_args({"--config", two.c_str()});
-  REQUIRE(got.value);
-  CHECK(got.value->node == 2);
+  REQUIRE(got);
+  CHECK(got->node == 2);
   CHECK(complaint_of({}, "CAUCUS_CONFIG", (one + ".none").c_str())
           .find("one.conf.none: there is no such file")
         != std::string::npos);
@@ -295,20 +297,20 @@ TEST_CASE("the cluster options are parsed, and --seed can be repeated") {
   const auto got = parse_args(
     {"--cluster-listen", "127.0.0.1:9000", "--discovery-seed", "127.0.0.1:9001",
      "--discovery-seed", "127.0.0.1:9002", "--cluster-name", "chat"});
-  REQUIRE(got.value);
-  CHECK(got.value->cluster.listen == caucus::host_port{"127.0.0.1", 9000});
-  CHECK(got.value->cluster.seeds
+  REQUIRE(got);
+  CHECK(got->cluster.listen == caucus::host_port{"127.0.0.1", 9000});
+  CHECK(got->cluster.seeds
         == std::vector<std::string>{"127.0.0.1:9001", "127.0.0.1:9002"});
-  CHECK(got.value->cluster.name == "chat");
-  CHECK_FALSE(got.value->node);
+  CHECK(got->cluster.name == "chat");
+  CHECK_FALSE(got->node);
 }
 
 TEST_CASE("seeds in the environment are separated by commas") {
   ::setenv("CAUCUS_DISCOVERY_SEED", "a:1,b:2", 1);
   const auto got = parse_args({"--cluster-listen", "127.0.0.1:9000"});
   ::unsetenv("CAUCUS_DISCOVERY_SEED");
-  REQUIRE(got.value);
-  CHECK(got.value->cluster.seeds == std::vector<std::string>{"a:1", "b:2"});
+  REQUIRE(got);
+  CHECK(got->cluster.seeds == std::vector<std::string>{"a:1", "b:2"});
 }
 
 TEST_CASE("an error in the cluster options says where it comes from") {
