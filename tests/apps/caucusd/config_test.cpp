@@ -314,9 +314,10 @@ TEST_CASE("seeds in the environment are separated by commas") {
 }
 
 TEST_CASE("an error in the cluster options says where it comes from") {
-  CHECK(complaint_of({"--cluster-listen", "10.0.0.1:9000"})
-          .rfind("caucusd: --cluster-listen: links to other machines", 0)
-        == 0);
+  CHECK(
+    complaint_of({"--cluster-listen", "10.0.0.1:9000"})
+      .rfind("caucusd: --cluster-listen: cluster links to other machines", 0)
+    == 0);
   CHECK(complaint_of({}, "CAUCUS_CLUSTER_LISTEN", "x")
           .rfind("caucusd: CAUCUS_CLUSTER_LISTEN: x is not HOST:PORT", 0)
         == 0);

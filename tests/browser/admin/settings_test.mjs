@@ -37,7 +37,7 @@ withNode(
       await shows("could be minutes or months");
       await page.getByLabel("Value").fill("180d");
       await button("Save").click();
-      await shows("This removes about 0 messages");
+      await shows("This deletes about 0 messages");
       await button("Remove").click();
       await shows("keep-messages: 180d");
     });

@@ -148,7 +148,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
       [await idOf("1", "olga"), await idOf("3", "ann"), await idOf("4", "olga")],
       ["ann", "ann2", "olga2"],
     );
-    await assert.rejects(idOf("5", "imported"), /like imported exists/);
+    await assert.rejects(idOf("5", "imported"), /similar to imported exists/);
   });
 
   it("grants and revokes the admin role, and rejects a disabled user", async () => {

@@ -36,11 +36,11 @@ for (const [imported, options, claims, wanted] of [
   [email, "trust_user=true,trust_email=true", entra, email],
   ["Ida.Berg@ACME.example", "trust_user=true,user=email", google, "Ida.Berg@ACME.example"],
   ["ida.berg", "trust_user=true", google, /not send the claim `preferred_username`/],
-  ["ida.berg", "trust_user=true,user=email", google, /like ida.berg exists/],
+  ["ida.berg", "trust_user=true,user=email", google, /similar to ida.berg exists/],
   ["ida.berg", "trust_user=true,user=email,domain=acme.example,strip_domain=true", google, "ida.berg"],
-  ["ida_berg", "trust_user=true,user=email", google, /like ida.berg exists/],
-  ["idaberg", "trust_user=false", google, /like ida.berg exists/],
-  [email, "trust_user=false", google, /like ida.berg exists/],
+  ["ida_berg", "trust_user=true,user=email", google, /similar to ida.berg exists/],
+  ["idaberg", "trust_user=false", google, /similar to ida.berg exists/],
+  [email, "trust_user=false", google, /similar to ida.berg exists/],
 ])
   test(`imported as ${imported}, with ${options}: ${wanted}`, async t => {
     const { shop, expect } = await start(t, options, imported);

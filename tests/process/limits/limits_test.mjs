@@ -179,7 +179,7 @@ test("an IP address has a connection rate limit", async () => {
 test("an invalid limit is reported", async () => {
   const { code, stderr } = await run(["--trusted-proxy", "proxy"]);
   assert.equal(code, 2);
-  assert.match(stderr, /--trusted-proxy: proxy is not ADDRESS/);
+  assert.match(stderr, /--trusted-proxy: proxy is not an IP address/);
 });
 
 // -- sessions and their tokens -----------------------------------------------

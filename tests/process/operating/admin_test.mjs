@@ -70,7 +70,7 @@ describe("an operator", () => {
     assert.equal(JSON.parse(json.text).nodes.length, 1);
     const refused = await admin("drain", "0");
     assert.equal(refused.code, 1);
-    assert.equal(refused.text, "caucus: node 0 is the last active node (conflict)\n");
+    assert.equal(refused.text, "caucus: node 0 is the last active node: add another node first (conflict)\n");
   });
 
   test("can use a token on a machine without the data directory", async () => {

@@ -116,7 +116,7 @@ for (const [kind, check] of [["webhook"], ["check", { on_failure: "allow", timeo
       const shop = await Client.open(node, { user: "shop", token });
       await shop.ask("conv.put", { conv: "a:1", members: ["ann"], check: check && "crm" });
       for (let i = 0; i < FAILURES_UNTIL_WARNING; ++i) await ann.send("a:1", "hello");
-      await untilStatus(node, RegExp(`^WARNING[^]*${kind} crm is failing: .*403`));
+      await untilStatus(node, RegExp(`^WARNING[^]*the ${check ? "moderation " : ""}webhook crm is failing: .*403`));
       if (ending === "recovers") {
         service.serve = accept;
         await ann.send("a:1", "again");

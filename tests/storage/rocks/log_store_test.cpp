@@ -230,7 +230,8 @@ TEST_CASE_FIXTURE(log_fixture, "a snapshot that was not staged is refused") {
   std::vector<log_write> all{
     {.shard = shard,
      .install = snapshot_meta{log_index{9}, log_term{1}, "conf"}}};
-  CHECK(log.write(all).error == "shard 7: this snapshot is not staged");
+  CHECK(log.write(all).error
+        == "shard 7: the snapshot to install has not been fully received");
   CHECK(load().entries.size() == 1);
 }
 
