@@ -41,7 +41,8 @@ struct claim_rules {
                                              const claim_set& claims,
                                              const std::string& name);
 
-/// Rejects a user who is not in an allowed domain or in the required group.
+/// Rejects a user who is outside the allowed domains or lacks the required
+/// group.
 [[nodiscard]] std::string refusal_of_claims(const claim_rules& rules,
                                             const claim_set& claims);
 

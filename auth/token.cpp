@@ -375,7 +375,8 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
     jwt_add_grant(raw, "sid", std::to_string(grants.login_id).c_str());
     jwt_add_grant_int(raw, "serial", static_cast<long>(grants.serial));
   }
-  // `iat` has whole seconds, too coarse to order the link against a reset.
+  // `iat` has whole seconds, too coarse to show whether the activation link was
+  // issued before or after a reset.
   if (grants.role == activation_role)
     jwt_add_grant_int(raw, "iat_ms", static_cast<long>(now % 1000));
   jwt_add_grant_int(raw, "iat", static_cast<long>(now / 1000));

@@ -156,7 +156,8 @@ public:
   }
 
 private:
-  /// The status stays OK: the backups work, and the bucket may be trusted.
+  /// Reports unencrypted backups as advice only. The health status stays OK,
+  /// because the backups work and the operator may trust the bucket.
   void report_missing_key() {
     const std::string advice
       = "backups are not encrypted, so anyone who can read the bucket can read "

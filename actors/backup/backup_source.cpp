@@ -47,7 +47,7 @@ private:
     start_timer();
     const auto statuses = AWAIT(read_statuses());
     const auto held = leases_.find(request.reader);
-    if (held == leases_.end()) // the reader has given up
+    if (held == leases_.end()) // the backup was abandoned meanwhile
       co_return error_with(errc::unavailable);
     auto& store = held->second.store;
     if (!store)

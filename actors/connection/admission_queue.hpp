@@ -47,7 +47,7 @@ public:
 
   void cancel(ticket waiter) { waiting_.erase(waiter); }
 
-  /// Returns a lease. Call this once per lease, even if it has expired.
+  /// Releases a lease. Call this once per lease, even if it has expired.
   void leave(const lease& held, mono_ms now) {
     if (const auto i = slots_.find(held.user); i != slots_.end()
                                                && i->second.ends == held.ends

@@ -36,7 +36,7 @@ struct call_resources {
 
 /// Owns a connection's calls until they finish. A call is either in flight or
 /// queued at exactly one `stage`. Calls with the same key are retried in order.
-/// `Call` is the payload. The README of this folder explains the stages.
+/// `Call` is the payload. README.md in this directory explains the stages.
 template <class Call>
 class call_scheduler {
 public:
@@ -301,8 +301,9 @@ private:
     return admitted;
   }
 
-  /// Sends bypass the admission queue, and take queued token checks with them.
-  /// Otherwise a client whose token was revoked could keep sending messages.
+  /// When a message bypasses the admission queue, queued token checks are
+  /// admitted too. Otherwise a client whose token was revoked could keep
+  /// sending messages.
   void admit_token_checks(std::vector<entry*>& admitted) {
     for (auto [i, end] = queue_.equal_range({stage::admission, {}, 0});
          i != end;)

@@ -29,8 +29,9 @@ std::size_t response_bytes_of(const frame::op& op) {
                                             : limits::page_bytes_max;
 }
 
-/// Only sends and stream appends bypass the admission queue. A long poll of the
-/// event feed reserves no memory, because it would hold that memory while idle.
+/// Only `msg.send`, `typing` and stream appends bypass the admission queue. A
+/// long poll of the event feed reserves no memory, because it would hold that
+/// memory while idle.
 call_needs needs_of(const caf::message& message) {
   if (message.match_elements<conv_call>()) {
     const auto& op = message.get_as<conv_call>(0).op;
@@ -223,9 +224,9 @@ void client_calls::finish(const call& done, const frame::reply* reply,
     commands_.pass_error(done.ref, why);
 }
 
-/// Sends are pipelined, so each carries the idempotency key of the previous
-/// unfinished send. The state machine rejects a message until its predecessor
-/// is stored, which preserves the order across retries.
+/// `msg.send` calls are pipelined, so each carries the idempotency key of the
+/// previous unfinished message. The state machine rejects a message until its
+/// predecessor is stored, which preserves the order across retries.
 const caf::message& client_calls::message_to_send(ticket id) {
   auto& own = scheduler_.at(id);
   const auto* send = as_send(own);

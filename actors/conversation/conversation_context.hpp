@@ -123,7 +123,7 @@ private:
 
   shard_actor shard_;
   call_deadlines<open_call::promise>
-    deadlines_; // Timeouts of the calls that wait for a commit.
+    deadlines_; // timeouts of the calls that wait for a commit
   bool timer_armed_ = false;
   bool retiring_ = false;
 };

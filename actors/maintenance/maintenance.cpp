@@ -80,7 +80,7 @@ private:
     timer_.arm(self_, std::min(publish_at_, schedule_.next_turn_at()));
   }
 
-  /// Also updates the gauges.
+  /// Reads this node's outstanding jobs and purges, and updates their metrics.
   node_jobs read_progress() {
     node_jobs found{.purges = context_.purges->states()};
     std::uint64_t long_jobs = 0;

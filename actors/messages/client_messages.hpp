@@ -58,7 +58,7 @@ struct user_call {
   session_id session;
   frame::op op;
   cancel_token by{};
-  key_list provenance{}; // The API keys from which the caller's access derives.
+  key_list provenance{}; // the API keys that granted the caller's access
   /// The response must not reveal whether another user exists.
   bool hides_strangers = false;
 };

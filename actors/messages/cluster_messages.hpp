@@ -223,7 +223,7 @@ struct link_report {
   bool up = false;
   boot_id boot;
   std::uint64_t epoch = 0;
-  std::string problem; // Human-readable reason for the last connection failure.
+  std::string problem; // human-readable reason for the last connection failure
   /// The peer reports that this node was removed from the cluster.
   bool removed = false;
   /// The node that relays traffic if the peer is not directly reachable.
@@ -314,7 +314,7 @@ struct link_forward {
   node_id to;
   node_id via;
   std::string
-    words; // One message, encoded as in actors/cluster/link/link_items.hpp.
+    words; // one message, encoded as in actors/cluster/link/link_items.hpp
 };
 
 /// A local actor's response to the peer's request with this `number`.

@@ -49,7 +49,7 @@ struct receipt_page {
   entry_state state = entry_state::stored;
   user_id from{}; // `from` and `ts` are unset if the message has expired
   unix_ms ts = 0;
-  /// The push actor has not yet notified the members' shards of the message.
+  /// The pusher actor has not yet notified the members' shards of the message.
   bool is_unpushed = false;
   std::vector<member_row> members{};
   user_id next{}; // empty: the last page
@@ -81,7 +81,7 @@ struct recipient_facts {
   std::vector<failed_push> given_up{}; // abandoned pushes for this message
   bool is_active = false;
   bool is_paused = false;
-  bool is_pushed = false; // This message or a later one has been pushed.
+  bool is_pushed = false; // this message or a later one has been pushed
 
   static constexpr std::tuple added_fields{
     added_field{&recipient_facts::is_active, 3},

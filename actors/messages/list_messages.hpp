@@ -105,7 +105,7 @@ struct bans_query {
   unix_ms now_ms = 0;
 };
 
-/// Open moderation reports, ordered by conversation and message.
+/// Open abuse reports, ordered by conversation and message.
 struct reports_query {
   static constexpr unsigned wire_id = 6;
   using page = frame::report_page;

@@ -88,7 +88,8 @@ public:
     if (i == entries_.end() || !i->second.sessions.empty())
       return;
     if (!i->second.alive()) {
-      // Keep a user who still appears online for `each_orphan` or `each_gone`.
+      // If the user still appears online, keep the entry until `each_orphan` or
+      // `each_gone` handles it.
       if (i->second.stored == presence_status::offline)
         entries_.erase(i);
       return;

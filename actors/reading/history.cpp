@@ -210,7 +210,7 @@ void history_reader::merge_changes(std::vector<conv_entry>& messages,
   std::ranges::sort(messages, {}, &conv_entry::seq);
 }
 
-/// Takes the newest or the oldest `entries` that fit.
+/// Fills the page with the newest or the oldest of `entries`.
 void history_reader::fill(frame::history_page& page,
                           std::vector<conv_entry> entries, std::size_t limit,
                           bool newest) {

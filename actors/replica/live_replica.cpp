@@ -81,9 +81,10 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
   return answer;
 }
 
-/// Returns `low` unless a quorum has enough free space. The leader must enforce
-/// this for the whole Raft group. Followers cannot reject individual entries,
-/// because that would also block all later deletions.
+/// Returns `enough` only if both this node and a quorum have enough free space.
+/// The leader must enforce this for the whole Raft group. Followers cannot
+/// reject individual entries, because that would also block all later
+/// deletions.
 disk_space_level live_replica::raft_group_space_level() const {
   const auto own
     = services_->status.space_level.load(std::memory_order_relaxed);
@@ -331,8 +332,8 @@ void live_replica::written(const log_written& result) {
     flight.then();
 }
 
-/// Sends the messages whose term and vote are on disk. Without a link a message
-/// is dropped: Raft copes with lost messages.
+/// Sends the Raft messages whose term and vote are durable. Messages to
+/// unreachable nodes are dropped, which Raft tolerates.
 void live_replica::release_messages() {
   for (; !held_.empty() && held_.front().ticket <= durable_ticket_;
        held_.pop_front())
@@ -566,8 +567,9 @@ bool live_replica::may_close() const {
     return false; // the staged snapshot would be leaked
   const auto self = [this](const auto& one) { return one.id == id_; };
   const bool member = std::ranges::any_of(raft_.members(), self);
-  // A removed replica may never receive its removal. Having no leader is taken
-  // as evidence, because a leader keeps sending heartbeats to all members.
+  // A replica may never receive the membership change that removes it. Having
+  // no leader therefore counts as removal, because a leader keeps sending
+  // heartbeats to all members.
   return !member || (!leads_ && raft_.leader().value() == 0);
 }
 

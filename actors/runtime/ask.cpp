@@ -60,8 +60,9 @@ tasks::state_ptr tasks::send_request(caf::scheduled_actor* self,
   return expect_answer(self, id, timeout, unpack);
 }
 
-/// Waits for the timeout of a request that was never sent. With `run_delayed`,
-/// the clock would own the coroutine, and keep it after the actor's end.
+/// Implements the delay as the timeout of a dummy request. With `run_delayed`,
+/// the clock would own the coroutine, and keep it alive after the actor has
+/// terminated.
 task<> delay(caf::scheduled_actor* self, caf::timespan time) {
   const auto id = self->new_request_id(caf::message_priority::normal);
   AWAIT_RESULT(task<>{expect_answer(self, id, time, tasks::unpack<void>)});

@@ -30,7 +30,7 @@ void send_shared(Self* self, const Handle& dest, caf::message message) {
     self->ctrl(), caf::make_message_id(), std::move(message), self->context());
 }
 
-/// Sends `message` on to `dest`, which answers the original sender. If
+/// Forwards `message` to `dest`, which responds to the original sender. If
 /// `message` is the argument of the current handler, both messages share one
 /// payload, while CAF's `delegate` would copy it. So a message's body passes
 /// the router and the shard without a copy.

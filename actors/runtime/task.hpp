@@ -125,7 +125,7 @@ public:
       });
   }
 
-  /// Lets the work go on, and ignores its value or error.
+  /// Lets the task run in the background, and discards its result.
   void detach() && {
     tasks::set_callback(*state_, &tasks::state::take_value<void>);
   }

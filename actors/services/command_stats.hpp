@@ -10,7 +10,7 @@
 
 namespace caucus {
 
-/// Whether the node is to blame for this error, and not the client.
+/// Whether this is a server error rather than a client error.
 [[nodiscard]] constexpr bool is_server_error(errc code) noexcept {
   return code == errc::internal || code == errc::timeout
          || code == errc::unavailable;

@@ -25,8 +25,8 @@ public:
   /// are tracked already.
   [[nodiscard]] bool dropped(const fan_out& broadcast) {
     const auto& frame = broadcast.content.outgoing;
-    // Receipts and preference changes are not skipped here. They do not advance
-    // the seq, but the `heads` event still prompts the client to sync.
+    // Dropped receipts and preference changes are tracked too. They do not
+    // advance the seq, but the `heads` event still prompts the client to sync.
     if (frame.kind == net::traffic::ephemeral
         && (frame.conv.value().empty() || broadcast.is_expendable()))
       return true; // allowed to be lost

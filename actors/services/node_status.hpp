@@ -80,8 +80,8 @@ struct node_status {
   /// Updated by the router.
   std::atomic<std::uint32_t> shards_ready{0};
 
-  /// The replicas here have caught up once since the start. The health monitor
-  /// sets it, and /readyz waits for it.
+  /// Set by the health monitor once the local replicas have caught up after
+  /// startup. /readyz waits for this flag.
   std::atomic<bool> has_caught_up{false};
 
   /// Flags for the event types that event feed consumers are long-polling for:

@@ -106,7 +106,8 @@ private:
     add(choice.user, choice.now_ms);
   }
 
-  /// An invisible user's `last_seen_ms` does not advance, so `add` ignores it.
+  /// An invisible user's `last_seen_ms` does not advance, so connecting while
+  /// invisible does not count as a recent change.
   void add_command(const set_last_seen& visit) {
     add(visit.user, visit.last_seen_ms);
   }

@@ -317,8 +317,7 @@ task<frame::reply> user_commands::delete_account(caller call,
     read_row(call.user, result.units + (profile ? profile->units : 0)));
 }
 
-// -- user management (already authorised by the connection actor)
-// ----------------------------------------------------------------------
+// -- user management (already authorised by the connection actor) -------------
 
 task<frame::reply> user_commands::on(caller call, frame::user_info) {
   return read_row(call.user);

@@ -49,8 +49,9 @@ public:
 private:
   // -- login flow -------------------------------------------------------------
 
-  /// Rejects the login if this node is overloaded or its settings are outdated.
-  /// Refetches the provider's endpoints and keys if they are stale.
+  /// Rejects the login if too many logins are in flight, or if this node's
+  /// settings may be outdated. Refetches the provider's endpoints and keys if
+  /// they are stale.
   task<> prepare() {
     if (!deps_.services->settings.are_current(mono_now(self_)))
       AWAIT(failed_task(

@@ -34,7 +34,7 @@ void node_addresses::introduce() {
     const auto said = claims_.find(row.node);
     const auto& at
       = said == claims_.end() ? row.cluster_address : said->second.address;
-    // Another node may be at that address now.
+    // Skip an address that now belongs to another, reachable node.
     if ((row.node > self || is_cut_off) && !is_up_at(at))
       known.push_back(at);
   }

@@ -104,7 +104,7 @@ public:
       if (replica.leads
           && (group.last_at == 0 || now - group.last_at >= apart)) {
         group.before = group.last;
-        // A new leader may know of fewer committed entries at first.
+        // A new leader may report a lower commit index at first.
         group.last = std::max(group.last, replica.commit);
         group.last_at = now;
       }

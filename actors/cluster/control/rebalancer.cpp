@@ -252,7 +252,7 @@ private:
     return quiescing_.back();
   }
 
-  /// The reachable voter on another node with the most entries. 0: none.
+  /// Returns the reachable remote voter with the longest Raft log, or 0.
   [[nodiscard]] replica_id find_best_voter(const group& work) const {
     cluster::raft_group_member best;
     for (const auto& one : work.seen.members)

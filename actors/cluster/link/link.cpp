@@ -26,7 +26,7 @@ namespace caucus {
 
 namespace {
 
-/// A whole batch travels through a third node as one item of another batch.
+/// On a relayed link, a whole batch is nested in one item of another batch.
 constexpr auto relayed_batch_bytes_max
   = limits::link_batch_bytes_hard - limits::link_batch_bytes_max;
 static_assert(limits::link_item_bytes_max + limits::link_batch_bytes_max
@@ -159,8 +159,8 @@ private:
     if (!session_)
       return;
     if (!session_->has_credit()) {
-      // These may be dropped: Raft resends its messages, and a relayed link
-      // restarts.
+      // Raft messages and relayed traffic can safely be dropped: Raft
+      // retransmits, and a relayed link reconnects.
       if (message.match_elements<raft_mail>()
           || message.match_elements<link_forward>())
         return;
@@ -679,7 +679,7 @@ private:
   }
 
   /// The dialer sends a hello through all other nodes at once. The peer accepts
-  /// the first one that arrives, and answers with a hello.
+  /// the first one that arrives, and responds with its own hello.
   void on_relayed_hello(node_id via, const link_hello& greeting) {
     if (greeting.cluster != deps_.cluster)
       return;

@@ -13,14 +13,16 @@ link_target to(const Handle& handle) {
   return {caf::actor_cast<caf::strong_actor_ptr>(handle), false};
 }
 
-/// Checks the index, because the peer may run a newer version or be hostile.
+/// Bounds-checks the shard id, because the peer may run a newer version or be
+/// hostile.
 template <class Handle>
 link_target to_one_of(const std::vector<Handle>& handles, shard_id shard) {
   return shard.value() < handles.size() ? to(handles[shard.value()])
                                         : link_target{};
 }
 
-/// This node is either the receiver, or the third node that passes it on.
+/// This node is either the destination of `relayed`, or the intermediary that
+/// forwards it.
 link_target to_link(const actor_registry& actors, const link_forward& relayed) {
   return to(relayed.to == actors.node ? actors.links.find_link(relayed.from)
                                       : actors.links.find(relayed.to));

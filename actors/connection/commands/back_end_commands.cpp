@@ -79,8 +79,8 @@ reply_task run_in_connection(command_context context, frame::user_put request) {
   // through `as`.
   request.by_operator = context.client.is_operator;
   request.by_service = context.client.role == user_role::service;
-  // This includes `operator: true`. Otherwise a demoted operator could restore
-  // the role before this connection is notified of the demotion.
+  // Even `operator: true` counts as a change. Otherwise a demoted operator
+  // could restore the role before this connection is notified of the demotion.
   const bool changes_access = request.is_operator.has_value()
                               || request.role == user_role::member
                               || request.disabled == true;
@@ -92,7 +92,8 @@ reply_task run_in_connection(command_context context, frame::user_put request) {
 
 reply_task run_in_connection(command_context context,
                              frame::user_reset request) {
-  // Otherwise a stolen token would be enough to replace the user's password.
+  // If users could reset their own password, a stolen token would be enough to
+  // take over the account.
   if (request.user == context.client.user)
     co_return error_with(
       errc::forbidden, "you cannot reset your own password: change it instead");

@@ -32,8 +32,7 @@ reply_task run_in_connection(command_context context,
   hook.secret
     = auth::encrypt_secret(*context.client.services->tokens, hook.token);
   hook.token = hook.id();
-  // The holder of an API key may be logged in as this user, so record those
-  // keys as possible creators too.
+  // Also record the API keys whose holders could be logged in as this user.
   merge_keys(hook.provenance,
              keys_behind_login(creator.grants, hook.created_ms));
   const auto make = [hook, rights = context.by.rights](bool privileged) {

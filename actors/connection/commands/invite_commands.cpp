@@ -32,8 +32,7 @@ reply_task store_invite(command_context context, frame::invite_create request) {
                     .created_ms = context.now(),
                     .max_uses = request.max_uses,
                     .provenance = client.provenance};
-  // The holder of an API key may be logged in as this user, so record those
-  // keys as possible creators too.
+  // Also record the API keys whose holders could be logged in as this user.
   merge_keys(invite.provenance,
              keys_behind_login(creator.grants, invite.created_ms));
   if (request.expires_s != 0)

@@ -133,7 +133,7 @@ private:
       return;
     auto& check_at = found->second.check_at;
     check_at = std::min(check_at.value_or(due), due);
-    // Cap the delay and re-arm later, because timers cannot be cancelled.
+    // Cap the delay and re-arm later: a `tick_timer` cannot be cancelled.
     const auto now = mono_now(self_);
     timer_.arm(self_,
                std::clamp(due, now + 1, now + in_ms(limits::push_recheck)));
@@ -381,7 +381,7 @@ private:
       const note_notification command{key.conv, key.user};
       AWAIT(commit_command(self_, deps_.actors.router, shard_of(key.conv),
                            command));
-      rows = AWAIT(read_alerts(key.user, conv)); // may be read by now
+      rows = AWAIT(read_alerts(key.user, conv)); // may no longer be unread
     }
     if (!is_current(key, job))
       co_return;

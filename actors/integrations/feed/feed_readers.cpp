@@ -15,8 +15,8 @@ namespace caucus {
 
 namespace {
 
-/// A client's cursor is the pager's cursor, optionally followed by a dot and a
-/// disk stamp.
+/// A client's cursor is a `feed_pager` cursor, optionally followed by a dot and
+/// a disk stamp for rollback detection (see cursor_stamp.hpp).
 struct stamped_cursor {
   explicit stamped_cursor(std::string_view text)
     : positions(text.substr(0, text.find('.'))),
@@ -92,9 +92,9 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
 
 /// On a single node, rejects a cursor that is ahead of the Raft log: the data
 /// directory was rolled back, and the cursor would skip new events. This
-/// catches what the disk stamp cannot: unstamped cursors, and VM snapshots that
-/// resume the same process. Clusters omit the check, because one leaderless
-/// shard would delay all others.
+/// catches what the disk stamp (cursor_stamp.hpp) cannot: unstamped cursors,
+/// and VM snapshots that resume the same process. Clusters omit the check,
+/// because one leaderless shard would delay all others.
 task<> feed_readers::verify_and_read(feed_job_ptr job) {
   job->is_reading = true;
   const auto starts = job->pager.from();
@@ -203,7 +203,7 @@ task<> feed_readers::read_feeds(feed_job_ptr job) {
   }
   for (auto& request : requests) {
     auto part = AWAIT_RESULT(std::move(request));
-    if (part) // the pager notices which shards are missing
+    if (part) // the pager handles missing shards
       job->pager.add(std::move(*part));
   }
   job->is_reading = false;

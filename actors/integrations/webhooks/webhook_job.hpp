@@ -58,8 +58,8 @@ public:
             .wait_s = limits::webhook_wait.count()};
   }
 
-  /// Accepts a page of events. `id` becomes the request's webhook id, unless
-  /// the request body is unchanged from the previous attempt.
+  /// Accepts a page of events. `id` becomes the request's `webhook-id` header,
+  /// unless the request body is unchanged from the previous attempt.
   void found(frame::event_page page, std::string id, mono_ms now,
              unix_ms wall) {
     busy_ = false;
@@ -269,7 +269,7 @@ private:
   std::uint32_t limit_ = limits::webhook_events_max; // for the next read
   batch batch_;                                      // from the last read
   bool is_fresh_ = false; // `batch_` has events, and was not sent yet
-  std::string id_;        // the webhook id sent with `batch_`
+  std::string id_;        // the `webhook-id` header for `batch_`
   std::size_t bytes_max_ = limits::webhook_bytes_max;
   mono_ms shrunk_until_ = 0;
   std::string too_large_; // truncated form of an event that got HTTP 413

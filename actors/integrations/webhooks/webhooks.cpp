@@ -388,7 +388,7 @@ private:
     const auto now = mono_now(self_);
     switch (job->job.next(now)) {
       case webhook_job::step::wait:
-        // Cap the delay and re-arm later, because timers cannot be cancelled.
+        // Cap the delay and re-arm later: a `tick_timer` cannot be cancelled.
         if (job->job.due() > now)
           timer_.arm(
             self_, std::min(job->job.due(), now + in_ms(limits::webhook_poll)));

@@ -41,8 +41,8 @@ private:
   }
 
   /// Whether the shard's directory index needs a backfill: it has users or
-  /// groups that predate the indexing of inner search terms, and no backfill
-  /// has started.
+  /// groups that were indexed before mid-word matching was added, and no
+  /// backfill has started.
   bool lacks_directory(shard_id shard) {
     auto& checked = directory_checked_[shard.value()];
     const auto applied = store_.applied(shard);

@@ -46,7 +46,7 @@ private:
   };
 
   std::map<std::string, progress> seen_; // by position
-  std::string after_;                    // where the watched page begins
+  std::string after_;                    // start of the scanned page
   std::optional<mono_ms> page_since_;
 };
 

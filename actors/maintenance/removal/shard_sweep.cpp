@@ -204,7 +204,7 @@ void shard_sweep::sweep_votes(sweep_work& work) const {
       add_call(work, user, frame::msg_act{conv_, seq_});
 }
 
-/// Blanks the erased users' reaction and vote entries. Even after a retraction,
+/// Clears the erased users' reaction and vote entries. Even after a retraction,
 /// they contain the chosen poll option or the reaction, which can be free text.
 void shard_sweep::sweep_reactions(sweep_work& work) {
   const auto entries

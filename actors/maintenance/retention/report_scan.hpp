@@ -11,7 +11,8 @@ namespace caucus {
 /// Cycles through one shard's reports in bounded steps. Reads from disk.
 class report_scan {
 public:
-  /// Returns the same command until it has been applied.
+  /// Returns a command that closes one message's expired reports, if any. Later
+  /// calls return the same command until it has been applied.
   [[nodiscard]] std::optional<close_reports>
   find_expired(storage::state_store& store, shard_id shard, unix_ms now) {
     for (std::size_t i = 0; i < limits::report_scan_max; ++i) {

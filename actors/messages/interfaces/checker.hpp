@@ -16,7 +16,7 @@ struct check_call {
 using checker_actor = caf::typed_actor<
   // Returns the verdict on a message. If the HTTP request fails, the webhook's
   // `on_failure` policy decides. errc::unavailable means that the webhook was
-  // not called, and the conversation should retry.
+  // not called, and the command can be retried.
   caf::result<check_verdict>(check_call),
   // INTERNAL: the webhook's response, from the HTTP client thread.
   caf::result<void>(push_done),

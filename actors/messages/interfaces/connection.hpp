@@ -15,7 +15,7 @@ using connection_actor = caf::typed_actor<
   caf::result<void>(frame_in),
   // Queues a frame for sending to the client.
   caf::result<void>(delivery),
-  // Tells the client to reconnect later or to another node, then closes.
+  // Asks the client to reconnect later or to another node, then disconnects.
   caf::result<void>(go_away),
   // INTERNAL: from the relay: it is time to retry commands.
   caf::result<void>(caf::tick_atom),

@@ -16,10 +16,11 @@ using presence_actor = caf::typed_actor<
   caf::result<frame::reply>(profile_changed),
   // A connection opened, so the user is online.
   caf::result<void>(session_up),
-  // A connection closed. The user goes offline shortly after the last closes.
+  // A connection closed. The user goes offline shortly after the last
+  // connection closes.
   caf::result<void>(session_down),
-  // Broadcasts the status again, in case the previous leader failed to or
-  // overload postponed the broadcast.
+  // Broadcasts the status again after a failover, or sends a broadcast that was
+  // postponed because of overload.
   caf::result<void>(caf::flush_atom),
   // INTERNAL: from the shard: sets the user offline after
   // limits::presence_linger without a connection or a command.

@@ -19,8 +19,8 @@ using pusher_actor = caf::typed_actor<
   caf::result<void>(outbox_ready),
   // This node gained or lost leadership of a shard.
   caf::result<void>(leadership),
-  // Return a message's delivery status in the shards that this node leads, for
-  // `caucus admin explain`.
+  // These two return a message's delivery status in the shards that this node
+  // leads, for `caucus admin explain`.
   caf::result<receipt_page>(read_receipts),
   caf::result<recipient_list>(read_recipients),
   // From the user's shard: a frame::push_test.

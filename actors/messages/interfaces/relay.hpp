@@ -22,7 +22,8 @@ using relay_actor = caf::typed_actor<
   // on. Also notifies the user's shard. A repeat only updates `is_active`.
   caf::result<void>(session_up, connection_actor),
   // Delivers a frame to all connections of the given users. If the thread is
-  // backlogged, frames are queued and served round-robin by conversation.
+  // backlogged, frames are queued, and each conversation gets an equal share of
+  // deliveries.
   caf::result<void>(fan_out),
   // Replaces the list of users whose presence the connection watches. Like
   // watch_group, responds once this node is subscribed to the updates.

@@ -9,8 +9,8 @@
 namespace caucus {
 
 /// SHARD: owns the conversation and presence actors of one shard while this
-/// node leads it. Starts them when they are needed, ends them when they are
-/// idle, and replaces them when they crash.
+/// node leads it. Spawns them on demand, stops them when they are idle, and
+/// replaces them when they crash.
 using shard_actor = caf::typed_actor<
   // To the conversation, whose actor is started if needed. errc::unavailable
   // while this node does not lead the shard.

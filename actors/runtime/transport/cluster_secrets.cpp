@@ -1,4 +1,4 @@
-// Reads the cluster's secrets, and hands them to OpenSSL.
+// Reads the cluster secrets, and passes them to OpenSSL.
 #include "actors/runtime/transport/cluster_secrets.hpp"
 
 #include "support/file.hpp"

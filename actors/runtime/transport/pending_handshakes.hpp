@@ -22,7 +22,7 @@ public:
   void add(int socket) {
     std::lock_guard lock{mutex_};
     if (sockets_.size() >= max_) {
-      // The socket's owner then reads the end of the stream, and closes it.
+      // The socket's owner then sees EOF and closes it.
       ::shutdown(sockets_.front(), SHUT_RDWR);
       sockets_.erase(sockets_.begin());
     }
