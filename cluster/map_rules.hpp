@@ -14,7 +14,7 @@ namespace caucus::cluster {
 /// Whether the node may hold new replicas and clients.
 [[nodiscard]] bool is_active(const cluster_map& map, node_id node);
 
-/// Sorted by node number.
+/// Sorted by node id.
 [[nodiscard]] std::vector<node_id> active_nodes(const cluster_map& map);
 
 /// Returns the nodes assigned to the Raft group; empty if it has no placement.

@@ -46,7 +46,7 @@ constexpr std::array<entry, errc_max + 1> entries{{
   {"shutting_down", true, "The server is shutting down. Please reconnect."},
   {"too_many_members", false, "The group would exceed the member limit."},
   {"forbidden", false, "You don't have permission to do that."},
-  {"node_taken", false, "That node number is already in use."},
+  {"node_taken", false, "That node id is already in use."},
   {"node_not_found", false, "There is no such node in the cluster."},
   {"node_removed", false, "This node was removed from its cluster."},
   {"message_not_found", false, "The message does not exist, or was deleted."},

@@ -37,7 +37,7 @@ enum class errc : std::uint8_t {
   shutting_down = 20,
   too_many_members = 21,
   forbidden = 22,
-  node_taken = 23,        // INTERNAL: node number already used, or none is left
+  node_taken = 23,        // INTERNAL: node id already used, or none is left
   node_not_found = 24,    // INTERNAL
   node_removed = 25,      // INTERNAL: the requesting node must shut down
   message_not_found = 26, // also for deleted messages

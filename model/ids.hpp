@@ -46,16 +46,16 @@ using conv_id = strong_id<std::string, struct conv_tag>;
 /// A message's position in its conversation: 1, 2, 3, ...; 0 means "none yet".
 using message_seq = strong_id<std::uint64_t, struct seq_tag>;
 /// A Snowflake id: a 41-bit millisecond timestamp since 2024-01-01 UTC, a
-/// 10-bit node number and a 12-bit counter.
+/// 10-bit node id and a 12-bit counter.
 using message_id = strong_id<std::uint64_t, struct message_tag>;
-/// A node number from 0 to 1023, also embedded in Snowflake ids.
+/// A node id from 0 to 1023, also embedded in Snowflake ids.
 using node_id = strong_id<std::uint16_t, struct node_tag>;
 /// 0..shard_count-1: a partition of conversations and of users.
 using shard_id = strong_id<std::uint16_t, struct shard_tag>;
 /// Identifies an authenticated connection. Unique in the cluster; never reused.
 using session_id = strong_id<std::uint64_t, struct session_tag>;
 /// The Raft server id of one incarnation of a replica. Never 0 and never
-/// reused. The upper 16 bits are the node number.
+/// reused. The upper 16 bits are the node id.
 using replica_id = strong_id<std::uint64_t, struct replica_tag>;
 /// Identifies a cluster. Chosen at bootstrap, and 0 until then.
 using cluster_id = strong_id<std::uint64_t, struct cluster_tag>;

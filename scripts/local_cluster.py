@@ -407,7 +407,7 @@ def main():
     parser.add_argument("node", nargs="?", type=int, help=argparse.SUPPRESS)
     args = parser.parse_intermixed_args(sys.argv[2:])
     if (args.action == "start") != (args.node is not None):
-        parser.error("start requires a node number, and add takes no argument")
+        parser.error("start requires a node id, and add takes no argument")
     if args.action:
         request_start(args.data.resolve(), args.node)
     else:

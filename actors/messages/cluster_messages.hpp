@@ -187,15 +187,15 @@ struct join_request {
   std::string cluster_name;
   std::string cluster_address; // HOST:PORT of the node's cluster port
   std::string client_url;
-  /// The requested node number. Fails with errc::node_taken if it is in use.
+  /// The requested node id. Fails with errc::node_taken if it is in use.
   std::optional<node_id> wanted;
   /// A random, non-zero idempotency key that the node reuses on every retry, so
-  /// that a lost response does not consume another node number.
+  /// that a lost response does not consume another node id.
   std::uint64_t attempt = 0;
   /// INTERNAL: another controller sent this, so it is not forwarded again.
   bool forwarded = false;
   /// The versions that the node's binary supports. An incompatible node gets
-  /// errc::incompatible and no node number.
+  /// errc::incompatible and no node id.
   program_format program{};
   std::string zone{};
   /// The cluster to join. Nodes of any other cluster reject the request.
@@ -231,7 +231,7 @@ struct link_report {
 };
 
 /// The first handshake message, sent by the dialling node. The peer rejects it
-/// if the cluster id or node number is wrong, or if the versions are
+/// if the cluster id or node id is wrong, or if the versions are
 /// incompatible (cluster/version_rules.hpp).
 struct link_hello {
   program_format program;
@@ -244,7 +244,7 @@ struct link_hello {
   std::uint64_t epoch = 0;
   cluster_format format{}; // from the sender's latest cluster map
   /// The sender's `node_row::since_ms`, which distinguishes two nodes that have
-  /// held the same node number. 0 if unknown.
+  /// held the same node id. 0 if unknown.
   unix_ms since_ms = 0;
   /// The signing keys, from `key_ring::encode_if_rotated`. They are part of the
   /// handshake so that a returning node rejects a revoked key before it can

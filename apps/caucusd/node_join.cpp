@@ -57,7 +57,7 @@ void node::find_identity(const wait_hooks& hooks) {
   if (const auto self = identity_.node->value();
       options_.node.value_or(self) != self)
     spdlog::warn("msg=other_node_number wanted={} node={} reason=\"--node is "
-                 "ignored: a node number stays bound to one data directory, "
+                 "ignored: a node id stays bound to one data directory, "
                  "even after that directory is lost\"",
                  *options_.node, self);
   load_secret();

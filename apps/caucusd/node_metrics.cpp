@@ -96,7 +96,7 @@ void node::append_identity(std::string& out) const {
   append_numbers(
     out, {{"caucus_build_info", "The version of this binary.", 1,
            fmt::format(R"({{version="{}"}})", release_version())},
-          {"caucus_node_info", "The node number and cluster id.", 1,
+          {"caucus_node_info", "The node id and cluster id.", 1,
            fmt::format(R"({{node="{}",cluster_id="{:x}"}})", number(),
                        identity_.cluster.value())},
           {"caucus_cluster_version", "The active cluster version.",

@@ -17,7 +17,7 @@ enum class node_state : std::uint8_t {
   active = 1,
   /// Transfers shard leadership, then clients, then replicas to other nodes.
   draining = 2,
-  /// Permanently removed. The node number is never reused, and other nodes
+  /// Permanently removed. The node id is never reused, and other nodes
   /// reject the node.
   removed = 3,
   first = active,
@@ -90,7 +90,7 @@ struct service_key {
 struct cluster_map {
   std::uint64_t version = 0;
   cluster_id cluster{};
-  std::vector<node_row> nodes{}; // sorted by node number
+  std::vector<node_row> nodes{}; // sorted by node id
   // Sorted by shard. Includes the control group.
   std::vector<placement_row> placement{};
   std::vector<service_key> keys{}; // sorted by name

@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 inline constexpr std::uint16_t shard_count = 64;
 /// One Raft group per shard, plus the control group.
 inline constexpr std::uint16_t raft_group_count = shard_count + 1;
-/// Limited by the 10-bit node number in Snowflake ids.
+/// Limited by the 10-bit node id in Snowflake ids.
 inline constexpr std::uint16_t node_count_max = 1024;
 
 // -- placement of replicas and leaders ----------------------------------------

@@ -32,7 +32,7 @@ task<join_answer> node_admission::admit(join_request request) {
   if (cluster::find_node(core_.map(), core_.services().actors.node) == nullptr)
     co_return error_with(errc::unavailable,
                          "the cluster is still bootstrapping; try again");
-  // The state machine recognises a member by `attempt`. Request a node number
+  // The state machine recognises a member by `attempt`. Request a node id
   // that is already taken, so that an unrecognised member is rejected instead
   // of being admitted as a new node.
   if (request.is_member)

@@ -11,7 +11,7 @@ class node_admission : actor_scoped {
 public:
   explicit node_admission(controller_core& core) : core_(core) {}
 
-  /// Assigns a node number to a new node, or stores a member's new address.
+  /// Assigns a node id to a new node, or stores a member's new address.
   /// Members repeat this request while a peer is unreachable, so only actual
   /// changes are written to the control group's Raft log.
   task<join_answer> admit(join_request request);

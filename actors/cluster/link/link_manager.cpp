@@ -128,13 +128,12 @@ private:
     if (const auto i = links_.find(hello.from);
         i != links_.end() && hello.since_ms != 0
         && hello.since_ms < i->second.row.since_ms)
-      return no("a newer node has taken over this node number",
-                errc::node_removed);
+      return no("a newer node has taken over this node id", errc::node_removed);
     if (hello.to != deps_.self)
       return no("this address belongs to node "
                 + std::to_string(deps_.self.value()));
     if (hello.from == deps_.self)
-      return no("the peer has the same node number");
+      return no("the peer has the same node id");
     return {};
   }
 

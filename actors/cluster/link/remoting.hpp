@@ -63,7 +63,7 @@ struct dial_error {
 [[nodiscard]] expected<gate_actor, dial_error> dial(caf::actor_system& system,
                                                     const std::string& address);
 
-/// Asks the node at `address` to admit this node and assign it a node number.
+/// Asks the node at `address` to admit this node and assign it a node id.
 /// Blocks like `dial`, plus at most `limit`. errc::node_taken,
 /// errc::node_removed and errc::incompatible are permanent. After
 /// errc::timeout, a number may have been assigned. Retry other errors on any

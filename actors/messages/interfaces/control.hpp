@@ -32,7 +32,7 @@ using controller_actor = caf::typed_actor<
 /// Admits new nodes. The controller implements this.
 using join_actor = caf::typed_actor<
   // errc::unavailable can be retried. Permanent errors are errc::forbidden
-  // (wrong cluster), errc::node_taken (node number in use) and
+  // (wrong cluster), errc::node_taken (node id in use) and
   // errc::node_removed.
   caf::result<join_answer>(join_request)>;
 

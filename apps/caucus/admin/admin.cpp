@@ -647,7 +647,7 @@ void add_node_verbs(CLI::App& admin, admin_options& into) {
   const auto add = [&](const char* name, int (*run)(const admin_options&),
                        const char* help) {
     auto& command = add_request(admin, into, name, run, help);
-    command.add_option("node", into.node, "Node number")
+    command.add_option("node", into.node, "Node id")
       ->required()
       ->check(CLI::Range(0, limits::node_count_max - 1));
     return &command;
@@ -671,8 +671,7 @@ void add_upgrade(CLI::App& admin, admin_options& into) {
   auto& check = add_query(
     upgrade, into, "check", check_upgrade,
     "Check whether a node can be stopped safely. Exit codes: 0 yes, 1 no");
-  check
-    .add_option("node", into.node_to_stop, "Node number (default: any node)")
+  check.add_option("node", into.node_to_stop, "Node id (default: any node)")
     ->check(CLI::Range(0, limits::node_count_max - 1));
   check
     .add_option("--wait", into.wait_s, "Seconds to wait for the check to pass")

@@ -134,7 +134,7 @@ private:
       return std::move(*answer);
     const auto& problem = answer.error();
     if (problem.code == errc::node_taken && own.wanted) {
-      // Retry with any node number. The preferred number may still be
+      // Retry with any node id. The preferred number may still be
       // registered to this machine from before it lost its disk.
       own.wanted.reset();
       deps_.others.set_own_greeting(std::move(own));

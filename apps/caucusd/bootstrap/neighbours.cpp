@@ -17,7 +17,7 @@ namespace caucus::node {
 namespace {
 
 /// Whether two nodes run copies of one data directory. Copies of a restored
-/// directory have different directory ids, so the node number is compared too.
+/// directory have different directory ids, so the node id is compared too.
 bool has_same_identity(const cluster::greeting& own,
                        const cluster::greeting& other) {
   return own.vote.folder == other.vote.folder

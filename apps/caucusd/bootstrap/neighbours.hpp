@@ -43,7 +43,7 @@ public:
              services_ptr services, std::function<node_row()> find_row);
 
   [[nodiscard]] cluster::greeting own_greeting() const;
-  /// Uses only the node number and the process start time (`since_ms`) from
+  /// Uses only the node id and the process start time (`since_ms`) from
   /// `own.row`. The addresses come from `find_row`.
   void set_own_greeting(cluster::greeting own);
 

@@ -496,7 +496,7 @@ void describe_options(CLI::App& app, config& c, std::string& multicast) {
   describe_discovery(app, c.cluster, multicast);
   add_read<std::uint16_t>(
     app, "node", "N", [&c](const std::uint16_t& number) { c.node = number; },
-    "Preferred node number, which is part of every message id. By default, the "
+    "Preferred node id, which is part of every message id. By default, the "
     "cluster assigns one")
     ->check(CLI::Range(0, limits::node_count_max - 1));
   group("Outbound requests");

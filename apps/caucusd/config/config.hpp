@@ -77,7 +77,7 @@ struct config {
   std::filesystem::path data = "caucus-data";
   std::string host = "127.0.0.1";
   std::uint16_t port = 8080;
-  /// The node number, 0 to 1023. If unset, it is read from the data directory
+  /// The node id, 0 to 1023. If unset, it is read from the data directory
   /// or assigned by the cluster.
   std::optional<std::uint16_t> node{};
   resources allowed{}; // detected by `parse`; not an option

@@ -62,7 +62,7 @@ std::string load_identity(storage::node_store& facts, identity& out) {
   if (const auto kept = facts.get(node_key)) {
     const auto number = parse_number<std::uint16_t>(*kept);
     if (!number || *number >= limits::node_count_max)
-      return "the stored node number is damaged";
+      return "the stored node id is damaged";
     out.node = node_id{*number};
   }
   if (const auto kept = facts.get(cluster_key)) {
@@ -139,7 +139,7 @@ std::string forget_groups(storage::log_store& log) {
     if (found.snapshot
         || found.entries.size() > (shard_id{i} == control_shard ? 2U : 1U))
       return "shard " + std::to_string(i)
-             + " has a Raft log, but no node number is stored";
+             + " has a Raft log, but no node id is stored";
     jobs.push_back({.shard = shard_id{i}, .drop = true});
   }
   if (jobs.empty())

@@ -43,7 +43,7 @@ inline constexpr const char* no_cluster_address = "none";
 [[nodiscard]] std::string load_identity(storage::node_store& facts,
                                         identity& out);
 
-/// Syncs to disk. Writes the node number last, so that its presence shows that
+/// Syncs to disk. Writes the node id last, so that its presence shows that
 /// the identity is complete.
 [[nodiscard]] std::string save_identity(storage::node_store& facts,
                                         const identity& identity);

@@ -36,7 +36,7 @@ struct recovery {
 };
 
 /// Creates the data directory `to` for a single-node cluster with a new cluster
-/// id and the first source's node number. Each Raft group is restored from the
+/// id and the first source's node id. Each Raft group is restored from the
 /// source with the newest log, including uncommitted entries (decision 0109).
 /// Webhooks receive some events again. Blocks, and never modifies the sources.
 ///

@@ -44,8 +44,7 @@ TEST_CASE("a damaged identity is reported with the damaged part") {
   identity found;
   SUBCASE("number") {
     REQUIRE(db->node().put("node_id", "1024").ok());
-    CHECK(load_identity(db->node(), found)
-          == "the stored node number is damaged");
+    CHECK(load_identity(db->node(), found) == "the stored node id is damaged");
   }
   SUBCASE("cluster") {
     REQUIRE(db->node().put("cluster_id", "x").ok());
@@ -105,7 +104,7 @@ TEST_CASE("groups that were in use are kept") {
                           std::make_shared<const std::string>()});
   REQUIRE(db->log().write(std::span{&used, 1}).ok());
   CHECK(forget_groups(db->log())
-        == "shard 3 has a Raft log, but no node number is stored");
+        == "shard 3 has a Raft log, but no node id is stored");
   shard_log found;
   REQUIRE(db->log().load(shard_id{3}, found).ok());
   CHECK(found.entries.size() == 2);

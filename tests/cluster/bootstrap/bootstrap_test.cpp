@@ -78,7 +78,7 @@ TEST_CASE_FIXTURE(three_voters,
 
 TEST_CASE_FIXTURE(
   three_voters,
-  "if two initial members request the same node number, one gets it") {
+  "if two initial members request the same node id, one gets it") {
   others[0].wanted = others[1].wanted = node_id{0};
   REQUIRE(proposes());
   CHECK(self.vote.proposal.folders == std::vector<std::uint64_t>{2, 1, 3});

@@ -10,7 +10,7 @@ import { Cluster } from "../lib/cluster.mjs";
 import { tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-/// Starts three nodes, and copies the data directory of node C, whose node number is `number`. The
+/// Starts three nodes, and copies the data directory of node C, whose node id is `number`. The
 /// number determines whether C dials its peers or accepts their connections.
 async function startWithSnapshot(t, number) {
   const place = tempDir();

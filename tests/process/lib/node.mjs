@@ -143,7 +143,7 @@ export class Node {
   get pid() {
     return this.#child.pid;
   }
-  /// The node number that the cluster assigned, or undefined until the node has logged it.
+  /// The node id that the cluster assigned, or undefined until the node has logged it.
   get number() {
     const found = [...this.#said.matchAll(/msg=listening .* node=(\d+)/g)];
     return found.length > 0 ? Number(found.at(-1)[1]) : undefined;

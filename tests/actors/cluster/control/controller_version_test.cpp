@@ -89,7 +89,7 @@ TEST_CASE_FIXTURE(older_node,
   CHECK(written().plain_cursors_end_ms == end_ms);
 }
 
-TEST_CASE_FIXTURE(older_node, "an incompatible node gets no node number") {
+TEST_CASE_FIXTURE(older_node, "an incompatible node gets no node id") {
   upgrade();
   REQUIRE(finish());
   const auto before = written();

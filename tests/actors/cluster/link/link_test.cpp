@@ -293,7 +293,7 @@ TEST_CASE_FIXTURE(two_nodes, "a refused hello gives the reason") {
   CHECK(refused(bad) == "this address belongs to node 0");
   bad = good;
   bad.from = node_id{0};
-  CHECK(refused(bad) == "the peer has the same node number");
+  CHECK(refused(bad) == "the peer has the same node id");
   bad = good;
   bad.from = node_id{9};
   CHECK(refused(bad) == "node 9 is not in the cluster map yet");
