@@ -178,7 +178,7 @@ frame::failure refusal_of_as(user_role role, const frame::command& command) {
     return {errc::bad_request, "this command does not support `as`"};
   if (const auto* author = find_named_author(command.op);
       author != nullptr && !author->value().empty())
-    return {errc::forbidden, "`as` cannot be combined with a different `from`"};
+    return {errc::forbidden, "`as` cannot be combined with `from`"};
   return {errc::none, {}};
 }
 
