@@ -216,7 +216,10 @@ export class Node {
   /// requires a leader for every shard, but accepts a node that is catching up or draining.
   async isReady() {
     this.#readyz = await this.readiness().catch(error => `${error.cause ?? error}`);
-    return /^(ready|not ready; (catching up|draining))/.test(this.#readyz) && !this.#readyz.includes("no leader");
+    return (
+      /^(ready|not ready; (catching up|draining))/.test(this.#readyz) &&
+      !/no leader|waiting for the settings/.test(this.#readyz)
+    );
   }
 
   /// The text of /readyz.
