@@ -23,7 +23,7 @@ const GUESTS = [
 const QUESTION = "Who brings the boards on Friday?";
 const ANSWER = "I do, and two clocks.";
 
-/** Creates a group and returns its invite link. */
+/** Creates a group chat and returns its invite link. */
 async function foundGroup({ page }, title) {
   const press = name => page.getByRole("button", { name, exact: true }).click();
   await press("Create a group");

@@ -226,7 +226,7 @@ describe("an error for a message", () => {
   it("that is temporary stops blocking the queue once the message has left it", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
-    // The node stores the message, but responds with a timeout.
+    // Simulate a node that stores the message but responds with a timeout.
     const refusal = { code: "timeout", retry: true, retry_after_ms: 5000 };
     node.intercept = ({ op, rid }, socket) => op === "msg.send" && (socket.say({ re: rid, err: refusal }), true);
     const sent = client.send("c", { text: "late" });

@@ -73,7 +73,7 @@ describe("a wrong URL", () => {
   it("does not stop a client that has another URL", async () => {
     const node = oneConversation();
     function Socket(url) {
-      return new node.WebSocket(new URL(url).href); // throws for the first URL
+      return new node.WebSocket(new URL(url).href); // throws for the invalid URL "no address" below
     }
     const { client, timers } = await connected(node, {
       url: ["no address", "ws://node/ws"],
@@ -94,7 +94,7 @@ describe("a wrong argument of the client", () => {
       () => client.send("c", { order: 1n }),
       () => client.edit("c", 1, { order: 1n }),
       () => client.history("c", { conv: "other" }),
-      () => client.unwatchGroup(undefined), // would unsubscribe from all groups
+      () => client.unwatchGroup(undefined), // must fail, or it would unsubscribe from all groups
       () => client.addContact(undefined),
       () => client.request("conv.info", { conv: "c", op: "conv.leave" }),
       () => client.request("conv.info", { conv: "c", as: undefined }),

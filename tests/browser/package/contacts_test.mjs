@@ -1,4 +1,4 @@
-// Tests contacts, and the web client's subscription to the open group, with a fake node.
+// Tests contacts, and the web client's subscription to the group chat that is on screen, with a fake node.
 
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
@@ -12,7 +12,7 @@ import { settled } from "../support/fake_timers.mjs";
 async function storeOf(node) {
   const { client, timers } = await connected(node, {});
   const store = new Store(client);
-  // Emit `ready` again, because the store was created after the client's first `ready` event.
+  // Emit `ready` again, because the client-side state store was created after the client's first `ready` event.
   client.emit("ready", { resumed: false });
   await settled();
   return { store, timers };
@@ -149,7 +149,7 @@ describe("the subscription to a group", () => {
     node.intercept = () => false;
     await timers.advance(2999);
     assert.equal(started.length, 0);
-    await timers.advance(191); // includes the maximum jitter
+    await timers.advance(191); // the last 1 ms of the retry delay, plus the maximum jitter
     assert.equal(started.length, 1);
     await reconnect(node, timers);
     assert.equal(started.length, 2);
@@ -159,7 +159,10 @@ describe("the subscription to a group", () => {
   });
 });
 
-/** Creates an entry after the node has built its next response, but delivers the entry first. */
+/**
+ * Makes the fake node's next response stale: `makeEntry` creates a conversation event after the
+ * response was built, and that event reaches the client first.
+ */
 function overtakeAnswer(node, makeEntry) {
   node.intercept = () => {
     node.intercept = () => false;

@@ -73,7 +73,7 @@ it("a client converges on its node's data", async () => {
     for (let step = 0; step < STEPS; ++step) {
       waiting.push(act(group, pick));
       if (seed % 3 === 0 && pick(20) === 0)
-        // Old entries expire.
+        // Simulate message retention: a random number of the oldest messages expire.
         group.row.first_seq += pick(group.log.length + 2 - group.row.first_seq);
       await meddle({ node, client, timers, waiting, pick });
       if (seed % 2 === 0 && pick(10) === 0) {
@@ -94,7 +94,7 @@ it("a client converges on its node's data", async () => {
   }
 });
 
-/** Converts an entry to the form that a history page returns. */
+/** Converts a conversation event to the form that `msg.history` returns, in which a message has no `ev` field. */
 function plain({ ev, ...line }) {
   return JSON.parse(JSON.stringify(ev === "message" ? line : { ev, ...line }));
 }

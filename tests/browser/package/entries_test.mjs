@@ -44,7 +44,8 @@ describe("history pages", () => {
     const { client, timers } = await connected(node);
     await client.loadOlder("c");
     group.edit("ben", 1, "edited");
-    node.cursors.forEach(rows => rows.clear()); // as if the user had rejoined
+    // Make the sync cursors forget the conversation, as if the user had left and rejoined it.
+    node.cursors.forEach(rows => rows.clear());
     await reconnect(node, timers);
     assert.equal(linesOf(client)[0].body.text, "edited");
   });

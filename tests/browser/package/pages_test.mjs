@@ -8,8 +8,10 @@ import { FakeNode } from "../support/fake_node.mjs";
 
 const IN_FLIGHT_MAX = 4;
 
-/** A fake node with a gap in each of ten conversations. The node delays its responses to
- * `msg.history`. */
+/**
+ * Sets up ten conversations in each of which the client is missing messages. The fake node delays its
+ * responses to `msg.history`.
+ */
 async function holes() {
   const node = new FakeNode();
   const convs = Array.from({ length: 10 }, (_, i) => `c${i}`);

@@ -168,11 +168,11 @@ describe("the number of unread messages", () => {
     group.row.read = 20;
     const { client } = await connected(node);
     const one = client.conversations.get("c");
-    node.tellEntry(group.erase("ben", 30)); // included in the node's unread count
-    node.tellEntry(group.erase("ben", 10)); // already read
+    node.tellEntry(group.erase("ben", 30)); // deletes a message that the node counted as unread
+    node.tellEntry(group.erase("ben", 10)); // deletes a message that was already read
     assert.equal(one.unread, 39);
     node.tellEntry(group.say("ben", "one more"));
-    node.tellEntry(group.erase("ben", 63)); // received as an event
+    node.tellEntry(group.erase("ben", 63)); // deletes the unread message that has just arrived
     assert.equal(one.unread, 39);
     await client.loadOlder("c", 50);
     assert.equal(one.unread, 39);

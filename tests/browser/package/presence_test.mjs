@@ -48,7 +48,7 @@ describe("the presence of visible users", () => {
     for (const [waitMs, count] of [
       [0, 1],
       [4999, 1],
-      [191, 2], // includes the maximum jitter
+      [191, 2], // the last 1 ms of the retry delay, plus the maximum jitter
     ]) {
       await timers.advance(waitMs);
       presence.want("ann");

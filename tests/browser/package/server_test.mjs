@@ -164,7 +164,8 @@ describe("an invalid argument to the backend client", () => {
       createInvite: conv => server.createInvite({ conv }),
       invites: conv => server.invites({ conv }),
     };
-    // Covers future methods too: by default, the invalid id is passed as the first argument.
+    // Find the methods by reflection, so that future methods are tested too. A method that is not
+    // listed above gets the invalid id as its first argument.
     const names = [CaucusServer, Commands]
       .flatMap(({ prototype }) => Object.getOwnPropertyNames(prototype))
       .filter(name => !name.startsWith("_"))

@@ -1,11 +1,14 @@
-// The guard that prevents stale responses from overwriting newer state.
+// Tests the SDK's guard that prevents stale responses from overwriting newer state.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { StaleGuard } from "../../../clients/javascript/client/stale_guard.js";
 
-/** Starts a request. `finish()` responds, and returns the changes passed to `apply`, or null if it was not called. */
+/**
+ * Starts a request through `guard`. The returned `finish()` delivers the response, and returns the
+ * changes that the guard passed to its callback, or null if the guard did not call it.
+ */
 function start(guard, method = "run") {
   let respond, isCurrent;
   let applied = null;

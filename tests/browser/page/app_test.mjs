@@ -11,8 +11,8 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const REQUESTS_MAX = 5;
 const BYTES_MAX = 200_000;
-// The Arabic translation catalogue is close to this limit. Lazily loaded features add their strings
-// to the same catalogue.
+// The size limit for one language's translation file, which includes the strings of lazily loaded
+// features. Arabic is close to the limit.
 const CATALOGUE_BYTES_MAX = 27_000;
 
 /** Returns the requests of the current page load that were not served from a cache. */
@@ -29,8 +29,10 @@ function waitForWorker(page) {
   return page.waitForFunction(() => navigator.serviceWorker.controller?.state === "activated");
 }
 
-/** Serves the web client as the build named by `site.build`. Responds with 502 if `site.build` is
- * unset. */
+/**
+ * Starts a web server that serves the web client under the build id in `site.build`, or responds with
+ * 502 while `site.build` is unset.
+ */
 async function startSite(node) {
   const site = createServer(async ({ url }, answer) => {
     if (!site.build) return answer.writeHead(502).end();

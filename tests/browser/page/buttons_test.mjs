@@ -59,7 +59,7 @@ withClub("buttons", [], club => {
     await ben.mouse.up();
     await showsChoices(ben, "Tea 0, Coffee 2*");
 
-    await act("ben", conv, seq, "1"); // on another device
+    await act("ben", conv, seq, "1"); // Ben votes from another device
     await showsChoices(ben, "Tea 1*, Coffee 1");
     await ben.reload();
     await showsChoices(ben, "Tea 1*, Coffee 1");
@@ -83,7 +83,7 @@ withClub("buttons", [], club => {
     await button(ann, "Approve").click({ trial: true });
     await ann.evaluate(() =>
       new MutationObserver((_, observer) => {
-        // Click 0.4 s after the edit.
+        // Wait until the edited text appears, and click the message's first button 0.4 s later.
         if (![...document.querySelectorAll(".message")].some(row => row.textContent.includes("Deploy 1.5?"))) return;
         observer.disconnect();
         setTimeout(() => {

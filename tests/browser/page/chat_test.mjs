@@ -201,8 +201,9 @@ async function scrollUpOnce() {
   scroller.scrollTop = 50;
   scroller.dispatchEvent(new Event("scroll")); // renders the rows at this position now
   const top = [...list.children].find(node => node.dataset.seq && node.offsetTop >= scroller.scrollTop);
-  // Measured from the top of the scroller, because a banner above it may be closing. The row itself
-  // loses its top padding when an older message is grouped with it.
+  // Measure the message bubble relative to the scroller, because a banner above the scroller may be
+  // closing. The enclosing row is unsuitable: it loses its top padding when an older message is grouped
+  // with it.
   const where = () =>
     list.querySelector(`[data-seq="${top.dataset.seq}"] .bubble`).getBoundingClientRect().top -
     scroller.getBoundingClientRect().top;

@@ -17,7 +17,8 @@ it("the web client reads the browser's clock only for drafts and idle detection"
   const readers = ["", ...folders]
     .flatMap(folder => readdirSync(new URL(folder, WEB)).map(name => folder + name))
     .filter(path => path.endsWith(".js") && /Date\.now|new Date\(\)/.test(readFileSync(new URL(path, WEB), "utf8")));
-  assert.deepEqual(readers, ["device.js", "state/written.js"]); // use `client.nodeTime()`
+  // Only these files may read the device's clock. All others must use the server's time, `client.nodeTime()`.
+  assert.deepEqual(readers, ["device.js", "state/written.js"]);
 });
 
 withNode("a browser whose clock is wrong", scene => {
@@ -39,7 +40,7 @@ withNode("a browser whose clock is wrong", scene => {
       await wrong.connected();
       await wrong.sees("Hello");
       await wrong.page.getByText(/Last seen (just now|\d min ago)/).waitFor();
-      // The test may run at midnight.
+      // Accept "Yesterday" too, because midnight may pass during the test.
       await wrong.page
         .getByText(/^(Today|Yesterday)$/)
         .first()

@@ -81,7 +81,7 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
     const page = await visit(`<caucus-chat id="one" user="ann" conv="${conv}"></caucus-chat>
       <script>document.hasFocus = () => false</script>`);
     await page.frameLocator("iframe").locator("#composer").waitFor();
-    // Playwright gives every frame the focus.
+    // Fake a loss of focus, because Playwright reports every iframe as focused.
     await page.frames()[1].evaluate(() => {
       document.hasFocus = () => false;
     });
@@ -227,7 +227,8 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
           postMessage("done");
         }),
     );
-    await page.evaluate(() => getToken("ann")); // arrives after any earlier call by the element
+    // Calls reach the test in order, so after this call, any `getToken` call by <caucus-chat> has been counted.
+    await page.evaluate(() => getToken("ann"));
     assert.equal(asked, before + 1);
   });
 
@@ -240,7 +241,7 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
     await page.frames()[2].getByText("You are logged out.").waitFor();
     assert.equal(await page.frames()[1].locator("#app").textContent(), "Loading…");
     assert.equal(await page.evaluate(() => heard.includes(frames[0])), false);
-    // The browser logs an error for each cross-origin message that it blocks.
+    // Ignore the expected errors: the browser logs one for each cross-origin `postMessage` that it blocks.
     visitor.faults = visitor.faults.filter(fault => !fault.includes("other.localhost"));
   });
 

@@ -128,7 +128,7 @@ describe("cross-origin pages", { timeout: LIMIT_MS }, () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  /** Runs `test(page)` with a page of this site. */
+  /** Opens `site` in a new browser tab, and runs `test(page)` with that tab. */
   async function visit(site, test) {
     const page = await browser.newPage();
     await page.goto(site.origin);

@@ -32,7 +32,7 @@ withNode("formatting and emoji", scene => {
       [ben, []],
     ]) {
       await context.grantPermissions(["clipboard-read", ...rights]);
-      // Both pages share one clipboard.
+      // Overwrite the clipboard first, because both users' browser tabs share it.
       await anna.page.evaluate(() => navigator.clipboard.writeText("old"));
       await page.getByRole("button", { name: "Copy code" }).click();
       await page.getByRole("button", { name: "Copied" }).waitFor();

@@ -24,7 +24,7 @@ withNode("users who know each other", scene => {
     await clara.page.goto(scene.node.url);
     await clara.connected();
     const mark = person => person.row("Lunch").getByRole("img", { name: "You are mentioned" });
-    // The mention is older than the newest message.
+    // The mention badge must appear even though a newer message follows the mention.
     await mark(clara).waitFor();
     assert.equal(await mark(anna).count(), 0);
     await clara.open("Lunch");

@@ -14,12 +14,12 @@ const LIMIT_MS = 600_000;
 /** The CPU time limit for rendering. A quadratic algorithm would take a second, or more on a slow
  * machine. */
 const DRAWN_MS = 500;
-/** Chromium itself needs about 350 ms if the text direction changes at each letter. */
+/** Text whose direction changes at each letter gets a higher limit, because Chromium itself needs about 350 ms. */
 const MIXED_DIRECTIONS = { unit: "aא", drawnMs: 1500 };
 
 let browser;
 
-/** The bundle exports nothing, so the test bundles its own script. */
+/** The web client's bundle exports nothing, so the test bundles its own script. */
 const {
   outputFiles: [SCRIPT],
 } = buildSync({

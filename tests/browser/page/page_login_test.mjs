@@ -57,7 +57,7 @@ describe("the login page", {
     group.say("ben", "When?");
   });
 
-  /** Hides the group in Anna's list until she has joined it. */
+  /** Hides the group in Anna's conversation list until she has joined it. */
   function hideGroup() {
     node.intercept = ({ op, rid }, socket) => {
       if (op === "conv.join") node.intercept = () => false;

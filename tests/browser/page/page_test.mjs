@@ -124,7 +124,8 @@ describe("the web client", {
     assert.equal(await box.isChecked(), true);
     node.intercept = ({ op, rid, conv }, socket) =>
       op === "conv.update" && (socket.say({ re: rid, ok: { conv, changed: false } }), true);
-    await box.click(); // another user made the change first
+    // The response is `changed: false`, as if another user had just made the same change.
+    await box.click();
     node.tellEntry(group.update("ben", { open: false }));
     await anna.seesNotice("ben made the group private");
     node.tellEntry(group.update("ben", { open: true }));

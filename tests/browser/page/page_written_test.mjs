@@ -172,7 +172,8 @@ describe("unsent text", {
 
   it("is deleted by a logout, after a confirmation", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
-    node.intercept = ({ op }) => op === "conv.draft"; // a draft that reached the server would not be lost
+    // Keep the draft from reaching the server, so that logging out would lose it.
+    node.intercept = ({ op }) => op === "conv.draft";
     await boxOf(anna).fill("a secret");
     await anna.choose("Log out");
     await anna.confirm("Cancel");
@@ -217,7 +218,7 @@ describe("unsent text", {
     const box = boxOf(anna);
     await box.fill("お昼");
     await press(box, "Enter", { isComposing: true });
-    await press(box, "Enter", { keyCode: 229 }); // Safari
+    await press(box, "Enter", { keyCode: 229 }); // Safari marks IME input with key code 229
     assert.equal(await box.inputValue(), "お昼");
     await box.fill("@");
     await anna.page.getByRole("listbox").waitFor();

@@ -77,7 +77,7 @@ async function prepareClub() {
   for (const name of ["ben", "clara", "dmitri"]) await club.ask(name, "mark.read", { seq: seqs.at(-1) });
 }
 
-/** Opens the group on another device of Anna. */
+/** Opens the group chat as Anna on an additional device. */
 async function onDevice(options, look) {
   const anna = await club.arrive(options);
   await anna.page.locator(".author", { hasText: "Dmitri Volkov" }).waitFor();

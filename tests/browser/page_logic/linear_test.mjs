@@ -16,9 +16,12 @@ import { MESSAGE_LENGTH, textOfLength, TEXTS } from "../support/worst_texts.mjs"
 const LONGER = 8;
 /** A generous limit for slow machines. Most inputs take a few milliseconds. */
 const MESSAGE_MAX_MS = 100;
-/** Shorter times are too inexact to compare. */
+/** Durations below this are mostly measurement noise, and cannot be compared. */
 const NOISE_MS = 2;
-/** The parser allocates many objects, and only long inputs trigger garbage collection. */
+/**
+ * The Markdown parser's timings are noisier: it allocates many objects, and only long inputs trigger
+ * garbage collection.
+ */
 const PARSER_NOISE_MS = 15;
 
 const USERS = Array.from({ length: 50 }, (_, i) => `a${i}`).concat("anna", "a");
@@ -63,8 +66,8 @@ describe("text processing takes linear time", () => {
   for (const [name, format] of Object.entries(FORMATTERS))
     it(name, () => {
       const noiseMs = name === "parseText" ? PARSER_NOISE_MS : NOISE_MS;
-      // The web client calls `withIds` only for text that contains an @. Other inputs would only
-      // test the parser again.
+      // The web client calls `withIds`, which resolves typed @names to user ids, only for text that
+      // contains an @. Other inputs would only test the parser again.
       for (const parts of TEXTS.filter(parts => name !== "withIds" || `${parts}`.includes("@"))) {
         const what = `${name} of ${JSON.stringify(parts)}`;
         const shortMs = timeOf(format, textOfLength(MESSAGE_LENGTH, parts), noiseMs);

@@ -1,4 +1,4 @@
-// The formatting of messages, and the search for emoji.
+// Tests Markdown formatting and the emoji search.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -141,7 +141,7 @@ test("escapes stored by rc.1's incoming webhooks and importers are not shown", (
   const text = String.raw`\# 2\*3 \_\_init\_\_.py C:\tmp\\\*.log \\\nas ¯\\\_(ツ)\_/¯`;
   for (const source of [{ hook: "CI" }, { imported: true, cid: "slack-1.2" }])
     assert.equal(summaryOf({ ...source, body: { text } }), String.raw`# 2*3 __init__.py C:\tmp\*.log \\nas ¯\_(ツ)_/¯`);
-  // A user typed this message before the server's data was exported, so its backslashes stay.
+  // A message imported from a Caucus export was typed by a user, so its backslashes must stay visible.
   assert.equal(summaryOf({ imported: true, cid: "a1", body: { text } }), text);
 });
 

@@ -91,7 +91,7 @@ test("an error of the node does not turn notifications off", async () => {
   assert.equal(subscribed().key, "KEY");
 });
 
-/** Returns the worker's event handlers by name. */
+/** Returns the service worker's event handlers by name. */
 function workerHandlers(registration, fetch, clients) {
   const handlers = {};
   const self = {

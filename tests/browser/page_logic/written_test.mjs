@@ -150,7 +150,7 @@ describe("drafts", () => {
     assert.equal(written.draft("long").text.length, 47_000);
     written.save([{ ...entry("a"), body: { text: "z".repeat(15_000) } }]);
     assert.deepEqual(cids(new Written("anna", storage).load()), ["a"]);
-    written.keepDraft("huge", { text: "y".repeat(100_000) }); // no error
+    written.keepDraft("huge", { text: "y".repeat(100_000) }); // must not throw
   });
 });
 

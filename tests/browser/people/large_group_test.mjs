@@ -16,7 +16,8 @@ withClub("a large group", [], club => {
     const seq = await club.say("ann", conv, "At eight");
     const ann = await club.visit("ann", `#/c/${conv}`);
     const { page } = ann;
-    // The first rename may precede the subscription, but the second can only arrive as an event.
+    // Rename Ben twice. Ann's client may fetch the first name before it subscribes to the group's
+    // events, but the second name can only arrive as an event.
     for (const name of ["Ben Berg", "Ben Lind"]) {
       await club.ask("ben", "profile.set", { name });
       await ann.message("When?").getByText(name, { exact: true }).waitFor();

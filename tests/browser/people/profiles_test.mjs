@@ -18,8 +18,8 @@ withClub("users in the web client", [], club => {
     await ann.seesNotice("Ben Ott added Émile Zola");
     await ann.seesReaction("Hi @Ann Lee", "👍 1: Émile Zola");
     await ann.row("Ben Ott: Hi @Ann Lee").waitFor();
-    // The conversation list requests Ben's profile before the group subscription starts, so the
-    // profile is requested twice.
+    // Ben's profile is requested twice: for the conversation list, and again once the client has
+    // subscribed to the group's events.
     assert.match(
       club.sent
         .filter(({ op }) => op === "profile.get")

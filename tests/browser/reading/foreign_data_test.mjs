@@ -1,5 +1,6 @@
-// Tests that content from other users is displayed as typed, and can break at most its own row.
-// Runs in Chromium with a real node. Each test also fails if the web client logs an error.
+// Tests that content from other users is displayed as typed, and that a malformed message cannot break
+// the display of other messages. Runs in Chromium with a real node. Each test also fails if the web
+// client logs an error.
 
 import assert from "node:assert/strict";
 import { after, it } from "node:test";

@@ -44,7 +44,8 @@ withNode(
       );
       assert.equal((await club.clients.anna.ask("file.list")).files.length, 1);
 
-      // As a recipient: the row has its final height before the link preview module has loaded.
+      // Check the recipient's view: the message must have its final height before the link preview code
+      // has loaded.
       const hosts = new Set();
       const fetches = sites.requests.length;
       page.on("request", request => hosts.add(new URL(request.url()).host));

@@ -1,4 +1,4 @@
-// Typed names and the list of mentions, in Chromium with a real node.
+// Tests typing @mentions and the list of a user's mentions, in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";

@@ -1,4 +1,4 @@
-// A group's retention time, in Chromium with a real node.
+// Tests a group chat's message retention period, in Chromium with a real node.
 
 import assert from "node:assert/strict";
 import { it } from "node:test";

@@ -75,7 +75,7 @@ describe("scrolling", { skip: !chromiumIsHere() && "needs Chromium", timeout: 60
     const distanceToEnd = () =>
       scroller.evaluate(async element => {
         await new Promise(requestAnimationFrame);
-        await new Promise(requestAnimationFrame); // scroll events come a frame late
+        await new Promise(requestAnimationFrame); // scroll events fire one animation frame later
         return element.scrollHeight - element.scrollTop - element.clientHeight;
       });
     const staysAfter = async (what, action) => {

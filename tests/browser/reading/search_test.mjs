@@ -21,7 +21,7 @@ withNode("searching", scene => {
     const results = page.locator("a.result");
     await input.fill("CA");
     connect();
-    await page.locator("#composer").waitFor(); // the composer must not take the focus now
+    await page.locator("#composer").waitFor(); // must not steal the focus from the search box
     await page.keyboard.type("FE");
     assert.equal(await input.inputValue(), "CAFE");
     await results.nth(1).waitFor();

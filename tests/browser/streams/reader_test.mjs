@@ -79,7 +79,7 @@ describe("a reader", () => {
     await answer("ab");
     group.row.unfinished = [copy("abc")];
     await reconnect(node, timers);
-    node.drop(4100); // the client must start without `sync`
+    node.drop(4100); // this close code makes the client start afresh instead of resuming with `sync`
     await timers.advance(2000);
     await answer("abcd");
     assert.deepEqual(heard, ["ab", "abc", "abcd"]);

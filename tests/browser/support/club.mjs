@@ -9,7 +9,7 @@ import { command } from "./over_http.mjs";
 import { launchBrowser, PASSWORD, Person } from "./person.mjs";
 import { LIMIT_MS, storeSessionOnce } from "./with_node.mjs";
 
-/** Olga is the operator. */
+/** Display names by user id. Olga is the server's operator. */
 const NAMES = { olga: "Olga Berg", ann: "Ann Lee", ben: "Ben Ott", zola: "Émile Zola" };
 
 class Club {

@@ -3,7 +3,7 @@
 const START_MS = 1_700_000_000_000;
 
 export class FakeConversation {
-  /** Every entry as it was first sent, without later changes. */
+  /** All events of the conversation as they were first sent. Later edits and deletions do not modify them. */
   log = [];
   /** user -> role */
   people = new Map();
@@ -24,7 +24,7 @@ export class FakeConversation {
     };
   }
 
-  /** Stores an entry without sending an event. Returns the entry. */
+  /** Appends an event to the conversation's log without notifying clients, and returns the event. */
   put(from, fields) {
     const seq = this.log.length + 1;
     const entry = { conv: this.row.conv, seq, id: String(seq), ts: START_MS + seq, from, ...fields };
@@ -99,7 +99,7 @@ export class FakeConversation {
     return { conv, messages, from_seq: more ? messages[0].seq : first_seq, to_seq, first_seq, more };
   }
 
-  /** Returns a history page that covers up to `limit` log entries. A real node may cover more. */
+  /** Returns a `msg.history` result that covers up to `limit` seqs following `after`. A real node may cover more. */
   pageAfter(after, limit) {
     const { conv, first_seq } = this.row;
     const start = Math.max(after, first_seq - 1);

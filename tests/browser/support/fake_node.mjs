@@ -29,11 +29,13 @@ export class FakeNode {
   opened = [];
   /** Hosts that are unreachable. */
   dead = [];
-  /** For each sync cursor, the conversation rows at that time, by conversation id. Null simulates a
-   * server without cursors. */
+  /**
+   * Maps each issued sync cursor to a snapshot of the conversation list, keyed by conversation id. Set
+   * it to null to simulate a server without sync cursors.
+   */
   cursors = new Map();
 
-  /** The status that the user chose. It survives reconnects. */
+  /** The presence status that the user chose. It survives reconnects. */
   status = "online";
 
   constructor(user = "anna") {
@@ -88,7 +90,7 @@ export class FakeNode {
     for (const socket of this.sockets) socket.say(frame);
   }
 
-  /** Sends an entry as an event. */
+  /** Sends a stored conversation event, such as a message or an edit, to the connected clients. */
   tellEntry(entry) {
     this.tell({ ev: "message", ...entry });
   }
@@ -210,7 +212,7 @@ export class FakeNode {
     return { conv, seq, id, ts };
   }
 
-  /** Handles the commands that append a log entry. Sends the response first, then the event. */
+  /** Handles the commands that append an event to a conversation. Sends the response first, then the event. */
   #enter(one, { op, conv, seq, body, reaction, on, members, role, ...what }) {
     const me = this.user;
     const entry = {
@@ -241,7 +243,7 @@ export class FakeNode {
     return { ...one.rowFor(this.user), ...one.last(), ...(one.draft && { draft: one.draft }) };
   }
 
-  /** Returns the rows of the conversations whose id sorts after `after`, in id order. */
+  /** Returns the summaries of the conversations whose id sorts after `after`, in id order. */
   #rows(after = "") {
     return [...this.conversations.keys()]
       .sort()
@@ -270,7 +272,8 @@ export class FakeNode {
     const conversations = rows.slice(0, SYNC_ROWS).map(row => {
       const one = this.conversations.get(row.conv);
       const seen = since[row.conv] ?? before.get(row.conv)?.head;
-      // A seq above the latest seq cannot come from this log, so it is ignored.
+      // If the client has seen a seq beyond the conversation's latest seq, ignore it and return the
+      // newest messages.
       const { more, ...page } =
         seen <= row.head ? one.pageAfter(seen, SYNC_ENTRIES) : one.pageBefore(Infinity, SYNC_ENTRIES);
       return { ...row, ...page, complete: !more };

@@ -12,7 +12,7 @@ const FILES = process.env.CAUCUSD
 const ORIGIN = "http://caucus.test";
 const TYPES = { js: "text/javascript", css: "text/css", html: "text/html", svg: "image/svg+xml" };
 
-/** Serves a file from the bundle. `root` is the web client's path prefix. */
+/** Serves a file from the web client's build output. `root` is the web client's path prefix. */
 async function answerFile(route, root) {
   const { pathname } = new URL(route.request().url());
   const path = pathname === root ? "index.html" : pathname.slice(root.length);
@@ -37,7 +37,7 @@ async function connect(node, page, root = "/") {
   await page.routeWebSocket(/\/ws$/, socket => answerSocket(node, socket));
 }
 
-/** Runs in the browser: logs the user in at the first visit only. */
+/** Runs in the browser. Logs the user in, but only on the tab's first page load. */
 function logInOnce(user) {
   if (sessionStorage.getItem("arrived")) return;
   sessionStorage.setItem("arrived", "yes");

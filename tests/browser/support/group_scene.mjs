@@ -85,7 +85,7 @@ export class GroupScene {
     return this.requests.filter(request => request.op === op).length;
   }
 
-  /** Waits until a jump has brought this message into view. */
+  /** Waits until Anna's web client has scrolled to the message `seq`. */
   async reached(seq) {
     await this.anna.page.waitForFunction(seq => {
       const node = document.querySelector(`.chat [data-seq="${seq}"]:focus`);

@@ -304,7 +304,7 @@ export async function pairByForms(browser, url, first, second) {
   const [a, b] = await Promise.all([Person.arrive(browser, url, first), Person.arrive(browser, url, second)]);
   await a.register();
   await b.register();
-  // Before the first message, each user must create the conversation to see it.
+  // Both users must start the direct conversation, because the other user sees it only after the first message.
   await a.startConversation([second]);
   await b.startConversation([first]);
   return [a, b];

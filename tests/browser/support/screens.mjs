@@ -18,7 +18,7 @@ const VARIANTS = [
   [DESK, "dark"],
 ];
 
-/** Runs in the browser. Returns a line for each finding. */
+/** Runs in the browser. Returns a line for each accessibility violation. */
 async function runAxe() {
   const { violations } = await axe.run({ resultTypes: ["violations"], preload: false, iframes: false });
   return violations.flatMap(({ id, nodes }) =>

@@ -55,7 +55,8 @@ class Scene {
     const sessions = await this.#register([first, second]);
     return Promise.all(
       sessions.map(async (session, i) => {
-        // Before the first message, a user must create the conversation to see it.
+        // Create the direct conversation as each user, because the other user sees it only after the
+        // first message.
         const client = await Client.open(this.node, session);
         const { conv } = await client.ask("conv.create", { kind: "direct", members: [sessions[1 - i].user] });
         await client.close();
@@ -66,7 +67,7 @@ class Scene {
     );
   }
 
-  /** Closes the pages of these users. Fails if one of them had an error. */
+  /** Closes the browser tabs of these users. Fails if any tab logged an error. */
   async leave(...people) {
     for (const person of people) await person.leave();
   }
@@ -97,8 +98,10 @@ class Scene {
   }
 }
 
-/** Like `describe`, but passes `tests` a Scene with a browser and a node. See Node for `args` and
- * `wrap`. */
+/**
+ * Like `describe`, but passes `tests` a fixture with a browser and a node. See the class `Node` for
+ * `args` and `wrap`.
+ */
 export function withNode(title, tests, args, wrap) {
   const scene = new Scene();
   describe(title, () => {

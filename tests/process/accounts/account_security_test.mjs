@@ -1,4 +1,4 @@
-// Audited logins, the recent-login rule, session lifetimes and the password policy.
+// Tests login auditing, actions that require a recent login, session lifetimes and the password policy.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -125,7 +125,7 @@ test("session-lifetime applies to password logins and old signing keys, but not 
   await shop("PUT", "users/customer", {});
   assert.equal(daysUntil((await shop("POST", "users/customer/token", {})).expires_ms), 7);
   await operate("POST", "admin/token-key/rotate", {});
-  // The file ends with the time at which the older keys expire.
+  // The last 8 bytes of token.key are the time at which the previous signing keys expire.
   assert.equal(daysUntil(Number(readFileSync(join(node.data, "token.key")).subarray(-8).readBigUInt64LE())), 90);
 });
 

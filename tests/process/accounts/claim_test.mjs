@@ -1,5 +1,5 @@
-// Tests that an account created by a backend or an import can be claimed only once: through an
-// identity provider, an activation link, or a backend's token.
+// Tests that an account created by a backend or an import can be claimed (taken over by its user) only
+// once: through an identity provider, an activation link, or a backend's token.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
@@ -41,7 +41,7 @@ const invite = async user => (await caucus("admin", "invite", user, "--data", no
 const register = async (user, activation) =>
   (await node.post("/api/v1/register", { user, password, activation })).status;
 
-/// The ways to claim an account. Each function returns whether it gained access.
+/// The ways for a user to take over a pre-created account. Each function returns whether it gained access.
 const ways = {
   async provider(user, more = {}) {
     const client = await Client.connect(node);

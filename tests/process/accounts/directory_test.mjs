@@ -1,4 +1,4 @@
-// Profiles and the directory, in a cluster of three nodes.
+// Tests profiles and the user directory, in a cluster of three nodes.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
@@ -74,8 +74,10 @@ test("user.list finds disabled users too", async () => {
 });
 
 test("directory modes `shared` and `off` hide unrelated users and groups, but only from members", async t => {
-  /** Changes the setting `directory`, waits until all nodes apply it, and returns a connection for
-   * Ann. */
+  /**
+   * Changes the server setting for the user directory, waits until all nodes apply it, and returns a
+   * connection for Ann.
+   */
   const annWith = async mode => {
     assert.equal((await adminAt(nodes[0], "settings", "directory", mode)).code, 0);
     for (const node of nodes)

@@ -25,7 +25,8 @@ before(async () => {
   other = await cluster.launch({ args });
   await cluster.ready();
   await cluster.balanced();
-  await cluster.leadersPlaced(); // revoking an API key needs every shard
+  // Wait for stable shard leaders, because revoking an API key writes to every shard.
+  await cluster.leadersPlaced();
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   root = await person("root", { role: "admin", name: "Ruth Root" });
   [ann, bob] = await Promise.all([person("ann"), person("bob")]);

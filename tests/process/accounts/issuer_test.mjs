@@ -98,7 +98,7 @@ test("a user of an external issuer can connect; the first time creates the accou
 
 test("an account can be used only with tokens of the source that created it", async () => {
   const iss = "https://id.example";
-  await node.register("carol"); // not necessarily the issuer's Carol
+  await node.register("carol"); // may be a different person from the JWT issuer's "carol"
   await isRefused(rs256({ iss, sub: "carol" }));
   const carol = await node.login("carol");
   await (await open("carol", carol.token)).close();

@@ -11,8 +11,7 @@ import { Node } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
-/// Sends an operator request to the API key endpoints. Retries while a shard or the control group
-/// has no leader.
+/// Sends an operator request to the API key endpoints. Retries while a Raft group has no leader.
 async function ask(node, method, path = "", body = undefined, token = adminToken(node)) {
   let reply;
   await until(
@@ -84,7 +83,7 @@ describe("an API key on one node", () => {
     assert.equal(role, "service");
     assert.equal(used % 86400000, 0);
     assert(Date.now() - used < 2 * 86400000);
-    await c.ask("conv.list"); // recording the last use did not close the connection
+    await c.ask("conv.list"); // proves that updating the API key's last-used time left the connection open
     await c.close();
   });
 
@@ -92,7 +91,7 @@ describe("an API key on one node", () => {
     const account = await add(node, "short", { expires_s: 5 });
     const c = await Client.open(node, account);
     assert.equal((await c.end()).code, 4101);
-    // The connection's expiry timer may fire a few ms early.
+    // Poll, because the timer that closes the connection may fire a few ms before the API key expires.
     await until("the key to expire", () =>
       isRefused(node, account, "token_expired").then(
         () => true,
@@ -218,7 +217,7 @@ describe("in a cluster of three nodes", () => {
       );
       await until("a logout to be done", async () => {
         const { status } = await logout(cluster.nodes[0], who);
-        // 401: an earlier attempt has already revoked the token.
+        // Accept 401, which means that an earlier attempt has already revoked the token.
         return status === 200 || status === 401;
       });
     } finally {

@@ -77,8 +77,8 @@ test("a session survives token renewal, and is revoked on all nodes with its tok
   assert.equal(await staying.refusal("push.test", { device: "phone" }), "bad_request");
   assert.deepEqual(await list(nodes[2], own), [logins[1]]);
 
-  // Every node has received the revocation above, which does not cover this later session. Revoking
-  // again must still close its connections.
+  // Start a new session after the revocation above. A second revocation must close its connections,
+  // even though every node already has a revocation for this user.
   const later = await nodes[0].login("ann");
   const opened = await Promise.all(nodes.map(node => Client.open(node, later)));
   for (const session of opened) await session.ask("conv.list");

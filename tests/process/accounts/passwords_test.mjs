@@ -23,7 +23,7 @@ before(async () => {
 });
 after(() => node?.remove());
 
-/// Checks that a request did not wait for 200 logins. It may wait for a few, and
+/// Checks that a request was not queued behind 200 logins. The time limit allows for a few logins and
 /// for a busy machine.
 const wasQuick = (what, ms) => assert(ms < 3000 + 40 * alone, `${what} took ${ms} ms, a login alone ${alone} ms`);
 
@@ -43,7 +43,7 @@ function knock(user, guess, address = "127.0.0.1") {
 async function crowd(size, address) {
   const [before] = await node.counters("http_requests");
   const sockets = Array.from({ length: size }, (_, i) => knock(`stranger${i}`, "a wrong guess", address));
-  let asked = 0; // the requests for metrics are counted too
+  let asked = 0; // the number of polls below, each of which also increments `http_requests`
   await until(
     "the node to have read them",
     async () => (await node.counters("http_requests"))[0] >= before + size + ++asked,

@@ -21,7 +21,8 @@ const backup = join(place, "backup");
 const [erased, expired, kept, inFiles] = [[], [], [], []];
 let cluster, node, key, shop, ann, bob, cat, accounts, group;
 
-/// Adds a unique marker word to `list`. The prefix `label` identifies where the word is used.
+/// Adds a unique word to `list`, which the test later searches for on disk. The prefix `label`
+/// identifies where the word is used.
 function word(list, label) {
   list.push((label + randomBytes(12).toString("hex")).slice(0, 24));
   return list.at(-1);
@@ -77,7 +78,7 @@ async function fillOtherConversations() {
   });
 }
 
-/// Uploads a file that has the marker word as both its name and its content.
+/// Uploads a file that has `text` as both its name and its content.
 function uploadWord({ token }, text, conv) {
   inFiles.push(text);
   return upload(node, token, Buffer.from(text), { filename: text, filetype: "image/png", ...(conv && { conv }) });

@@ -77,7 +77,8 @@ const remove = messages => async user => {
   await removalEnds(shop, user);
 };
 
-/// Each item is [name, whether the user stays locked out, a function that imposes the sanction].
+/// The ways to revoke a user's access, as [name, whether the user stays locked out, a function that
+/// revokes it].
 const sanctions = [
   ["logout", false, (_, token) => call(node, token, "POST", "logout", {})],
   ["everywhere", false, (_, token) => call(node, token, "POST", "logout", { everywhere: true })],
@@ -152,7 +153,8 @@ for (const [row, [sanction, staysOut, impose]] of sanctions.entries())
         const user = `${sanction}.${way}`;
         const token = await getToken(user);
         const session = await Client.open(node, { user, token });
-        // To save time, the whole API is exercised only once per sanction and per kind of token.
+        // To save time, only some combinations of revocation and token type get an upload and a test of
+        // every endpoint. Each revocation and each token type is still covered.
         const upload = column % sanctions.length === row && (await beginUpload(token));
         await impose(user, token);
         assert.equal((await session.end()).code, 4101, user);

@@ -22,7 +22,7 @@ async function outcome(node, path, fields, token = "") {
 const logIn = (node, user, otp) => outcome(node, "login", { user, password, otp });
 
 async function enrolled(node, user) {
-  await node.accounts(user); // waits for the shard
+  await node.accounts(user); // registers the user, retrying until the user's shard has a leader
   return enroll(node, { user, password });
 }
 
@@ -53,11 +53,8 @@ describe("one node", () => {
     assert.equal(await outcome(node, "token", {}, old.token), "bad_token");
     assert.equal(await outcome(node, "token", {}, ann.token), "ok");
     assert.equal(await logIn(node, "ann"), "otp_required");
-    for (
-      let i = 0;
-      i < 4;
-      ++i // wrong passwords must not count as wrong codes
-    )
+    // Wrong passwords must not count towards the limit on wrong one-time codes.
+    for (let i = 0; i < 4; ++i)
       assert.equal(await outcome(node, "login", { user: "ann", password: "guess", otp: "000000" }), "bad_credentials");
     for (const otp of [wrongCodeOf(ann.secret), "no code"]) assert.equal(await logIn(node, "ann", otp), "bad_otp");
     for (const otp of [codeOf(ann.secret, 1), ann.recovery_codes[0].toUpperCase()])
@@ -178,7 +175,7 @@ describe("one node", () => {
     const restored = await Node.start({ data, args: ["--min-free", "1000T"] });
     t.after(() => restored.remove());
     await until("the node to see its disk", () => restored.said.includes("msg=disk_low"));
-    await restored.login("gus"); // waits for a leader
+    await restored.login("gus"); // retries until the user's shard has a leader
     assert.equal(await logIn(restored, "hal"), "otp_required");
     const { body } = await call(restored, "", "POST", "login", { user: "hal", password, otp: "000000" });
     assert.match(body.detail, /can no longer decrypt/);

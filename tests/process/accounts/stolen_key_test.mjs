@@ -27,7 +27,8 @@ describe("in a cluster of three nodes", () => {
   let cluster;
   before(async () => {
     cluster = await Cluster.start(3);
-    // `revoke` writes to every shard, and a leadership transfer can interrupt it.
+    // Wait for stable shard leaders: `key revoke` writes to every shard, and a leadership transfer can
+    // interrupt it.
     await cluster.leadersPlaced();
   });
   after(() => cluster?.remove());

@@ -204,7 +204,7 @@ describe("on one node", () => {
       return found.conversations.some(row => row.conv === conv) && found;
     });
     const row = page.conversations.find(one => one.conv === conv);
-    assert.deepEqual(page.gone, [conv]); // the client's cached copy is stale
+    assert.deepEqual(page.gone, [conv]); // `gone` makes the client discard its copy of the deleted conversation
     assert.deepEqual(texts(row), ["new"]);
     assert.equal(row.complete, true);
     assert.equal(row.unread, 1);
@@ -283,7 +283,7 @@ describe("on three nodes", () => {
     await a.close();
     await shop.remove(conv);
     for (const node of cluster.nodes.slice(1)) {
-      // One of these nodes may be the conversation's leader.
+      // Kill each of the other nodes in turn, because either may be the leader of the conversation's shard.
       await node.kill();
       const c = await Client.open(cluster.nodes[0], account);
       await until(

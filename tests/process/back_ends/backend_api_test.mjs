@@ -136,7 +136,7 @@ describe("users", () => {
     assert.equal((await call(stranger.token, "GET", "/api/v1/sync")).status, 401);
     const account = await ask("POST", "users/vip/token", { ttl_s: 600 });
     const own = await Client.open(node, account);
-    await ask("PUT", "users/vip", { password_hash: "" }); // a retry
+    await ask("PUT", "users/vip", { password_hash: "" }); // a retry must not log the user out again
     await own.ask("conv.list");
     await own.close();
     // The token cannot be renewed, because the backend controls its lifetime.
@@ -307,7 +307,8 @@ describe("the event feed", () => {
     assert.equal(page.events[0].from, "bob");
     assert.notEqual(page.next, next);
     const again = await ask("GET", `events?types=message&after=${part(next)}`);
-    // The cursors may differ, because the feed advanced while the first request was waiting.
+    // Compare the events without their cursors, which may differ because the event feed advanced during
+    // the first request's long poll.
     const { cursor, ...event } = page.events[0];
     assert.deepEqual(again.events[0], { ...event, cursor: again.events[0].cursor });
     const { events: later } = await ask("GET", `events?types=message&after=${part(cursor)}`);

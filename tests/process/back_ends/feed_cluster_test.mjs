@@ -29,7 +29,7 @@ function heads({ sends, changes }) {
   return found;
 }
 
-/// The entries of each conversation, in the order of their arrival.
+/// Groups `events` by conversation, in arrival order.
 function logsOf(events, convs) {
   const logs = new Map(convs.map(conv => [conv, []]));
   for (const event of events) if (event.seq) logs.get(event.conv)?.push(event);
@@ -47,7 +47,7 @@ async function killEach(traffic) {
   }
 }
 
-/// Waits until `events` has the newest entry of each conversation.
+/// Waits until `events` has the newest event of each conversation.
 async function readToEnd(name, events, wanted) {
   const missing = () => {
     const logs = logsOf(events, [...wanted.keys()]);

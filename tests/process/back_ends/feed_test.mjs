@@ -183,7 +183,7 @@ test("a request can wait for the next event", async () => {
   await ann.send(conv, "at last");
   const { events, next: last } = await waiting;
   assert.equal(events[0].body.text, "at last");
-  // A registration is not sent to any client, but still wakes the feed reader.
+  // A registration sends no event to any WebSocket client, but must still end a long poll on the event feed.
   const user = page({ after: last, types: "user.changed", wait_s: 20 });
   await node.register("eve");
   assert.equal((await user).events[0].user, "eve");

@@ -23,7 +23,8 @@ async function person(user) {
 
 before(async () => {
   cluster = await Cluster.start(2, { args: ["--user-bytes-per-day", "200K"] });
-  await cluster.leadersPlaced(); // revoking an API key needs every shard
+  // Wait for stable shard leaders, because revoking an API key writes to every shard.
+  await cluster.leadersPlaced();
   [node, other] = cluster.alive;
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   ann = await person("ann");

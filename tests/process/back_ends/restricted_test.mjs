@@ -1,5 +1,5 @@
-// Attacks a marketplace with the token of a buyer: a restricted user created by the marketplace's
-// backend.
+// Attacks a marketplace with the token of a buyer: a restricted user (by default only allowed to send
+// messages) whom the marketplace's backend created.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
@@ -101,8 +101,8 @@ test("no response or event reveals whether an unrelated user exists", async () =
       ["conv.mute", { conv, user, until: 0 }],
       ["invite.list", { conv: `a:${user}` }],
     ];
-    // Use parallel connections: one connection would run the probes sequentially, and each
-    // `conv_not_found` is delayed.
+    // Use parallel connections: one connection would run the probes sequentially, and the server delays
+    // each `conv_not_found` error.
     const answers = await parallel(probes, 16, async ([op, fields]) => {
       const client = await Client.open(node, { user: "buyer", token: tokens.buyer });
       const answer = await client.ask(op, fields).catch(error => error.message);

@@ -78,7 +78,7 @@ describe("a service", () => {
     assert.equal(await client.refusal("user.info", { user: eva }), "forbidden");
     await client.close();
     assert.equal(await service.refusal("user.token", { user: "nobody" }), "user_not_found");
-    for (const user of ["shop", "ann"]) // a service, and a user with a password
+    for (const user of ["shop", "ann"]) // an API key's own user, and a user with a password
       assert.equal(await service.refusal("user.token", { user }), "forbidden");
   });
 
@@ -89,7 +89,7 @@ describe("a service", () => {
     assert.deepEqual(told.members, ["ann", eva]);
     assert.deepEqual(await service.ask("conv.put", group), { conv: order, created: false });
     const seen = await ann.ask("conv.info", { conv: order });
-    assert.equal(seen.head, 0); // the second time changed nothing
+    assert.equal(seen.head, 0); // the second `conv.put` added no event
     assert.equal(seen.role, "member"); // the group has no owner
     assert.deepEqual(seen.data, { order: 1234 });
   });

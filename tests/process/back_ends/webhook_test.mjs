@@ -37,7 +37,7 @@ test("changes at the same time all succeed", async () => {
       body: JSON.stringify(body),
       headers: { authorization: `Bearer ${key}`, "content-type": "application/json" },
     });
-  await ask("GET"); // waits for a leader
+  await ask("GET"); // retries until the cluster has elected a leader
   const replies = await Promise.all(
     names.flatMap(name => [send("PUT", `/${name}`, { url: receiver.url, types: ["user.changed"] }), send("GET", "")]),
   );
@@ -144,7 +144,8 @@ test("a retry has no text that was deleted or replaced, and the operator sees " 
   assert((await adminAt(node, "webhook", "list")).text.includes(place));
   await ann.ask("msg.delete", { conv, seq: deleted.seq });
   await ann.ask("msg.edit", { conv, seq: edited.seq, body: { text: "public" } });
-  const inFlight = receiver.requests.length; // an in-flight request may have the old text
+  // Accept only later webhook requests, because one that is already in flight may contain the old text.
+  const inFlight = receiver.requests.length;
   receiver.answer = () => (receiver.requests.length > inFlight ? 204 : 500);
   await until("all events", () => receiver.events.length >= 5);
   assert.deepEqual(

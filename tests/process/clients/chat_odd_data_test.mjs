@@ -1,5 +1,5 @@
-// Feeds `caucus chat` random bodies, names and `data`, in every message state. A malformed message
-// may affect only its own row.
+// Feeds `caucus chat` random bodies, names and `data`, in every message state. A malformed message must
+// not affect the display of other messages.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Chat, ScreenChat } from "../lib/chat.mjs";

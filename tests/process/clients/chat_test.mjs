@@ -61,8 +61,8 @@ test("no message is lost or shown twice when the node is killed and restarted", 
   await node.up();
   const texts = (chat, from) => chat.messages.filter(m => m.from === from).map(m => m.text);
   const all = 1 + count + fromB;
-  // b printed "hello" twice: when it arrived, and when the conversation
-  // opened.
+  // Count distinct seqs, because client `b` printed "hello" twice: on arrival, and when the
+  // conversation was opened.
   const seqsOf = chat => new Set(chat.messages.map(m => m.seq)).size;
   for (const one of [a, b]) await one.when(`${all} messages`, () => seqsOf(one) === all);
   for (const one of [a, b]) {
@@ -184,7 +184,7 @@ describe("a script", () => {
 
   test("does not run the end of an overlong line", async () => {
     const file = join(node.data, "overlong");
-    // The client reads 16 KiB at a time, so it cuts the line right before `/list`.
+    // Pad the line so that `/list` starts exactly at the boundary between two of the client's 16 KiB reads.
     const begin = "/dm fay\n";
     writeFileSync(file, `${begin}${"a".repeat(80 * 1024 - begin.length)}/list\n/who\n`);
     const chat = new FileChat(node, "eve", file);

@@ -24,7 +24,7 @@ test("the first screen needs one page, and a reconnect at most 4 KB", async t =>
 });
 
 test("devices that were offline converge on the server's state, also after a restore", async t => {
-  const random = new Random(Number(process.env.CAUCUS_TEST_SEED ?? 1)); // the soak tries other seeds
+  const random = new Random(Number(process.env.CAUCUS_TEST_SEED ?? 1)); // `./dev soak` tries other seeds
   t.diagnostic(`CAUCUS_TEST_SEED=${random.seed}`);
   const node = await Node.start();
   const place = tempDir();

@@ -96,8 +96,8 @@ async function createCompany(key, prefix) {
   }
 }
 
-/// Creates a headless web client whose long timers never fire, however slow the test is. The action
-/// `wait` fires the timer that checkpoints the sync cursor.
+/// Creates a headless web client whose long timers never fire, however slow the test is. Its `wait()`
+/// method fires the timer of the SDK's periodic `sync`, which advances the sync cursor.
 function makePage(user) {
   let checkpoint;
   const set = (task, ms) => {

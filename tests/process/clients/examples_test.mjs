@@ -253,7 +253,8 @@ test("the assistant, with its approvals", async t => {
   const assistant = await Example.install(t, "examples/assistant/assistant.mjs");
   assistant.start({ CAUCUS_KEY: await addKey(node, "helper") });
   const convs = await openDirect("helper");
-  await allSay(convs, "clean up"); // the same seq, and so the same cid, in each conversation
+  // This message has the same seq in each conversation, so the bot's replies share one idempotency key (`cid`).
+  await allSay(convs, "clean up");
   const replies = () => repliesOf("helper", convs);
   await until("buttons for all", async () => (await replies()).length === USERS.length);
   for (const approval of await replies()) {

@@ -42,7 +42,7 @@ async function connect(t, ...convs) {
   return client;
 }
 
-/// Sends enough messages as Ann for the log to grow past every earlier cursor.
+/// Sends enough messages as Ann for the node's log to grow past every sync cursor issued earlier.
 async function annWrites(conv) {
   const texts = Array.from({ length: 20 }, (_, i) => `ann ${i}`);
   for (const text of texts) await ann.send(conv, { text });

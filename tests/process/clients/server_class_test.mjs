@@ -58,10 +58,11 @@ async function useMessages({ shop, ann, bob }) {
   await ann.cancelUpload(id);
   assert.deepEqual((await ann.fileLinks([id])).links, []);
   await shop.putConversation("a:old", { members: ["ann"] });
+  // Each case exceeds what one import request can hold, in bytes or in number of messages.
   for (const [length, text] of [
     [64, "я".repeat(1500)],
     [65, "a"],
-  ]) // too much for one request
+  ])
     assert.equal(
       await shop.importMessages(
         "a:old",

@@ -102,7 +102,7 @@ test("without the `delete` permission, the partial message stays above its repla
 
 test("a writer that another has overtaken gets conflict, and leaves the message open", async () => {
   for (const piece of ["x", "ü"]) {
-    // Two cases: different text, and a prefix of the same text.
+    // The late writer's `piece` either differs from the other writer's text ("x") or is a prefix of it ("ü").
     const seq = await begin("Gr");
     await assert.rejects(
       bot.stream(

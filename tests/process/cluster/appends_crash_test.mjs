@@ -9,8 +9,8 @@ import { until } from "../lib/wait.mjs";
 const words = Array.from({ length: 240 }, (_, i) => `wörd${i} `);
 const whole = Buffer.from(words.join(""));
 
-/// Sends four appends at a time, and never resends an acknowledged append. If the cluster loses
-/// one, the gap is therefore permanent.
+/// Streams a message, four chunks at a time, and never resends an acknowledged chunk. If the cluster
+/// loses one, the gap is therefore permanent.
 async function write(writer, message, appends) {
   for (let i = 0; i < appends.length; i += 4)
     await until("four appends", async () => {
@@ -56,7 +56,8 @@ test("what readers have seen survives kill -9 of the leader in mid-sentence", as
   const leader = counts.findIndex(([count]) => count > 0);
   const other = (leader + 1) % 3;
 
-  // The second writer dies with the leader, so no retry can hide a loss.
+  // The second writer is connected to the leader and stops when the leader is killed, so no retry can
+  // hide lost text.
   const writing = Promise.all([
     write(writers[other], resumed, appends.slice(4)),
     write(writers[leader], orphan, appends).catch(() => {}),

@@ -60,8 +60,8 @@ test("exactly one click wins, and each vote counts once, although the leader die
   const decide = (i, approval) => click(i, approval, actions[i % 2].id, `click-${approval.seq}`);
   const answers = approvals.map(() => []);
   let answered = 0;
-  // Each set of three users, one per node, starts at the same approval message. So four races are
-  // in progress when the leader is killed.
+  // Three users, one per node, race to click the same approval message. Four such teams start at
+  // different messages, so four races are in progress when the leader is killed.
   await Promise.all(
     people.map(async (_, i) => {
       for (let step = 0; step < APPROVALS; ++step) {

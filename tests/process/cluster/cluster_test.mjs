@@ -15,8 +15,8 @@ describe("three nodes that find each other by multicast", () => {
   before(async () => {
     const begin = Date.now();
     cluster = new Cluster();
-    // Starts all at once, so nodes that must join may be ready before the first
-    // one.
+    // Start all nodes at once, so that a joining node may be up before the node that bootstraps the
+    // cluster (`begins`).
     for (const begins of [false, true, false]) await cluster.launch({ begins });
     await cluster.ready();
     console.log(`cluster of 3: ready ${Date.now() - begin} ms after the start`);
@@ -84,8 +84,8 @@ describe("three nodes that find each other by multicast", () => {
     const other = await Client.open(third, accounts[1]);
     const before = at();
     await one.close();
-    // The other connection keeps user1 online, so the next change must be the status that user1
-    // sets. A new leader may repeat a status.
+    // The second connection keeps user1 online, so the watcher must see no "offline" before "busy". A
+    // newly elected shard leader may send the same status twice.
     await other.ask("presence.set", { status: "busy" });
     await status("busy");
     assert.match(

@@ -25,7 +25,7 @@ class DevCluster {
   launch(args, wrap = []) {
     this.output = "";
     this.#child = spawn("python3", [...wrap, ...script, "--data", this.data, ...args], {
-      // The warning about an unknown variable must not count as a failed start.
+      // CAUCUS_UNKNOWN causes a warning, which the script must not mistake for a failed start.
       env: { ...process.env, TERM: "xterm", CAUCUS_UNKNOWN: "1" },
     });
     this.#gone = once(this.#child, "close");
@@ -82,8 +82,8 @@ test("the first node is killed at once, starts again, and a fourth one joins", a
   const first = await cluster.node(1);
   process.kill(first.pid, "SIGKILL");
   const others = await Promise.all([2, 3].map(number => cluster.node(number)));
-  // The two remaining nodes can elect all 65 leaders only if both were already voters in every Raft
-  // group.
+  // Sum the leaderships of nodes 2 and 3 in the status table. They can lead all 65 Raft groups only if
+  // both were voters in every Raft group before node 1 was killed.
   const leads = table =>
     [...table.matchAll(/^[23] +\d+ +http\S+ +(\d+) +65\/65 +\d+/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
   await until(
@@ -117,7 +117,7 @@ test("the first node is killed at once, starts again, and a fourth one joins", a
 test("on a terminal, one status table is redrawn in place", async () => {
   const [, cluster] = clusters;
   cluster.launch(["--nodes", "1"], [pathOf("../lib/terminal.py"), "24", "80", "python3"]);
-  // The cursor moves up by the four lines of the table.
+  // Expect the escape sequence that moves the terminal cursor up four lines, to redraw the status table.
   await cluster.says(/\r\n\r\nNODE.*\r\n1 .*\r\n.*needs 3 nodes.*\r\n\r\x1b\[4A\x1b\[J\r\nNODE/);
   assert.equal(await cluster.stop(), 0);
 });

@@ -11,12 +11,12 @@ import { parallel, until } from "../lib/wait.mjs";
 
 const waitMs = 1000; // an election takes longer
 const attempts = 3;
-// The client timeout in ms, long enough that clients switch nodes only after a `goaway`.
+// The client timeout in ms, long enough that clients switch nodes only when a `goaway` event redirects them.
 const patience = 20000;
 const listenersCount = 20; // in addition to the clients that write
 const goingAway = 4000; // close code
-// Clients of one batch get their goaway within this time. Batches are 250 ms
-// apart.
+// A draining node redirects its clients in batches, 250 ms apart. `goaway` events within this time
+// count as one batch.
 const togetherMs = 120;
 
 let cluster;
@@ -38,7 +38,7 @@ function batches(times) {
   return sizes;
 }
 
-/// Opens a client that only listens, and follows its goaway to another node.
+/// Opens a client that only listens, and reconnects to the node that a `goaway` event names.
 async function listen(node, account) {
   const client = await Client.open(node, account);
   const left = client

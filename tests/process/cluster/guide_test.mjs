@@ -29,7 +29,8 @@ const [makeNewSecret, ...rounds] = blocksOf("secrets.md", "Cluster secret").slic
 const shell = (cwd, line) =>
   execFileSync("sh", ["-ec", line], { cwd, env: { PATH: `${dirname(binary)}:${process.env.PATH}` } });
 
-/// Stands in for apt and systemd, which `./dev check package` tests.
+/// A node on a simulated machine. The class imitates apt and systemd; `./dev check package` tests the
+/// real ones.
 class Machine extends Node {
   constructor(network, place, root) {
     super({
@@ -85,7 +86,7 @@ describe("an operator who follows the guides", { skip: Network.problem() || fals
     // Machine 0 has no default route. On the other machines, the default route leads to an empty network.
     for (const place of [1, 2, 3]) network.distract(place);
     shell(desk, makeSecret.join("\n"));
-    // The writers of `Traffic` register themselves, all from one address.
+    // Open registration and lift the IP rate limits, because the simulated users all register from one address.
     writeFileSync(
       join(desk, "caucus.conf"),
       `${config.join("\n").replace("= invite", "= open")}\nunlimited-address = 10.0.0.0/8\n`,

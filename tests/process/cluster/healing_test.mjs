@@ -20,8 +20,8 @@ async function comesBack(node) {
   console.log(`node ${node.number} was gone ${Date.now() - begin} ms later`);
 }
 
-/// Gives most shards more than limits::small_move_entries_max entries, so that
-/// they move a few at a time.
+/// Writes more than `limits::small_move_entries_max` Raft log entries to most shards. Smaller shards
+/// are exempt from the limit on concurrent shard moves, and would all move at once.
 async function fillShards(node) {
   const { user } = await node.register("filler");
   const client = await Client.connect(node);
@@ -58,7 +58,9 @@ test("a zone fails, its replicas are rebuilt elsewhere, and it returns with its 
   await cluster.ready();
   await settled(cluster, "three zones", 5);
   traffic = await Traffic.begin(cluster, { users: 3 });
-  const zone = cluster.nodes.slice(0, 2); // includes the controller, and two of the control group's five voters
+  // Zone "a" has the leader of the control group (the Raft group for cluster metadata), and two of its
+  // five voters.
+  const zone = cluster.nodes.slice(0, 2);
   const numbers = zone.map(node => node.number);
   await Promise.all(zone.map(node => node.kill()));
   await settled(cluster, "without the zone", 3);
@@ -82,7 +84,7 @@ test("a removed node detects its removal even if it waits for others to connect"
   const cluster = await Cluster.start(3);
   try {
     const [victim] = cluster.nodes;
-    // The other nodes connect to node 0, not the other way round.
+    // The victim must be node 0, which only accepts connections from its peers and never dials them.
     assert.equal(victim.number, 0);
     await victim.kill();
     await removeDead(cluster, 0);
@@ -101,8 +103,8 @@ test("a new node survives two kills while it receives replicas", t =>
     let seen = { replicas: 0 };
     for (let kills = 0; kills < 2; ++kills) {
       await fresh.ready();
-      // Nodes report every 2 s. With a fast disk, all replicas can arrive between
-      // two reports.
+      // Slow the disk down, or the new node could receive all its replicas between two status updates,
+      // which are 2 s apart.
       disks.slow("fresh", 500);
       const before = seen.replicas;
       await until(

@@ -65,7 +65,7 @@ describe("a node", () => {
   test("frees the memory of large headers on idle connections", async () => {
     const clients = async () =>
       parallel(Array(300).fill(31000), 30, size => Client.connect(node, { headers: cookie(size) }));
-    for (const c of await clients()) c.terminate(); // fills the memory pools
+    for (const c of await clients()) c.terminate(); // warms up the node's allocator before the measurement
     const before = node.rss();
     const idle = await clients();
     const grown = node.rss() - before;
@@ -76,8 +76,7 @@ describe("a node", () => {
 
 describe("caucus admin with only --data", () => {
   const status = data => caucus("admin", "status", "--data", data);
-  /// Polls `caucus admin status`, because a node is ready slightly before the control group reports
-  /// it as ready.
+  /// Polls `caucus admin status`, because a node is ready slightly before the cluster status shows it as ready.
   const works = async data => {
     let reply;
     await until(

@@ -1,7 +1,7 @@
 // Clients reconnect 400 times, at random moments and to a random node of three, while others write,
-// edit, react and delete. The clients resume alternately with `since` in `hello` and with `sync`.
-// No client may miss an entry, or get one twice or out of order. When all have left, nobody may be
-// shown as online.
+// edit, react and delete. The clients resume alternately with `since` in `hello` and with `sync`. No
+// client may miss a conversation event, or get one twice or out of order. When all have left, nobody
+// may be shown as online.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -63,7 +63,7 @@ after(async () => {
 /// edit, a reaction or a deletion of a recent one.
 async function write({ conv, writer }, random, pause, over) {
   const mine = []; // the seqs of messages that are not deleted
-  const reacted = new Set(); // messages with reactions, whose entries a deletion would rewrite
+  const reacted = new Set(); // messages with reactions; deleting one would rewrite its reaction events
   for (let n = 0; !over(); ++n) {
     const what = mine.length > 3 ? random.below(8) : 7;
     const target = random.pick(mine.slice(-10));
@@ -87,8 +87,7 @@ async function write({ conv, writer }, random, pause, over) {
   }
 }
 
-/// Maps each conversation to its newest seq, including entries without an
-/// acknowledgement.
+/// Maps each conversation to its newest seq, including writes that were never acknowledged.
 async function headsOf(convs) {
   return new Map(
     await parallel(convs, 8, async ({ conv, writer }) => {
@@ -98,8 +97,8 @@ async function headsOf(convs) {
   );
 }
 
-/// Checks that each acknowledged entry is stored once, and that each reconnecting client has
-/// exactly the stored entries.
+/// Checks that each acknowledged write is stored once, and that each reconnecting client has exactly
+/// the stored conversation events.
 async function prove() {
   let entries = 0;
   const sent = [...done, ...followers.flatMap(({ acks }) => acks.map(ack => ({ ...ack, ev: "message" })))];
@@ -149,8 +148,8 @@ test("400 reconnects under load lose and duplicate nothing", async () => {
             resume: i % 2 ? "hello" : "sync",
             word: mine.chance(0.3),
           });
-          // Only fast syncs complete before the disconnect, which biases the average. So raise the
-          // estimate when no sync completed.
+          // Raise `usual`, the estimated sync duration, if the client disconnected before its sync
+          // completed. Otherwise only fast syncs would enter the average.
           if (follower.counts.synced === before) usual *= 1.01;
         }
       }),
@@ -212,6 +211,7 @@ test("when all clients have left, nobody is online", async () => {
   writers.forEach(writer => writer.close());
   watcher.terminate();
   let left; // includes the connections of this test's own requests
+  // `fetch` closes its idle connections only after 4 s.
   await until(
     () => `sessions to be gone: ${left} connections`,
     async () => {
@@ -219,6 +219,6 @@ test("when all clients have left, nobody is online", async () => {
       return left.every(count => count <= OWN);
     },
     { pause: 5000 },
-  ); // fetch closes idle connections after 4 s
+  );
   console.log(`connections left: ${left}`);
 });

@@ -67,7 +67,7 @@ test("a rolled-back node stays quarantined, and rejoins with an empty data direc
   const last = await album.send(a);
 
   await Promise.all([a, b, c].map(node => node.kill()));
-  c.launch(); // the quarantine must persist without any peer
+  c.launch(); // even with all peers down, the node must remember that it was rolled back
   await readinessShows(c, /^503 .*was rolled back/);
   a.launch();
   await statusShows(a, /CRITICAL[^]*was rolled back/);

@@ -32,7 +32,7 @@ test("each architecture opens the data directory in which the other one was kill
     await node.kill();
     await Object.assign(node, next).up();
     await node.login("ann"); // verifies the stored password hash
-    client = await Client.open(node, ann); // the old token
+    client = await Client.open(node, ann); // the token from before the restart must still work
     assert.deepEqual(await client.ask("msg.send", message), ack);
     assert.deepEqual(await history(), stored);
     await until("the search index", isFound);

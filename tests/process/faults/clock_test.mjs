@@ -42,7 +42,7 @@ test("messages have the right time after the node's clock was corrected", async 
     await until("the warning", () =>
       /msg=clock_behind_ids reason="this node's clock is 10\d\d\d s behind/.test(node.said),
     );
-    // A restart must give the same result.
+    // After a restart, timestamps must still follow the corrected clock, and message ids must still increase.
     await node.stop();
     await node.up();
     const again = await Client.open(node, ann);
@@ -102,7 +102,7 @@ test("a leader whose clock is 8 days ahead stores no message twice", async () =>
     const client = await Client.open(second, ann);
     const sent = [];
     for (let i = 0; i < 16; ++i) {
-      // Create enough groups that every node leads some of them.
+      // Create enough group chats that every node is the shard leader for some of them.
       const { conv } = await client.ask("conv.create", { kind: "group", title: `${i}`, members: [] });
       const message = { conv, cid: "c", body: { text: "once" } };
       sent.push({ message, ack: await client.ask("msg.send", message) });
@@ -120,13 +120,13 @@ test("a leader whose clock is 8 days ahead stores no message twice", async () =>
         client.terminate();
       }
     };
-    await ahead.stop(); // now other nodes lead, with other clocks
+    await ahead.stop(); // leadership moves to nodes whose clocks differ
     await again();
     await ahead.up();
     await cluster.settled();
     await second.stop();
     await second.up();
-    await cluster.settled(); // the first leader may lead again
+    await cluster.settled(); // leadership may return to the node `ahead`
     await again();
     client.terminate();
   } finally {

@@ -61,8 +61,8 @@ test("three nodes store every message of many senders", async () => {
   );
   assert(found.good, text);
   assert(found.expected > 0);
-  // A slow client receives only the latest seq in place of some events, so `delivered` may be low.
-  // All messages are read back, so `good` still proves that none was lost.
+  // `delivered` may be low, because the node skips events for a slow client and sends only the latest
+  // seq. `found.good` still proves that no message was lost, because all are read back.
   assert(found.delivered > 0);
 });
 
@@ -109,7 +109,8 @@ test("a node freezes for 10 s and continues", async () => {
 });
 
 const body = "x".repeat(8000);
-/// Shorter than the timeout after which a cluster link stops sending to an unresponsive peer.
+/// How long the test writes while a node is frozen. Shorter than the timeout after which a cluster link
+/// stops sending to an unresponsive peer.
 const writingMs = 2500;
 const stopMs = 20000; // measured: 3 s while other tests ran
 
@@ -133,8 +134,7 @@ function clusterPorts(cluster) {
   return new Set(cluster.nodes.map(node => Number(/msg=cluster_port address=\S+:(\d+)/.exec(node.said)[1])));
 }
 
-/// Creates many groups, so that the frozen node has replicas of many shards
-/// with new messages.
+/// Creates many group chats, so that the frozen node has replicas of many shards with new messages.
 async function makeGroups(node, count) {
   const account = (await node.accounts("ann"))[0];
   const client = await Client.open(node, account);

@@ -9,8 +9,9 @@ import { SlowDisks } from "../lib/faults/slow_disk.mjs";
 import { Node } from "../lib/node.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
-/// Longer than limits::high_water_mark_lead. The next send then waits for the
-/// sequencer's write, and never reaches the Raft log.
+/// After this idle time, the node's reserved range of message ids has expired
+/// (`limits::high_water_mark_lead`). The next send blocks on the disk write that extends the range,
+/// before it reaches the Raft log.
 const idleMs = 3000;
 
 function untilSays(node, command, pattern) {

@@ -16,7 +16,8 @@ import { rest, until } from "../lib/wait.mjs";
 
 const diskMib = 256;
 const fullMs = 8000; // how long the disk stays full under load
-// Less than `fullMs`, which is how long messages would wait if the full node stayed the leader.
+// The time limit for writes to succeed again. Less than `fullMs`, which is how long messages would wait
+// if the full node stayed the leader.
 const writableMs = 7000;
 const refusalMs = 7000; // less than the 10 s for which a node looks for another leader
 

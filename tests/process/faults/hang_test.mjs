@@ -10,7 +10,7 @@ import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
-const hangMs = 31000; // beyond limits::hang_time_max
+const hangMs = 31000; // exceeds `limits::hang_time_max`, after which a node discards buffered client input
 
 test("a node that wakes from a hang runs none of the stale commands", async t => {
   const node = await Node.start();

@@ -71,8 +71,8 @@ for (const count of sizes)
         assert(took < ms);
         await rest(Math.max(0, cutMs - (performance.now() - begin)));
         if (ms === aroundMs) assert(traffic.history.slowest(begin) < ms);
-        // `upgrade check` must say no even if a third node relays the traffic and all replicas are
-        // up to date.
+        // `upgrade check` must report that stopping a node is unsafe, even if a third node relays the
+        // traffic and all replicas are up to date.
         await Promise.all(
           cluster.nodes.map(async each =>
             assert.match((await adminAt(each, "upgrade", "check", "--allow-remote")).text, /^no: /),

@@ -11,7 +11,7 @@ const firstSyncMs = 12000; // longer than any message may wait
 const writableMs = 9000;
 const syncMs = 5000; // the delay of each later fsync
 const patience = 20000; // ms; long enough that no client tries another node
-// Longer than the cluster waits before it rebalances leaders.
+// How long the test watches the slow node. Longer than the cluster waits before it rebalances leaders.
 const watchMs = 13000;
 
 test("a leader whose fsync takes seconds transfers its leadership", async () => {

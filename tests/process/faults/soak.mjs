@@ -29,8 +29,10 @@ import { rest, until } from "../lib/wait.mjs";
 
 const faultsPerRound = 4; // few, so that the checks after each round stay fast
 const writerPauseMs = 40; // leaves two cores enough CPU for snapshot transfers
-const writableMs = 30000; // ms after a fault, on a busy machine
-const calmMs = 2000; // quiet time before a fault, whose `resync` would hide an earlier lost event
+const writableMs = 30000; // how soon after a fault writes must succeed again, on a busy machine
+// The quiet time before each fault. A fault makes clients resynchronise, which would hide an event lost
+// earlier.
+const calmMs = 2000;
 
 const minutes = Number(process.argv[2]);
 const random = new Random(process.argv[3] && Number(process.argv[3]));
@@ -67,8 +69,9 @@ async function noteFinished(user, convs) {
   for (const conv of convs) finished.push({ user, conv, hash: await hashHistory(user, conv) });
 }
 
-/// Creates two conversations in every shard. One gets a message and never changes
-/// again: `markers` has their { conv, seq }. The others are `spares`.
+/// Creates two conversations in every shard. `markers` lists { conv, seq } of those that get one
+/// message, which is later used to locate the shard's replicas. `spares` lists the others, which the
+/// health checks write to.
 async function markShards() {
   const [node] = cluster.nodes;
   const { shards } = await cluster.status();
@@ -89,8 +92,8 @@ async function markShards() {
   return { markers: [...markers.values()], spares: [...spares.values()] };
 }
 
-/// Compares each shard's actual voters with the zones in which this script started the nodes,
-/// without relying on the cluster map or the reported health.
+/// Compares each shard's actual voters with the zones in which this script started the nodes, without
+/// relying on the shard placement or the health that the cluster reports.
 async function checkCopies(markers) {
   const [node] = cluster.nodes;
   const zoneOf = number => cluster.nodes.find(other => other.number === number)?.zone;
@@ -144,7 +147,7 @@ async function round() {
   }
 }
 
-let interruption; // ends the process
+let interruption; // after SIGINT or SIGTERM: a promise that removes the cluster and exits
 for (const signal of ["SIGINT", "SIGTERM"])
   process.once(signal, () => {
     interruption ??= cluster.remove().finally(() => process.exit(130));
@@ -178,8 +181,8 @@ try {
     assert.equal(await hashHistory(user, conv), hash, `${conv} has changed since its round`);
   await cluster.whole();
   await checkCopies(markers);
-  for (const node of cluster.nodes) // no fault here rolls a disk back
-    assert.equal(/.*msg=(quarantined|link_refused).*/.exec(node.said)?.[0], undefined);
+  // No injected fault restores an older disk state, so no node may have been isolated as rolled back.
+  for (const node of cluster.nodes) assert.equal(/.*msg=(quarantined|link_refused).*/.exec(node.said)?.[0], undefined);
   say(`each of ${markers.length} shards has three copies in three zones`);
   say(
     `passed: nothing that was acknowledged is lost, doubled or out of order; ${await visitors.close()} sessions came and went, and missed nothing silently`,

@@ -169,7 +169,8 @@ test("a purge fails while a file cannot be deleted, and the collector tries agai
   const { seq } = await send(conv, { id });
   const object = join(node.data, "files", `${sha256}-${id}`);
   rmSync(object);
-  mkdirSync(join(object, "obstacle"), { recursive: true }); // permissions would not stop root
+  // Make the file undeletable by replacing it with a non-empty directory. File permissions would not stop root.
+  mkdirSync(join(object, "obstacle"), { recursive: true });
   await ann.ask("msg.delete", { conv, seq });
   const { problem } = await purge();
   rmSync(join(object, "obstacle"), { recursive: true });

@@ -133,7 +133,7 @@ test("files migrate to a slow bucket under load, while the migrating node crashe
   garage.delayMs = 0;
   assert.match(await succeeds(move), /files are in s3:/);
 
-  await mover.up(); // with the old --files
+  await mover.up(); // its --files option still names the old storage location
   await album.add(mover);
   for (const node of cluster.nodes) await album.check(node);
   assert.deepEqual(objectsIn(cluster.filesDir), []);

@@ -208,7 +208,7 @@ test("clients that do not read hold up nobody, and the node does not read ahead"
   const id = await upload(node, ann.token, large, { conv });
   const url = await share(id);
   const [before] = await node.counters("downloaded_bytes");
-  const stalled = Array.from({ length: 9 }, () => http.get(url)); // more than there are threads
+  const stalled = Array.from({ length: 9 }, () => http.get(url)); // more downloads than file threads
   await Promise.all(stalled.map(request => once(request, "response")));
   assert(large.equals(await download(node, bob.token, id)));
   const [now] = await node.counters("downloaded_bytes");

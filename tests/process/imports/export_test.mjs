@@ -17,7 +17,7 @@ import { download, upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 
 const dir = tempDir();
-const film = randomBytes(2 ** 20 + 1); // two chunks
+const film = randomBytes(2 ** 20 + 1); // large enough to be transferred in two chunks
 const actions = [
   { id: "1", label: "Yes" },
   { id: "2", label: "No" },
@@ -213,7 +213,7 @@ test("a ban from a group survives an import", async t => {
   const [group] = linesOf("bans/conversations.jsonl");
   const user = "left";
   const lists = [
-    [{ user, removed: true, muted_until: 5 }], // the node rejects only this member's timeout
+    [{ user, removed: true, muted_until: 5 }], // the node rejects only this `muted_until` value
     user,
     [user],
     [{ user }],
@@ -251,7 +251,8 @@ test("an import gives no role that the export lacks, or that an admin has taken 
   const as = "founder";
   for (const user of [...members, as]) await source.service.ask("user.put", { user, restricted: false });
   const { conv } = await source.service.ask("conv.create", { as, kind: "group", title: "Tea", members: [] });
-  // Only members who joined later remain, so the import must start with an empty group.
+  // Build a group chat whose remaining members all joined after its first message, so that the import
+  // has to create it without members.
   for (const [op, fields] of [
     ["conv.update", { history: "joined" }],
     ["msg.send", { cid: "1", body: { text: "hi" } }],

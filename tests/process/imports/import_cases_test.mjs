@@ -56,7 +56,7 @@ const listOf = (client, count) =>
   });
 
 test("slack-login: a JWT or an activation link opens an imported account", async t => {
-  const secret = randomBytes(16).toString("hex"); // raw bytes may end with a newline
+  const secret = randomBytes(16).toString("hex"); // hex, because raw bytes could end with a newline
   const file = join(dir, "secret");
   writeFileSync(file, secret, { mode: 0o600 });
   const importer = await emptyNode(t, {
@@ -76,7 +76,7 @@ test("slack-login: a JWT or an activation link opens an imported account", async
   const ann = await Client.open(node, await node.login("ann"));
   assert.deepEqual(await texts(ann, general), ["ann: hello"]);
   await Promise.all([ann.close(), bob.close()]);
-  // The accounts still belong to the import, so a second run succeeds.
+  // The accounts are still recorded as created by this import, so running the import again succeeds.
   assert.match(succeeds(await importer.run("slack", zip)), /already present: 1 mess/);
 });
 
@@ -153,9 +153,9 @@ test("slack-outside-users: Ann keeps her direct conversations", async t => {
   const ann = await importer.enter("ann");
   assert.deepEqual((await listOf(ann, 3)).map(({ conv }) => conv).sort(), [general, "d:ann:slackbot", "d:ann:zoe"]);
   assert.deepEqual(await texts(ann, "d:ann:zoe"), ["zoe: our price is 40", "ann: agreed"]);
-  // A service creates the direct conversation of any two users who exist.
+  // An API key with the role `service` can create a direct conversation between any two existing users.
   const { service } = importer;
-  const conv = "d:slackbot:zoe"; // both are disabled
+  const conv = "d:slackbot:zoe"; // both accounts are disabled
   assert.deepEqual(await service.ask("conv.put", { conv }), { conv, created: true });
   assert.deepEqual(await service.ask("conv.put", { conv }), { conv, created: false });
   for (const [wrong, code] of [

@@ -103,7 +103,7 @@ test("members find the messages, and none is unread", async () => {
     [0, 0, 0],
   );
   assert(list.every(({ last }) => last.imported));
-  // A new message is the only unread one.
+  // Imported messages count as read, so this new message must be the only unread one.
   await service.ask("msg.send", { conv: "a:slack-C01", cid: "new", body: {} });
   assert.equal((await ann.ask("conv.info", { conv: "a:slack-C01" })).unread, 1);
   await ann.close();

@@ -39,6 +39,7 @@ export class ControlPlane {
       }),
     );
     this.#spawn("etcd");
+    // The feature gate PodTopologyLabelsAdmission is on by default from Kubernetes 1.35.
     this.#spawn(
       "kube-apiserver",
       "--etcd-servers=http://127.0.0.1:2379",
@@ -51,7 +52,7 @@ export class ControlPlane {
       "--service-account-signing-key-file=accounts.key",
       "--disable-admission-plugins=TaintNodesByCondition", // the fake kubelets send no heartbeats
       "--feature-gates=PodTopologyLabelsAdmission=true",
-    ); // the default from 1.35 on
+    );
     await until("the API server", () => this.ask("GET", "/api/v1/namespaces/default").catch(() => null));
     const common = ["--kubeconfig=kubeconfig", "--leader-elect=false", "--secure-port=0"];
     this.#spawn("kube-scheduler", ...common);

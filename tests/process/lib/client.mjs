@@ -7,7 +7,7 @@ import WebSocket from "ws";
 import { broken, closeFault, commandFault, serverFault } from "./contract/contract.mjs";
 import { longMs, parallel, within } from "./wait.mjs";
 
-/// The node rejected a command.
+/// Thrown when the node rejects a command.
 export class Refused extends Error {
   constructor(op, err) {
     super(`${op}: ${err.code}: ${err.text}`);
@@ -29,7 +29,7 @@ export class Client {
   #nextRid = 1;
   #broken = null; // the first violation of docs/reference/asyncapi.yaml
 
-  /// Every event, and every error without a rid, in the order of arrival.
+  /// Every event, and every error without a request id (`rid`), in the order of arrival.
   events = [];
   /// The node's response to `hello`.
   session = null;
@@ -133,7 +133,7 @@ export class Client {
     }
   }
 
-  /// Sends text or bytes without any check.
+  /// Sends text or bytes without validating them against the protocol schema.
   raw(data, options) {
     this.#socket.send(data, options);
   }
@@ -237,7 +237,7 @@ export class Client {
     this.#changed();
   }
 
-  /// Validates a received item against the contract. After a violation, every wait on this client fails.
+  /// Validates a response or event against asyncapi.yaml. After a violation, every wait on this client fails.
   #check(item, asked) {
     const fault =
       serverFault(item, asked?.op) ??

@@ -14,7 +14,7 @@ import { longMs, parallel, until } from "./wait.mjs";
 export const moveMs = 300000;
 
 export class Cluster {
-  /// All nodes that were started and not taken out, including dead ones.
+  /// All nodes that were started, including dead ones, except those passed to `leaveOut` or `forget`.
   nodes = [];
   /// The shared folder for uploads. The first node creates it.
   filesDir = join(tmpdir(), `caucus-test-files-${randomUUID()}`);
@@ -88,9 +88,9 @@ export class Cluster {
     await Promise.all(this.alive.map(node => node.ready(ms)));
   }
 
-  /// Sends an operator request to `node`, and retries while the control group has no leader. A
-  /// request that timed out may still have removed its target node, so a later 404 counts as
-  /// success.
+  /// Sends an operator request to `node`, and retries while the control group (the Raft group for
+  /// cluster metadata) has no leader. A request that timed out may still have removed its target node,
+  /// so a later 404 counts as success.
   async #admin(node, method, path) {
     let reply, body;
     let unsure = false;
@@ -142,8 +142,8 @@ export class Cluster {
     );
   }
 
-  /// Like `settled`, but also waits until every node leads a Raft group. A restarted node gets no
-  /// leaderships during limits::leader_settle.
+  /// Like `settled`, but also waits until every node leads a Raft group. A restarted node becomes a
+  /// leader only after the delay `limits::leader_settle`.
   balanced() {
     return until(
       "every node to lead",
@@ -155,8 +155,8 @@ export class Cluster {
     );
   }
 
-  /// Like `balanced`, but waits until shard leaders are evenly distributed, so that no more
-  /// leadership transfers follow. One node also leads the control group.
+  /// Like `balanced`, but waits until shard leaders are evenly distributed, so that no more leadership
+  /// transfers follow. One node also leads the Raft group for cluster metadata.
   leadersPlaced() {
     return until(
       "every node to lead its share",
@@ -169,13 +169,13 @@ export class Cluster {
     );
   }
 
-  /// Takes a dead node out of the list, but keeps its data directory.
+  /// Takes a dead node out of `nodes`, but keeps its data directory.
   leaveOut(node) {
     assert(!node.alive);
     this.nodes = this.nodes.filter(one => one !== node);
   }
 
-  /// Takes a dead node out of the list and removes its data directory.
+  /// Takes a dead node out of `nodes` and removes its data directory.
   forget(node) {
     this.leaveOut(node);
     rmSync(node.data, { recursive: true, force: true });

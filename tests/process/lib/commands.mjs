@@ -22,7 +22,7 @@ await once(pushService.listen(0, "127.0.0.1").unref(), "listening");
 /// A user with a password, whom each test creates with `user.put`.
 export const forgetful = { user: "forgetful", password_hash };
 
-/// The largest buttons that a message can have.
+/// A poll with the largest set of buttons that a message can have.
 export const poll = {
   actions: Array.from({ length: 10 }, (_, i) => ({ id: `${i}`.repeat(64), label: "🍵".repeat(80) })),
 };
@@ -181,7 +181,7 @@ const rows = [...readText("docs/reference/permissions.md").matchAll(/^\| `([a-z.
   },
 );
 
-/// Each command's declaration, with its case and a unique `name`.
+/// Each command's properties from docs/reference/permissions.md, with its test case and a unique `name`.
 const all = rows.map(row => {
   const isShared = rows.some(other => other !== row && other.op === row.op);
   const name = isShared ? `${row.op} by ${row.rank}` : row.op;

@@ -1,8 +1,8 @@
-// The entries of a conversation, as one client sees them.
+// Helpers that list a conversation's events (messages, edits, reactions and so on) as one client sees them.
 import assert from "node:assert/strict";
 
-/// The entries of a conversation that a client got as events. Messages have no
-/// `ev`, as in pages of history.
+/// Returns the conversation events that were pushed to a client. Messages lose their `ev` field, so
+/// that they can be compared with `msg.history` results.
 export function told(client, conv) {
   return client.events
     .filter(e => e.conv === conv && e.seq !== undefined)
@@ -19,7 +19,7 @@ export async function group(owner, members, more = {}) {
   return conv;
 }
 
-/// Returns all entries, oldest first.
+/// Fetches all stored events of a conversation, oldest first.
 export async function history(client, conv) {
   const { messages, more } = await client.ask("msg.history", { conv, after: 0, limit: 100, entries: true });
   assert.equal(more, false);

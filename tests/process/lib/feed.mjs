@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { adminToken } from "./token.mjs";
 import { longMs, rest, until } from "./wait.mjs";
 
-/// Creates an API key. Tries again while the control group has no leader.
+/// Creates an API key. Tries again while the Raft group that stores cluster metadata has no leader.
 export async function makeKey(node, name, role = "service") {
   const { key } = await until(
     `a key on ${node.http}`,
@@ -23,7 +23,7 @@ export async function makeKey(node, name, role = "service") {
   return key;
 }
 
-/// Asks for one page. `query` has `after`, `limit`, `wait_s` and `types`.
+/// Requests one page of the event feed. `query` has `after`, `limit`, `wait_s` and `types`.
 export async function readEvents(node, key, query = {}) {
   const reply = await fetch(`${node.http}/api/v1/events?${new URLSearchParams(query)}`, {
     headers: { authorization: `Bearer ${key}` },
@@ -58,7 +58,7 @@ export class FeedReader {
         this.after = reply.body.next;
         continue;
       }
-      // A node that has just started may not know the key yet.
+      // Accept 401, because a node that has just started may not have received the API key yet.
       assert(!reply || [401, 503, 504].includes(reply.status), JSON.stringify(reply));
       ++this.problems;
       await rest(50);

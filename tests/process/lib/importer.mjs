@@ -12,7 +12,7 @@ import { until } from "./wait.mjs";
 
 const cases = fileURLToPath(new URL("../../exports/cases/", import.meta.url));
 
-/// Packs a case into the folder `dir`. Returns the path of the zip file.
+/// Packs the test input tests/exports/cases/`name` into the folder `dir`. Returns the path of the zip file.
 export function zipOfCase(name, dir) {
   const cwd = join(cases, name);
   const zip = join(dir, `${name}.zip`);
@@ -20,7 +20,7 @@ export function zipOfCase(name, dir) {
   return zip;
 }
 
-/// Starts a Redis with the data of a case. The caller must `remove` it.
+/// Starts a Redis with the data of the test case `name`. The caller must `remove` it.
 export async function redisOfCase(name) {
   const redis = await Redis.start();
   const lines = readFileSync(join(cases, name, "commands.jsonl"), "utf8");
@@ -55,7 +55,7 @@ export class Importer {
     return client;
   }
 
-  /// Returns { code, text }.
+  /// Runs `caucus import`, and returns its exit code and output as { code, text }.
   run(...args) {
     if (args[0] !== "redis") args.push("--allow-open-registration");
     return caucus("import", ...args, "--url", this.node.http, "--key", this.key);

@@ -1,11 +1,11 @@
-// Collects the entries that one client has seen in a conversation, and checks their consistency.
+// Collects the events that one client has seen in a conversation, and checks their consistency.
 import assert from "node:assert/strict";
 
 const kindOf = ({ ev = "message" }) => ev;
 const isChanged = message => Boolean(message.edited ?? message.deleted);
 
-/// The entries of a conversation by seq, from events, history and sync. Fails
-/// at once if two sources disagree about the entry at a seq.
+/// A conversation's events by seq, whether they were pushed or fetched with `msg.history` or `sync`.
+/// Fails at once if two sources disagree about the event at a seq.
 export class Log {
   #bySeq = new Map();
   #upTo = 0;
@@ -21,8 +21,7 @@ export class Log {
       assert.equal(message.id, known.id, `two ids at seq ${message.seq}`);
       assert.equal(message.cid, known.cid, `two cids at seq ${message.seq}`);
       assert.equal(kindOf(message), kindOf(known), `at seq ${message.seq}`);
-      // One source may be older than an edit or a deletion, so the bodies
-      // differ.
+      // Compare bodies only for unchanged messages, because one copy may predate an edit or a deletion.
       if (kindOf(message) === "message" && !isChanged(message) && !isChanged(known))
         assert.deepEqual(message.body, known.body);
     } else {
@@ -42,7 +41,7 @@ export class Log {
     return this.#bySeq.get(seq);
   }
 
-  /// The highest seq up to which no entry is missing.
+  /// The highest seq up to which no conversation event is missing.
   get contiguous() {
     return this.#upTo;
   }
@@ -51,8 +50,8 @@ export class Log {
     return [...this.#bySeq.values()].sort((a, b) => a.seq - b.seq);
   }
 
-  /// Checks that seqs are 1 to n without a gap, that ids rise with them, and
-  /// that no cid occurs twice. Returns all entries.
+  /// Checks that seqs are 1 to n without a gap, that ids rise with them, and that no idempotency key
+  /// (`cid`) occurs twice. Returns all conversation events.
   check() {
     const all = this.inOrder();
     assert.equal(this.contiguous, all.length, "a hole in seq");

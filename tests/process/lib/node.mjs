@@ -89,7 +89,8 @@ function environment() {
   for (const name of Object.keys(env)) if (name.startsWith("CAUCUS_")) delete env[name];
   env.CAUCUS_TEST_ASSERTIONS = "abort";
   const asan = env.ASAN_OPTIONS ? `${env.ASAN_OPTIONS}:` : "";
-  // Disable the link order check, because tests preload a library ahead of the sanitizer runtime.
+  // Disable AddressSanitizer's check of the library load order, because tests preload a library ahead
+  // of the sanitizer runtime.
   env.ASAN_OPTIONS = `${asan}quarantine_size_mb=4:malloc_context_size=6` + ":verify_asan_link_order=0";
   return env;
 }
@@ -208,7 +209,7 @@ export class Node {
       },
       { ms },
     );
-    // Log lines written before the /readyz response may still be in the pipe.
+    // Yield to the event loop, to read log lines that the node wrote before its /readyz response.
     await new Promise(setImmediate);
   }
 

@@ -8,7 +8,8 @@ Object.defineProperty(Array.prototype, "toSorted", {
   },
 });
 
-// The comma in a cookie's date is not followed by `name=`.
+// Split the joined Set-Cookie header only at commas followed by `name=`, because expiry dates contain
+// commas too.
 Headers.prototype.getSetCookie ??= function () {
   return this.get("set-cookie")?.split(/, (?=[^\s;,]+=)/) ?? [];
 };

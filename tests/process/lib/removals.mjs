@@ -1,7 +1,8 @@
 // Waits for an account deletion to complete.
 import { until } from "./wait.mjs";
 
-/// `admin` is a client with the role admin or service. Returns the user's record.
+/// Waits until the account of `user` is fully deleted. `admin` is a client with the role admin or
+/// service. Returns the user's record.
 export const removalEnds = (admin, user) =>
   until(
     `the removal of ${user}`,

@@ -2,7 +2,7 @@
 // docs/reference/protocol/streams_and_buttons.md describes it.
 import assert from "node:assert/strict";
 
-/// The fields `offset` and `text` of an append for each word.
+/// Returns the `msg.append` fields { offset, text } that stream these words one at a time.
 export function appendsOf(words) {
   let end = 0;
   return words.map(text => {

@@ -7,8 +7,8 @@ import { createServer } from "node:http";
 import { checkOutbound } from "./contract/contract.mjs";
 import { until } from "./wait.mjs";
 
-/// Sends a request about webhooks. Tries again while no node leads the control
-/// group.
+/// Sends a request to the webhook management API. Retries while the Raft group that stores cluster
+/// metadata has no leader.
 export function askWebhooks(node, token, method, path = "", body = undefined) {
   return until(
     `${method} ${path}`,

@@ -302,7 +302,8 @@ export const attacks = {
       "/silent": () => {},
       "/tea": article({ title: "Tea" }),
       "/nested": html("<b>".repeat(100_000) + "</i>".repeat(100_000)),
-      // This page stays below the nesting limit, so it uses the parser's whole time budget.
+      // This HTML stays below the link preview parser's nesting limit, so it uses the parser's whole
+      // time budget.
       "/costly": html("<b>".repeat(500) + "</i>".repeat(100_000)),
     });
     const preview = ({ client }, path) => client.ask("link.preview", { conv, url: `http://site.test/${path}` });

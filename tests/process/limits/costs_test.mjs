@@ -8,7 +8,7 @@ import { Crowd } from "../lib/traffic/crowd.mjs";
 import { Node } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-const SIZE = 4999; // with the creator, this is limits::people_list_max
+const SIZE = 4999; // with the creator, the longest allowed member list (`limits::people_list_max`)
 const SECONDS = 4; // how long each attack lasts
 // The latency limit in ms; an idle machine needs a twentieth of it. Without rate limiting, the
 // groups in the first attack would take more than a minute to create.
@@ -158,7 +158,8 @@ test("a user's daily byte quota spans all connections and survives restarts", as
     await small.stop();
     await small.up();
     c = await Client.open(small, eve);
-    // After a restart, the shard reports the exhausted quota only in response to the next message.
+    // After a restart, a message or two may still be accepted, because the shard reports the user's
+    // exhausted quota only in its response to a message.
     const [more] = await writeAll();
     assert(more <= 2, `${more}`);
     c.terminate();

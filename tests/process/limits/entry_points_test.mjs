@@ -13,7 +13,8 @@ import { signOnArgs, startProvider } from "../releases/sign_on.mjs";
 import { attacks, times } from "./attacks.mjs";
 import { Visitor, visitorArgs } from "./visitor.mjs";
 
-/// Less than the 15 s after which commands and push notifications time out and release their slots.
+/// How long the well-behaved client may wait for a response. Less than the 15 s after which commands
+/// and push notifications time out and release their slots.
 const patienceMs = 12_000;
 
 const ways = /^\| Entry point .*\n.*\n((?:\|.*\n)+)/m
@@ -102,7 +103,7 @@ for (const isProxied of [false, true])
           return Math.round(performance.now() - begin);
         };
         let isFlooded = flood !== undefined;
-        // At most 20 rounds, so that the bystander stays within its own limits.
+        // At most 20 rounds, so that the well-behaved client stays within its own rate limits.
         const slowest = async (what, work) => {
           const all = [await timed(what, work)];
           while (isFlooded && all.length < 20) all.push(await timed(what, work));

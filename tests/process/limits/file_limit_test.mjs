@@ -57,8 +57,8 @@ describe("a node that may open 700 files", () => {
     const count = 1000;
     sockets.push(...(await parallel(Array.from({ length: count }), 50, () => idle(node))));
     const open = () => sockets.filter(s => !s.refused).length;
-    // The node also counts our client's socket, and those that fetch keeps
-    // open.
+    // Fewer than SOCKETS stay open, because the test's WebSocket and HTTP connections count towards the
+    // limit too.
     await until(
       () => `refusals; ${open()} are open`,
       () => open() < SOCKETS,

@@ -24,8 +24,8 @@ function visit(t, isProxied) {
 }
 
 const bearer = () => ({ authorization: `Bearer ${token}` });
-/// Returns whether the IP prefix is throttled. The probe is charged to the user, so it does not
-/// affect the result.
+/// Returns whether the IP prefix is throttled. This request counts against the user's rate limit
+/// instead of the prefix's, so it does not affect the result.
 const isThrottled = async who => (await who.ask("GET", "/api/v1/sync", undefined, bearer())).status === 429;
 const sendFrames =
   (hasHello, ...frames) =>

@@ -170,7 +170,7 @@ async function audited(act) {
   return node.said
     .slice(from, to)
     .match(/msg=audit (?!.* outcome=(forbidden|bad_token)).*/g)
-    .slice(0, -1); // without denials
+    .slice(0, -1); // drops the end marker; the pattern above skips denied requests
 }
 
 async function restart(args) {
@@ -188,7 +188,8 @@ before(async () => {
   tokens.helpdesk = await addKey(node, "helpdesk", "admin");
   operate = backEnd(node, tokens.terminal);
   shop = backEnd(node, tokens.shop);
-  tokens.root = aged(node, (await node.login("root")).token, -3600); // counts as a recent login throughout
+  // Date the token an hour ahead, so that actions that require a recent login work for the whole run.
+  tokens.root = aged(node, (await node.login("root")).token, -3600);
   tokens.member = await newToken();
   tokens.admin = await newToken({ role: "admin" });
   await shop("PUT", "conversations/a:room", { members: ["root"] });
@@ -300,7 +301,7 @@ test("invariant 5: sending an operation twice stores the same as sending it once
       ]),
       (key, value) => (["used", "caught_up", "error", ignored].includes(key) ? undefined : value),
     );
-  // Skip `purge`, which takes seconds, and which the test of invariant 7 has already sent twice.
+  // Skip `purge`, which takes seconds, and which the audit log test has already sent twice.
   for (const operation of operations.filter(({ name }) => name !== "purge")) {
     const { send, status } = await prepare(operation);
     assert.equal((await send()).status, status, operation.name);

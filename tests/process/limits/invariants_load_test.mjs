@@ -10,7 +10,7 @@ import { commandNamed, commands, forgetful, outcome, poll } from "../lib/command
 import { Node } from "../lib/node.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-const GROUPS = 2100; // with their `data`, too large for one cluster link message
+const GROUPS = 2100; // with their `data`, more group chats than fit in one node-to-node message
 const args = ["--push-private", "--user-commands-per-second", "0", "--commands-per-second", "0"];
 const range = (length, make) => Array.from({ length }, (_, i) => make(i));
 const data = { x: "x".repeat(4088) };
@@ -134,7 +134,8 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
     // Another owner creates the link, so that it stays valid after `whale` leaves.
     scene.link = await shop.ask("invite.create", { conv, as: crowd[0] });
   if (needsHook) scene.hook = await shop.ask("hook.create", { conv, name: "Old" });
-  if (op === "conv.mute") scene.members = [crowd[1]]; // other members must still be able to react
+  // Time out only one member, because the others must still be able to add reactions.
+  if (op === "conv.mute") scene.members = [crowd[1]];
   if (needsFile) scene.file = (await whale.ask("file.begin", { conv, size: 1 })).id;
   if (undo) await run(commandNamed(undo), scene);
   whale.events = [];
@@ -150,12 +151,12 @@ async function run({ op, fields, sender }, scene, at = node) {
   return client.session;
 }
 
-// -- invariant 2 --------------------------------------------------------------
+// -- invariant 2: the rate-limit cost reflects the work ------------------------
 
 const counters = ["work_units", "rows_read", "rows_written", "row_bytes_read", "row_bytes_written"];
 
-/// Returns the node's counters once outbox and presence work has finished. Other background work
-/// pauses between steps, so detecting its end needs a higher `polls`.
+/// Returns the node's counters once cross-shard updates (the outbox) and presence updates have
+/// finished. Other background work pauses between steps, so detecting its end needs a higher `polls`.
 async function atRest(polls = 2) {
   let quiet = { since: Date.now(), counts: await node.counters(...counters), polls: 0 };
   return until(
@@ -172,13 +173,13 @@ async function atRest(polls = 2) {
   );
 }
 
-/// An idle node reads about 400 rows a second, in bursts.
+/// An idle node reads about 400 database rows a second, in bursts.
 const idleRowsPerMs = 1;
 const idleRows = 200;
 const idleBytes = 64 << 10;
 
-/// The maximum rows and bytes, read and written, per rate-limit cost unit: about four times the
-/// nominal values in model/frames/cost.hpp.
+/// The maximum database rows and bytes, read and written, per rate-limit cost unit: about four times
+/// the nominal values in model/frames/cost.hpp.
 const perUnit = [64, 16, 128 << 10, 64 << 10];
 
 for (const command of commands)
@@ -219,7 +220,8 @@ test("invariant 2: unrelated users cannot fill a user's list of conversations", 
   );
   senders.forEach(one => one.terminate());
   const made = answers.filter(({ error }) => error !== "too_large").length;
-  // The exact quota is 556, but the node may lose count of the pending conversations once.
+  // One unrelated user may add this user to 556 conversations. The check is loose, because the node may
+  // lose count of the in-flight additions once.
   assert(made >= 540 && made < 1000, `${made}`);
   for (const as of ["u4701", "u4799"]) assert((await create(as)).conv, as);
 });
@@ -239,7 +241,8 @@ test("invariant 2: over the daily quota, no command keeps storing more data", as
       for (const make of takesAway ? [fields, takesAway] : [fields]) {
         const ask = () => outcome(eve.ask(op, make(scenes[i])));
         if ((await ask()).error) continue;
-        // The first command may have left work in the outbox.
+        // Poll, because asynchronous cross-shard updates from the first command may still be writing to
+        // the database.
         await until(
           `${name} to write no more rows`,
           async () => {
@@ -255,10 +258,10 @@ test("invariant 2: over the daily quota, no command keeps storing more data", as
   }
 });
 
-// -- invariant 1 --------------------------------------------------------------
+// -- invariant 1: responses are bounded ---------------------------------------
 
 test("invariant 1: no response exceeds 1 MiB or breaks a cluster link", async () => {
-  // A node without free space gets no replicas, so all its responses cross the cluster link.
+  // A node without free space gets no replicas, so all its responses have to come from another node.
   const other = await cluster.launch({ args: [...args, "--min-free", "1000T"] });
   await cluster.ready();
   await connect(other);

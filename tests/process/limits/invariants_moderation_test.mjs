@@ -119,7 +119,7 @@ async function tryWays(steps, list) {
   await client.close();
 }
 
-/// Whether an attempt needs its own test data. For example, revoking a shared link would make a
+/// Whether an attempt needs its own test data. For example, revoking a shared invite link would make a
 /// later attempt fail for the wrong reason.
 const needsOwnScene = ({ effect, needsStream, needsFile }) => effect === "removes" || needsStream || needsFile;
 

@@ -1,5 +1,5 @@
-// Tests invariants 3, 5, 6 and 7 (docs/internals/invariants.md) for each named permission in
-// docs/reference/permissions.md.
+// Tests enforcement, idempotency, full-disk behaviour and auditing (docs/internals/invariants.md) for
+// each named permission in docs/reference/permissions.md.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
@@ -118,7 +118,8 @@ for (const { name, isPersonal, ops } of rights)
         rights: Object.fromEntries(rights.map(one => [one.name, !others.includes(one)])),
       });
       if (!isPersonal) assert((await client.ask("conv.info", { conv })).rights.includes(name));
-      // A token issued by a backend is not a login, so it cannot delete its own account.
+      // Send `account.remove` through the backend (`tries[1]`). A user needs a recent login to delete
+      // their own account, and a backend-issued token does not count as one.
       await tries[op === "account.remove" ? 1 : 0]();
       await client.close();
     }

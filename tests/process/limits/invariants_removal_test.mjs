@@ -60,7 +60,7 @@ test("invariants 3 and 7: members can delete only their own account, and every d
         const isPrivilege = sender !== "all users";
         assert.equal(error, isPrivilege && role === "member" ? "forbidden" : undefined);
         if (!isOwnSession || !error)
-          // with `as`, a denial is audited too
+          // A command that a backend sends on a user's behalf (`as`) is audited even if it is denied.
           expected.push(`${isOwnSession ? who : "shop"} ${op}`);
       }
   const mark = await newUser();
@@ -71,7 +71,7 @@ test("invariants 3 and 7: members can delete only their own account, and every d
     ),
     expected,
   );
-  for (const { op, fields } of removals) // these commands do not delete an API key's user
+  for (const { op, fields } of removals) // the account behind an API key cannot be deleted this way
     assert.equal(await shop.refusal(op, fields({ user: "shop" })), "forbidden");
 });
 

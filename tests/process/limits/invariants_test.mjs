@@ -43,7 +43,8 @@ before(async () => {
     await shop.ask("user.put", { user, restricted: false, role: user === "root" ? "admin" : "member" });
   await shop.ask("user.put", forgetful);
   for (const user of people) tokens[user] = (await shop.ask("user.token", { user })).token;
-  tokens.root = aged(node, tokens.root, -3600); // a recent login for the whole run
+  // Date the token an hour ahead, so that actions that require a recent login work for the whole run.
+  tokens.root = aged(node, tokens.root, -3600);
   await connect();
 });
 after(() => node?.remove());
@@ -92,7 +93,7 @@ async function withFile(scene, list, { by, as }) {
   return { ...scene, file: (await clients[by].ask("file.begin", { size: 1, type: "image/png", as })).id };
 }
 
-// -- invariants 3 and 7 -------------------------------------------------------
+// -- invariants 3 and 7: permissions and auditing -----------------------------
 
 const senders = [
   ...people.map(who => ({ by: who, who })),
@@ -151,7 +152,8 @@ async function audited(act) {
   await act();
   const to = await mark();
   const log = node.said.slice(from, to);
-  const lines = log.match(/msg=audit (?!.* outcome=(forbidden|bad_token)).*/g).slice(0, -1); // without denials
+  // Skip denied requests, and drop the end marker.
+  const lines = log.match(/msg=audit (?!.* outcome=(forbidden|bad_token)).*/g).slice(0, -1);
   for (const line of lines)
     assert(line.includes(" address=127.") && log.includes(`${line.replace("audit", "audit_result")} outcome=`), line);
   return lines.map(line => line.split(" credential=")[0]);
@@ -255,7 +257,7 @@ test("invariants 3 and 7: API keys, webhooks and backups are closed to admins, a
   assert.equal(forUser.status, 403);
 });
 
-// -- invariants 4 and 5 -------------------------------------------------------
+// -- invariants 4 and 5: ordering and idempotency -----------------------------
 
 /// Masks the values that differ between two runs of the same commands.
 const comparable = (value, { conv = "CONV", user }) =>
@@ -281,8 +283,8 @@ async function play(list, { together }) {
     token: tokens[by],
     ...(await newScene(needsGroup && { open: true, author: by, stream, withAllRanks: false })),
   };
-  // Advance the read position first, because later commands may overtake a receipt that advances it
-  // (decision 0001).
+  // Mark the message as read in advance. A receipt that moves the read position may be overtaken by
+  // later commands (decision 0001), which would make the result vary.
   if (["mark.read", "mark.delivered"].includes(list[0].op) && by === "owner")
     await clients.owner.ask("mark.read", { conv: plain.conv, seq: plain.seq });
   const uploader = { by, as: isAboutUser ? plain.user : undefined };
@@ -419,7 +421,7 @@ test("invariant 5: sending a command twice stores the same as sending it once", 
   );
 });
 
-// -- invariant 6 --------------------------------------------------------------
+// -- invariant 6: revoking and deleting work on a full disk -------------------
 
 test("invariant 6: whatever takes access or data away works on a full disk", async () => {
   const sender = ({ sender }) => (sender === "all users" ? clients.owner : shop);
@@ -461,12 +463,14 @@ test("invariant 6: whatever takes access or data away works on a full disk", asy
       assert.equal((await ask(fields)).error, effect === "writes" ? "unavailable" : undefined, name);
     }
     if (op === "conv.remove" || op === "conv.delete")
-      // The outbox must also work on a full disk.
+      // The member must still be notified, which requires cross-shard updates to work on a full disk.
       await watcher.event("conv.removed", ({ ev, conv }) => ev === "conv.removed" && conv === scenes[i].conv);
   }
-  // This command looks like a demotion, but would create a new user.
+  // This command looks like a demotion, which a full disk allows. It must be rejected, because it would
+  // create a user.
   assert.equal(await shop.refusal("user.put", { user: "late", role: "member", data: {} }), "unavailable");
-  // On a full disk, the idempotency key is not stored. Otherwise, reusing it would cause a conflict.
+  // Two different commands can share an idempotency key (`cid`) here without a conflict, because the
+  // key is not stored while the disk is full.
   const { conv, seq } = scenes[0];
   for (const reaction of ["+1", "-1"])
     await clients.owner.ask("msg.react", { conv, seq, reaction, on: false, cid: "new" });

@@ -34,7 +34,7 @@ after(() => node?.remove());
 
 const from = address => ({ "x-forwarded-for": address });
 
-/// Connects without a hello. If the node rejects, the error has the HTTP status.
+/// Opens a WebSocket without authenticating. If the node rejects it, the error has the HTTP status.
 const connect = address => Client.connect(node, { headers: from(address) });
 
 function login(address, fields = {}) {
@@ -157,7 +157,7 @@ async function letIn(...args) {
     // The node may close the socket before it has read the whole request.
     for (const c of all) if (!open.includes(c)) assert.match(c.message, /429|ECONNRESET|EPIPE|hang up/);
     for (const c of open) await c.close();
-    // The limit may reject this request too.
+    // Retry, because the per-address limit may reject the metrics request too.
     const [refused] = await until("the counters", () => alone.counters("address_limited").catch(() => null));
     assert(open.length === all.length || refused > 0);
     return open.length;

@@ -1,4 +1,4 @@
-// Whichever buffers clients fill, the node stays within its memory limit and serves a bystander.
+// Whichever buffers clients fill, the node stays within its memory limit and serves a well-behaved client.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client } from "../lib/client.mjs";
@@ -30,7 +30,7 @@ async function startScene(t) {
       open,
     );
 
-  /// Calls `attack` in each round, while Ann chats and reads large pages.
+  /// Calls `attack` in each round, while Ann chats and reads large pages of history.
   async function endure(attack = () => {}) {
     let [peak, peakRss, slowest] = [0, 0, 0];
     for (let step = 0; step < 5 * ROUNDS; ++step) {

@@ -124,8 +124,8 @@ test("stuck clients use only a limited amount of memory", async () => {
 });
 
 test("stuck clients do not slow down the others", async () => {
-  // Wait until the healthy clients have read the large messages. Skipped messages would show up as
-  // a `heads` event.
+  // Wait until the healthy clients have read the large messages. They must get no `heads` event, which
+  // a node sends in place of messages that it skips for a slow reader.
   await Promise.all(healthy.map(client => client.when("the newest", () => client.events.some(e => e.seq === head))));
   for (const client of healthy) assert(!client.events.some(e => e.ev === "heads"), "a reader got heads");
   const now = await latencies();
@@ -150,7 +150,7 @@ async function catchUp(client, log, how) {
   assert.equal(log.contiguous, head);
 }
 
-/// Builds a client's log from the entries that it had before stalling and the events since. Fails
+/// Builds a client's log from the conversation events that it received before and after stalling. Fails
 /// on a duplicate or out-of-order event.
 function heard(client) {
   const log = new Log(conv);

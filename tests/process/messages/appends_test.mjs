@@ -131,7 +131,7 @@ test("a long-polling sync over HTTP waits for an append", async () => {
   const poll = async wait_s =>
     rowOf((await call(node, accounts[1].token, "POST", "sync", { since: { [conv]: 1 }, wait_s })).body, conv)
       .unfinished[0].body.text;
-  // Retry, because any event ends the long poll, and the outbox may still deliver `conv.added`.
+  // Retry, because any event ends the long poll, and the new group's `conv.added` event may still arrive.
   await until("a poll that waits", async () => {
     const start = Date.now();
     assert.equal(await poll(1), "");
@@ -180,7 +180,8 @@ test("a slow reader is told that appends were left out", async () => {
   });
   await bot.ask("msg.append", { ...message, offset: 0, text: "late" });
   ann.resume();
-  // Accept the append itself too, because the socket may have drained just before it.
+  // A slow reader normally gets only the latest seq (`heads`). Accept the appended text too, because
+  // the socket may have drained just in time.
   await ann.when(
     "a sign of the append",
     () => appendedTo(ann, message).length > 0 || ann.events.some(({ heads }) => heads?.[message.conv] === 1),

@@ -26,7 +26,7 @@ before(async () => {
   receiver = await WebhookReceiver.start();
   shop = new CaucusServer({ url: node.http, key: await addKey(node, "shop") });
   await shop.putUser("bot", { restricted: false });
-  for (const user of ["ann", "bob"]) await shop.putUser(user); // creates restricted users
+  for (const user of ["ann", "bob"]) await shop.putUser(user); // by default, these users may only send messages
   [ann, bob] = ["ann", "bob"].map(user => shop.asUser(user));
 });
 after(() => Promise.all([receiver.stop(), node.remove()]));

@@ -6,13 +6,14 @@ import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-const GROUPS = 600; // more than the node reads in one step
+const GROUPS = 600; // more conversations than the node reads in one batch
 let node, accounts, ann, bob, groups, cursor;
 
 const connect = async () => ([ann, bob] = await Promise.all(accounts.map(account => Client.open(node, account))));
 const idsOf = rows => rows.map(({ conv }) => conv);
 
-/// Syncs as Bob, and returns the rows and the `gone` lists of all pages.
+/// Calls `sync` as Bob through all result pages. Returns the changed conversations (`rows`) and the
+/// removed ones (`gone`).
 async function sync(since) {
   const all = { rows: [], gone: [] };
   let page = {};
@@ -126,8 +127,8 @@ test("the cursor finds the receipts of others, but nothing that is private", asy
 test("a removal is reported until the cursor has passed it", async () => {
   await ann.ask("conv.remove", { conv: groups[5], members: ["bob"] });
   await until("the removal", async () => (await sync()).gone.includes(groups[5]));
-  // A sync computes its cursor before reading, so it can return a change that the next sync returns
-  // again.
+  // Poll, because `sync` computes its cursor before reading, so the next `sync` may return the same
+  // change again.
   await until("the cursor to pass it", async () => (await sync()).gone.length === 0);
   assert.deepEqual(await sync(), { rows: [], gone: [] });
 });

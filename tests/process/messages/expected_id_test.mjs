@@ -1,4 +1,5 @@
-// Commands that name a message by its seq can also require its id.
+// Tests that a command which addresses a message by its seq can also pass the expected message id as a
+// precondition.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";

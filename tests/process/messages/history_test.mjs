@@ -40,8 +40,8 @@ function good() {
   return { history, finals, events, at: i => finals[i].convs.get(conv) };
 }
 
-/// Extends `good()` with entries 4 to 6: an edit of the first message, a reaction to the second,
-/// and the deletion of the third. The connection received all of them as events.
+/// Extends `good()` with seqs 4 to 6: an edit of the first message, a reaction to the second, and the
+/// deletion of the third. The connection received all of them as events.
 function goodChanges() {
   const what = good();
   const { history, events, at } = what;

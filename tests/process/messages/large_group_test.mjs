@@ -29,7 +29,7 @@ async function timed(what, work) {
   return result;
 }
 
-/// Waits until these clients have the entry.
+/// Waits until the clients in `who` have received the conversation event with this seq.
 const heard = (seq, who = clients) =>
   Promise.all(who.map(c => c.event(`${seq}`, e => e.conv === conv && e.seq === seq)));
 

@@ -128,7 +128,7 @@ test("a writer can neither change a preview, nor keep it without its link", asyn
   await bob.event("the edit", ({ link_preview_removed }) => link_preview_removed);
   await until("the picture to go", () => !isStored(picture));
 
-  // The sender cannot substitute the preview image by starting an upload with the same `cid`.
+  // The sender cannot substitute the preview image by starting an upload with the same idempotency key (`cid`).
   await ann.ask("file.begin", { conv, cid: "own", size: pixel.length, name: "link-preview", type: "image/png" });
   assert.deepEqual((await preview(url, { cid: "own" })).card, withoutPicture);
 });

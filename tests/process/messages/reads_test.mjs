@@ -10,7 +10,7 @@ import { parallel, rest, until } from "../lib/wait.mjs";
 
 let cluster;
 let clients; // one client for each node; all are members of every conversation
-let convs; // enough that each node leads some
+let convs; // enough conversations that every node is the leader for some
 
 before(async () => {
   cluster = await Cluster.start(3);

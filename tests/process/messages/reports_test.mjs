@@ -1,4 +1,4 @@
-// What a report lets an admin read and delete in a direct conversation.
+// Tests what an admin may read and delete in a direct conversation after a user has reported a message.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";

@@ -1,4 +1,4 @@
-// `msg.search` on real nodes. tests/storage/search/ has the rules of matching and paging.
+// Tests `msg.search` on real nodes. tests/storage/search/ tests matching and pagination in detail.
 import assert from "node:assert/strict";
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -37,7 +37,7 @@ test("the index is purged, is rebuilt after corruption, and is deleted by --sear
   assert.deepEqual((await ann.ask("msg.search", { conv, text: '"DÖN\n' })).messages[0].matches, [
     { start: 0, end: 21 },
   ]);
-  for (const text of ['"DÖN*(\n', "NEAR(a b) OR ^c", "{terms}: -a + *", 'a"b']) // FTS5's syntax
+  for (const text of ['"DÖN*(\n', "NEAR(a b) OR ^c", "{terms}: -a + *", 'a"b']) // SQLite FTS5 query syntax
     assert.deepEqual(await find(ann, { conv, text }), []);
   await ann.ask("msg.delete", { conv, seq });
   await ann.ask("msg.edit", { conv, seq: seq + 1, body: { text: words[1] } });

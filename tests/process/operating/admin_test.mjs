@@ -12,8 +12,7 @@ import { until } from "../lib/wait.mjs";
 
 let node;
 
-/// Waits until the control group has recorded the cluster. A node is ready a
-/// moment earlier.
+/// Waits until the cluster status is complete, which happens slightly after the node reports that it is ready.
 async function settled(where = node) {
   return until("a settled cluster", async () => {
     const { status, body } = await ask("/api/v1/admin/cluster", adminToken(where), "GET", where);

@@ -10,8 +10,8 @@ import { makeKey } from "../lib/feed.mjs";
 import { Node, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-/// Returns the restored node and the Album with its test files. `more` has extra arguments for the
-/// original node.
+/// Returns the restored node and the `Album` helper that tracks the uploaded test files. `more` has
+/// extra arguments for the original node.
 export async function followBackupGuide(t, target, more = []) {
   const place = tempDir();
   const nodes = [];
@@ -59,7 +59,7 @@ export async function followBackupGuide(t, target, more = []) {
   assert.deepEqual(readFileSync(join(place, "restored/token.key")), readFileSync(join(node.data, "token.key")));
   const restored = await start(options, join(place, "restored"));
   album.files.pop();
-  await album.check(restored); // with the old token
+  await album.check(restored); // uses a token from before the restore
   assert.match(await succeeds(adminAt(restored, "erasures")), /"bob"/);
   return { restored, album };
 }

@@ -65,7 +65,8 @@ async function goOn(node, traffic) {
 async function backUpUnderLoad(cluster, dir) {
   const traffic = await Traffic.begin(cluster, { users: 3 });
   try {
-    await succeeds(adminAt(cluster.nodes[0], "backup", "--dir", dir)); // another node builds on this backup
+    // Take a first backup, so that the one below, through another node, is incremental.
+    await succeeds(adminAt(cluster.nodes[0], "backup", "--dir", dir));
     await traffic.everyoneWrites();
     const before = traffic.history.sends.filter(one => one.acks.length > 0);
     const begin = Date.now();

@@ -14,9 +14,9 @@ import { add, removeDead, settled } from "../lib/traffic/under_load.mjs";
 import { until } from "../lib/wait.mjs";
 
 const mib = 1024 * 1024;
-// A single node compacts its Raft log after 32 MiB, down to 1,024 entries.
+// Enough data to force a snapshot: a single node compacts its Raft log after 32 MiB, down to 1,024 entries.
 const bulkBytes = 64 * mib;
-// Each chunk has 1 MiB of rows, plus the rest of its last row.
+// A snapshot chunk is slightly larger than 1 MiB, because it ends with a whole database row.
 const leastChunks = Math.floor(bulkBytes / (1.02 * mib));
 
 const sent = async node => (await node.counters("snapshot_chunks_sent"))[0];
@@ -96,7 +96,7 @@ test("a snapshot transfer survives the death of the receiver and of the sender",
   try {
     traffic = await Traffic.begin(cluster, { users: 3, pause: 400 });
     const begin = Date.now();
-    // Fills a shard to which the traffic writes all the time.
+    // Fill a shard that the simulated clients keep writing to.
     const bulk = await Bulk.fill(cluster.nodes[0], shardOf(traffic.convs[0]), bulkBytes);
     console.log(`copy: ${bulk.history.ackCount} messages, ${bulkBytes / mib} MiB, written in ${Date.now() - begin} ms`);
     await add(cluster, 2);

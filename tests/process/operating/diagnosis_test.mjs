@@ -45,7 +45,8 @@ before(async () => {
   key = await addKey(node, "crm");
   for (const user of [...members, "late"]) await command(null, "user.put", { user });
   await command(null, "conv.put", { conv, members });
-  // Two host names, because a push service that fails for two users is a status warning.
+  // Give each user a different push host, because one host that fails for two users would cause a
+  // status warning.
   for (const [user, host] of [
     ["refused", "localhost"],
     ["waiting", "127.0.0.1"],

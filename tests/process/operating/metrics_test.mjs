@@ -193,8 +193,8 @@ test("delivery latency is measured from the sender's node", async t => {
   const accounts = await nodes[0].accounts("ann", "bob");
   const clients = await Promise.all(nodes.map((node, i) => Client.open(node, accounts[i])));
   const { conv } = await clients[0].ask("conv.create", { kind: "group", title: "A", members: ["bob"] });
-  // Test both directions: the cluster link carries the command in one direction and the event in
-  // the other.
+  // Test both directions: the connection between the nodes carries the command in one direction and the
+  // event in the other.
   for (const [from, to] of [
     [0, 1],
     [1, 0],
@@ -203,7 +203,7 @@ test("delivery latency is measured from the sender's node", async t => {
     process.kill(nodes[to].pid, "SIGSTOP");
     const begin = Date.now();
     const sent = clients[from].send(conv, "hi");
-    await clients[from].refusal("made.up"); // proves that the node has read the send
+    await clients[from].refusal("made.up"); // this response proves that the node has read the message above
     const arrived = Date.now();
     await until("a delay to measure", () => Date.now() > arrived + 105);
     process.kill(nodes[to].pid, "SIGCONT");

@@ -43,8 +43,8 @@ async function untilStatus(node, pattern) {
   );
 }
 
-/// Checks that the event was logged exactly once. Stops the node first to flush its log. A line
-/// that merges repeats would have `times=` before the reason.
+/// Checks that the event was logged exactly once. Stops the node first to flush its log. Repeated
+/// events would be merged into one line with a `times=` field, which must not match.
 async function assertLoggedOnce(node, event, reason) {
   await node.stop();
   const lines = node.said.split("\n").filter(line => line.includes(`msg=${event} `));

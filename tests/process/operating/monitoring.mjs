@@ -1,5 +1,5 @@
-// The files in deploy/, with a real Prometheus that scrapes three nodes.
-// Run it with ./dev check monitoring.
+// Tests the monitoring configuration in deploy/ with a real Prometheus that scrapes three nodes. Run it
+// with ./dev check monitoring.
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";

@@ -1,4 +1,5 @@
-// Tests that after a purge, no file on a node or in a later backup contains deleted or edited-out text.
+// Tests that after a purge (which erases deleted data from disk), no file on a node or in a later
+// backup contains deleted or edited-out text.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readdirSync, rmSync, statfsSync } from "node:fs";
@@ -15,13 +16,14 @@ import { adminToken } from "../lib/token.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-/// Returns a unique marker word. Its two halves are equal, so the word does not appear verbatim in
-/// a compressed file.
+/// Returns a unique word to search for on disk. Its two halves are equal, so the word does not appear
+/// verbatim in a compressed file.
 const newWord = () => randomBytes(12).toString("hex").repeat(2);
 
 const openService = (node, token) => Client.open(node, { user: "shop", token });
 
-/// Writes five marker words. `remove` deletes three of them, each in a different way, and two must remain.
+/// Writes five unique words to search for on disk. `remove` deletes three of them, each in a different
+/// way, and two must remain.
 class Story {
   deleted = newWord();
   replaced = newWord();
@@ -40,7 +42,7 @@ class Story {
     this.second = await client.send("a:stays", this.replaced);
     await client.send("a:stays", this.kept[0]);
     await client.send("a:goes", this.dropped);
-    // A message that is still streaming stores its text in separate rows.
+    // Include an unfinished streamed message, because its text is stored in separate database rows.
     await client.send("a:goes", this.dropped.repeat(20), { stream: true });
   }
 
@@ -92,7 +94,7 @@ test("a purge takes removed text out of a node and of its next backups", t =>
     const backUp = async () => assert.equal((await adminAt(node, "backup", "--dir", place)).code, 0);
     await old.write(client);
     await backUp();
-    await node.stop(); // the next start moves the text to table files
+    await node.stop(); // the next start moves the text from RocksDB's write-ahead log to SST files
     await node.up();
     client = await openService(node, key);
     await old.remove(client);
@@ -104,7 +106,7 @@ test("a purge takes removed text out of a node and of its next backups", t =>
 
     assert.match(await purge(node), /^node 0: purged\ncomplete: /);
     await backUp();
-    await backUp(); // an expired backup is pruned one backup later
+    await backUp(); // an expired backup's files are deleted only by the following backup
     await node.kill();
     for (const dir of [node.data, place]) for (const story of [old, fresh]) await story.isGoneFrom(dir);
     await node.up();
@@ -227,8 +229,8 @@ test("three nodes", async t => {
     const conv = "a:large";
     const word = newWord();
     const client = await connect(cluster.nodes[0]);
-    // Make the deletion job take 32 steps of 50 ms. The gauge is updated once a second, and could
-    // miss a shorter job.
+    // Write enough that deleting the conversation takes 32 background steps of 50 ms. The metric that
+    // shows the deletion is updated once a second, and could miss a shorter one.
     await fill(client, conv, 500, word);
     const { text } = await adminAt(cluster.nodes[0], "explain", conv, "1");
     const leader = cluster.nodes.find(node => text.includes(`node ${node.number} leads`));

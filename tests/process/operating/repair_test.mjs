@@ -84,7 +84,7 @@ test("an intact store stays unchanged, after a kill and after a stop", () =>
       assert.deepEqual(files(), before);
       await node.up();
       const client = await Client.open(node, ann);
-      await client.ask("sync", { cursor }); // a new cluster would reject the cursor
+      await client.ask("sync", { cursor }); // would fail if the repair had created a new cluster
       await client.ask("msg.delete", { conv, seq: sent[round].seq });
       client.terminate();
       await node.stop();
@@ -118,8 +118,8 @@ test("a large gap loses the messages in it and keeps the others", () =>
     assert(found.every(one => one.body || one.deleted));
     const client = await Client.open(node, ann); // the conversation can continue
     assert.equal((await client.send(conv, "after")).seq, count + 1);
-    // The log has grown past the cursor again, but the cursor must stay expired, because the client
-    // may hold lost messages.
+    // New writes have passed the sync cursor's position again, but the cursor must stay expired,
+    // because the client may hold lost messages.
     await assert.rejects(client.ask("sync", { cursor }), { code: "cursor_expired" });
     assert.equal(`${await download(node, ann.token, file)}`, "a file");
     await upload(node, ann.token, "another file", { conv });

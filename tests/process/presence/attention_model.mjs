@@ -27,7 +27,8 @@ export class Model {
     this.renew(message, message.seq);
   }
 
-  /// The entry `cause` makes the message unread for these users.
+  /// Marks the message as unread for these users. `cause` is the seq of the conversation event that
+  /// made it unread.
   renew(message, cause, users = this.members.get(message.conv)) {
     for (const user of users) {
       const isDue = !message.isOpen && this.#isWorthPush(message, user);
@@ -65,8 +66,8 @@ export class Model {
         message.news.get(user).isDue &&= message.news.get(user).cause > seq;
   }
 
-  /// Returns the unread messages that are covered neither by their own push notification nor by a
-  /// later one.
+  /// Returns the unread messages for which the user is still owed a push notification. A notification
+  /// also covers the earlier messages of its conversation.
   untold(user, pushes) {
     const causeOf = message => message.news.get(user).cause;
     return this.messages.filter(

@@ -186,7 +186,7 @@ test("every message that should notify a user is read or pushed, and no other me
       const [conv, members] = random.pick([...model.members]);
       await actions[random.pick(choices)](random.pick(members), conv);
     }
-    // Close the open streams, because the node would time out an idle stream.
+    // Finish all streamed messages, because the node would time out an idle one.
     for (const conv of model.members.keys()) await actions.close(null, conv);
     if (hour === Math.floor(hours / 2)) await cluster.nodes[2].kill();
     await checkAllIsTold();

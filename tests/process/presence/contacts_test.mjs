@@ -28,7 +28,7 @@ async function choose(one, status) {
   await hears(one, one.user, status, since);
 }
 
-/// Like `told`, but first waits for all in-flight events.
+/// Returns the presence statuses of `user` that `client` has received, after waiting for all in-flight events.
 async function toldSoFar(client, user, since) {
   await client.ask("presence.unwatch", { users: ["nobody"] });
   return told(client, user, since);
@@ -82,7 +82,7 @@ describe("on one node", () => {
     assert.equal(rest.next, undefined);
     for (let i = 0; i < 2; ++i) assert.deepEqual(await ann.ask("contact.remove", { user: "bob" }), {});
     assert.deepEqual(users(await ann.ask("contact.list")), ["cat"]);
-    // The contact's shard learns of the removal a moment later.
+    // Poll, because Bob's shard is notified asynchronously that Ann has removed him from her contacts.
     await until("nobody to tell ann of bob any more", async () => {
       const since = ann.events.length;
       for (const status of ["away", "online"]) await choose(bob, status);
@@ -112,7 +112,9 @@ describe("on one node", () => {
     await choose(cat, "busy");
     await hears(eve, "cat", "busy", since);
     assert.deepEqual(await toldSoFar(eve, "bob", since), ["away"]);
-    await watch("eve"); // events show a user's own real status, but this response shows what others see
+    // Eve subscribes to her own presence. The response has the status that others see, but events have
+    // her real status.
+    await watch("eve");
     await choose(eve, "invisible");
     await choose(eve, "online");
     assert.deepEqual(told(eve, "eve", since), ["invisible", "online"]);
@@ -146,8 +148,7 @@ describe("on one node", () => {
     const acked = [];
     const asked = names.map(user => ann.ask("contact.add", { user }).then(() => acked.push(user)));
     const ended = Promise.allSettled(asked);
-    // The kill comes while the outbox worker still reports the new contacts to
-    // their shards.
+    // Kill the node while it is still propagating the new contacts to those users' shards.
     await until("some contacts", () => acked.length >= 10, { pause: 1 });
     await node.kill();
     await ended;
@@ -232,8 +233,8 @@ describe("on three nodes", () => {
       everyone.slice(friends.length).toSorted(),
     );
     assert(presence.every(row => row.status === "online"));
-    // Each response has the contact's current status. The outbox worker sends the status again once
-    // the contact's shard has recorded the new contact, and presence events follow from then on.
+    // Wait for a presence event from each new contact. The first one is sent once the contact's shard
+    // has recorded the subscription, and only then are status changes delivered.
     await parallel(friends, 4, user => hears(ann, user, "online"));
     await everyoneIsHeard("busy");
   });

@@ -64,7 +64,8 @@ describe("on one node", () => {
     await ann.ask("presence.set", { status: "invisible" });
     const [{ last_seen }] = (await bob.ask("contact.list")).contacts;
     await bob.close();
-    // The status was acknowledged just now, and nothing was written after it.
+    // Kill the node right after it acknowledged the invisible status, with no later write. The status
+    // must survive.
     await node.kill();
     await node.up();
 

@@ -27,7 +27,7 @@ after(async () => {
 
 const newGroup = async (members = ["bob"]) => (await ann.ask("conv.create", { kind: "group", members })).conv;
 
-/// Runs a command as Ann, and checks the resulting event and her conversation row.
+/// Runs a command as Ann, and checks the resulting event and the item in her conversation list.
 async function changes(op, fields, expected) {
   ann.events = [];
   await ann.ask(op, fields);

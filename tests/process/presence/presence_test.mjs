@@ -40,7 +40,8 @@ before(async () => {
     const { conv } = await watcher.ask("conv.create", { kind: "direct", members: [name] });
     await watcher.send(conv, "hello"); // from now on both users see the conversation
   });
-  // Presence is sent to the partners in a user's conversation list, which is updated asynchronously.
+  // Wait for the conversation lists, which are updated asynchronously and determine who receives a
+  // user's presence.
   await parallel(users, 8, client =>
     until("the conversation in a list", async () => (await client.ask("conv.list")).conversations.length > 0),
   );

@@ -207,7 +207,7 @@ describe("a flood", () => {
         const socket = connect(node.port, "127.0.0.1");
         socket.on("error", () => {});
         socket.write(i % 2 ? "\x16\x03\x01\x02\x00\x01".repeat(100) : `GET / HTTP/1.1\r\nX: ${"a".repeat(100000)}`);
-        // limits::http_timeout is 30 s.
+        // The node closes an incomplete HTTP request only after 30 s (`limits::http_timeout`).
         await within(
           2 * longMs,
           "the socket to be closed",

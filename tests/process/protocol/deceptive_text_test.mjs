@@ -69,7 +69,8 @@ const newest = async () => (await shop.ask("msg.history", { conv, limit: 1 })).m
 const titleAfter = async (op, fields) =>
   (await shop.ask("conv.info", { conv: (await shop.ask(op, fields)).conv })).title;
 
-/// Each function stores a label, and returns the label as other users receive it.
+/// Each function stores a user-visible label, such as a group title, and returns the label as other
+/// users receive it.
 const labels = {
   "conv.create": title => titleAfter("conv.create", { kind: "group", members: [], title }),
   "conv.update": title => titleAfter("conv.update", { conv, title }),

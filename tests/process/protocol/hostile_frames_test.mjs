@@ -20,7 +20,7 @@ const BUDGET = 75000; // ms; a slow machine sends fewer frames in this time
 const BODIES = 1000;
 const WORKERS = 16;
 const ATTACKERS = 24; // users
-const CHUNK = 24; // frames between two commands whose responses are awaited
+const CHUNK = 24; // mutated frames to send before waiting for the node to catch up
 // Some commands are still valid after a mutation, and their data is stored.
 // This limit covers that data and the memory of the sanitizer. 12,000 leaks of
 // 2,600 bytes, one for each frame between the two measurements, would exceed it.
@@ -77,7 +77,7 @@ function badFraming(random) {
 }
 
 class Attack {
-  handled = 0; // frames
+  handled = 0; // the number of WebSocket frames that the node has processed
   connections = 0;
   codes = new Map(); // error or close code -> how often it came
 
@@ -94,11 +94,12 @@ class Attack {
     const socket = await RawSocket.open(node);
     ++this.connections;
     try {
+      // Only some connections send `hello`. The others send their frames unauthenticated.
       if (random.chance(0.4)) {
         const { token } = random.pick(accounts);
         const hello = JSON.stringify({ op: "hello", rid: 0, token });
         socket.write(wsFrame(random.chance(0.95) ? Buffer.from(hello) : mutated(random, [hello])));
-      } // otherwise all frames are sent unauthenticated
+      }
       const end = 2 + random.below(12);
       for (let i = 0; i < end && socket.closed === null; ++i) await this.#chunk(random, socket, sentinel + i);
     } finally {

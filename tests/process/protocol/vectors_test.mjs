@@ -60,7 +60,7 @@ describe("the examples in tests/vectors", () => {
   });
 
   test("mean the same in CBOR", () => {
-    // A JavaScript number cannot hold the largest rid.
+    // Skip the examples with the largest request id (`rid`), 2^64 - 1, which a JavaScript number cannot hold.
     const exact = ({ json }) => !json.includes("18446744073709551615");
     const both = [...commands, ...events, ...replies].filter(one => one.cbor && exact(one));
     assert(both.length > 150, `only ${both.length} vectors`);
@@ -154,8 +154,8 @@ describe("the examples in tests/vectors", () => {
           const less = fault(key, () => {
             delete node[key];
           });
-          // These fields are optional, because joining a large group is a change that creates no
-          // log entry.
+          // `seq`, `id` and `ts` are optional even with `changed: true`, because joining a large group
+          // adds no event to the conversation.
           const isOfEntry = had.changed === true && ["seq", "id", "ts"].includes(key);
           if (!optional.has(key) && !optionalIn[op]?.includes(key) && !isOfEntry) refused(less);
           else if (!less.found) ++lacking;

@@ -13,12 +13,12 @@ import { RawSocket, wsFrame } from "../lib/raw_socket.mjs";
 import { Redis, startSimple } from "../lib/redis.mjs";
 import { parallel } from "../lib/wait.mjs";
 
-/// A page has up to 256 KiB of messages, plus the other fields of its 100 rows.
+/// The response size limit: up to 256 KiB of messages, plus the other fields of up to 100 list items.
 const answerBytesMax = 512 * 1024;
 const unitsPerSecond = 200;
 /// Usernames of the maximum length.
 const [eve, ...crowd] = Array.from({ length: 5000 }, (_, i) => `${i}`.padStart(64, "u"));
-const body = { text: "x".repeat(16000), more: 1 }; // Redis stores its text twice
+const body = { text: "x".repeat(16000), more: 1 }; // worst case: the text of such a body is stored twice
 
 let redis;
 let free; // a process without rate limits
@@ -30,7 +30,7 @@ const group = (members = []) => ({ kind: "group", title: '"'.repeat(256), member
 /// The most expensive request for each command. A new command needs an entry.
 const worst = {
   hello: () => ({ token: account.token }),
-  "conv.create": () => group(crowd.slice(0, 900)), // a full frame
+  "conv.create": () => group(crowd.slice(0, 900)), // enough members to fill a WebSocket frame
   "conv.list": () => ({ limit: 100 }),
   "conv.info": () => ({ conv }),
   "conv.members": () => ({ conv, limit: 100 }),
@@ -68,7 +68,7 @@ after(async () => {
   await redis?.remove();
 });
 
-/// Runs `check(node)` with a further process that has these options.
+/// Runs `check(node)` with an additional caucus-redis process that has these options.
 async function withProcess(options, check) {
   const node = await startSimple(redis, options);
   try {
@@ -192,7 +192,7 @@ test("abandoned logins are not hashed", () =>
   withProcess({ realHashes: true }, async node => {
     const lookUps = async () => Number(/cmdstat_hget:calls=(\d+)/.exec(await redis.cli("INFO", "commandstats"))[1]);
     await node.register("lena");
-    const before = await lookUps(); // each password hash is preceded by one lookup
+    const before = await lookUps(); // counts hashed passwords, since each needs one Redis HGET first
     const text = JSON.stringify({ user: "lena", password });
     await parallel(Array(200).fill(), 200, () =>
       once(

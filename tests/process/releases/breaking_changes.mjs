@@ -17,7 +17,7 @@ const prose = new Set([
   "x-enum-descriptions",
   "x-caucus",
 ]);
-/// Lists that may grow and change their order.
+/// Schema keywords whose lists may grow or be reordered without breaking clients.
 const openLists = new Set(["enum", "oneOf", "anyOf", "parameters", "security", "x-close-codes"]);
 /// Keywords that restrict a value.
 const restricts = new RegExp(
@@ -25,7 +25,7 @@ const restricts = new RegExp(
     "|(min|max|exclusive|dependent).*|(all|any|one)Of|not|if|then|else|propertyNames" +
     "|additionalProperties|security)$",
 );
-/// The keys of these objects are names, not keywords.
+/// Schema keywords whose child keys are arbitrary names, such as field names, rather than further keywords.
 const maps = new Set(["properties", "paths", "channels", "messages", "mapping"]);
 /// The messages that clients and backends send to a node.
 const inputs = /^command\.|^check\.answer$/;
@@ -53,7 +53,7 @@ function surface(files) {
 }
 
 const agrees = (...args) => compare(...args).next().done;
-const requiredNames = value => [value || []].flat(); // a list, or a flag
+const requiredNames = value => [value || []].flat(); // `required` is a list of names or a boolean
 
 /// Compares one schema keyword. If `isInput` is true, clients send the value, so its constraints
 /// may only be relaxed.
@@ -74,7 +74,8 @@ function* compareKeyword(key, was, is, path, isInput) {
   } else if (/^(min|max)/.test(key)) {
     if (isInput && (key.startsWith("min") ? is > was : is < was)) yield `${path} is stricter`;
   } else if (openLists.has(key)) {
-    // Clients ignore an unknown event, but not a null in place of a string.
+    // In server output, a new object variant is compatible, because clients ignore unknown events. Any
+    // other new type, such as null in place of a string, breaks clients.
     if (!isInput && key.endsWith("Of"))
       for (const { type } of is)
         if (type && type !== "object" && !was.some(old => isDeepStrictEqual(old.type, type)))
@@ -86,7 +87,7 @@ function* compareKeyword(key, was, is, path, isInput) {
     for (const name in was) yield* compare(was[name], is[name], `${path}/${name}`, isInput || inputs.test(name));
   } else {
     yield* compare(was, is, path, isInput);
-    // A looser condition can make the whole schema stricter.
+    // Compare `not` and `if` in both directions, because loosening them can make the whole schema stricter.
     if (isInput && (key === "not" || key === "if")) yield* compare(is, was, path, isInput);
   }
 }

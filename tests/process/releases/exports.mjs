@@ -32,7 +32,8 @@ export function readExport(folder) {
   );
 }
 
-/// The export in `folder` may have more fields and files than the `released` one.
+/// Checks that the export in `folder` contains everything in the `released` export. Extra fields and
+/// files are allowed.
 export const expectExport = (folder, released) => assert.deepEqual(knownPart(readExport(folder), released), released);
 
 /// Fails unless the export uses each field that the reference names for a server's export.

@@ -19,9 +19,9 @@ import { Story, storyArgs as args } from "./story.mjs";
 const release = process.argv[2];
 const formats = readText("tests/formats.txt");
 
-/// Repeatedly pauses the node and inspects its database, until `isDone` accepts the list of missing
-/// row kinds. Between pauses, the node runs for much less time than one slowed fsync, so no
-/// short-lived row is missed.
+/// Repeatedly pauses the node and inspects its database, until `isDone` accepts the list of database
+/// record types that are still missing. Between pauses, the node runs for much less time than one
+/// slowed fsync, so no short-lived row is missed.
 function watchRows(node, what, isDone) {
   return until(
     what,
@@ -35,25 +35,25 @@ function watchRows(node, what, isDone) {
   );
 }
 
-/// Enables the event feed once its bounds row exists. The node writes that row only after days, or
-/// while the feed is disabled.
+/// Enables the event feed once the database has a `feed_bounds` row, which records the range of
+/// retained events. The node writes that row only after days, or while the feed is disabled.
 async function switchFeedOn(node) {
   await watchRows(node, "the feed's bounds", missing => !missing.includes("data_table feed_bounds"));
   await node.kill();
-  node.args = [...args, "--feed-days", "7"]; // without the option, the stored 0 would stay
+  node.args = [...args, "--feed-days", "7"]; // enables the feed by overriding the stored setting of 0 days
   await node.up();
 }
 
-/// Takes a crash-consistent copy of the data directory whenever it contains a row kind that no
-/// earlier copy has. Returns, for each copy, the requests and responses that prove its interrupted
+/// Takes a crash-consistent copy of the data directory whenever it contains a type of database row that
+/// no earlier copy has. Returns, for each copy, the requests and responses that prove its interrupted
 /// work has completed.
 async function catchWork(node, story) {
   await watchRows(node, "an empty outbox", missing => missing.includes("data_table outbox"));
   let wanted = kindsOfRows(formats)
     .map(({ kind }) => kind)
     .filter(isTransient);
-  // This message advances the id high-water mark, so the following commands get ids without waiting
-  // for a slow fsync.
+  // Send a message before slowing the disk. This reserves a range of message ids, so that the following
+  // commands get ids without waiting for a slow fsync.
   await story.sendMessage();
   disks.slow("disk", 2000);
   const afterWork = story.startWork();
@@ -114,7 +114,7 @@ async function freezeRows(node) {
   await writeArchive("data.tar.xz", node, ["backup", ...Object.keys(crashes)], { exchanges, crashes });
 }
 
-/// Writes the test data without a purge, so that the Raft logs keep every entry.
+/// Writes the test data, but skips the purge of deleted data, which would empty the Raft logs.
 async function freezeLogs(node) {
   const story = new Story(node);
   const exchanges = await story.tell({ purges: false });

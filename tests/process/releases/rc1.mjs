@@ -8,7 +8,8 @@ import { send } from "./exchanges.mjs";
 
 export const version = "1.0.0-rc.1";
 
-/// A restore raises rc.1's cluster version to that of 1.0.0.
+/// Restoring an rc.1 backup raises the cluster version, which determines the enabled features, to that
+/// of 1.0.0.
 export const restoredClusterVersion = 3;
 
 const tokenOfAnn = exchanges => exchanges.find(({ body }) => body?.op === "conv.pins").token;
@@ -17,7 +18,8 @@ const tokenOfAnn = exchanges => exchanges.find(({ body }) => body?.op === "conv.
 const withNewRight = (name, value) =>
   name === "rights" && value.at?.(-1) === "cancel" ? [...value, "mention_all"] : value;
 
-/// In rc.1, the timed-out user Dan could join by himself. Now Ann must add him.
+/// Replaces the recorded `conv.join` by a `conv.add` from Ann. rc.1 let Dan join the group during a
+/// moderator's timeout, but later releases do not.
 const withoutMutedJoin = exchanges =>
   exchanges.map(exchange =>
     exchange.body?.op !== "conv.join"
@@ -51,8 +53,8 @@ export async function hideSecrets(folder, { operator, exchanges }, start) {
   return node;
 }
 
-/// Checks that an rc.1 token gets its own session record, in addition to the shared record for all
-/// earlier sessions.
+/// Checks the session list for a token issued by rc.1: the token has its own session, and one more
+/// item, with id "0", stands for all earlier sessions.
 export async function expectEarlierLogins(node, exchanges) {
   const { answer } = await send(node, { token: tokenOfAnn(exchanges), method: "GET", path: "/api/v1/logins" });
   assert(answer.logins[0].current);

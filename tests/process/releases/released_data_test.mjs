@@ -82,14 +82,16 @@ for (const release of releases) {
       const { code, text } = await caucus("admin", ...words, "--from", path("backup"));
       assert.equal(code, 0, text);
     }
+    // Node and shard placement records may be missing, because a restore creates a new cluster.
     assert.deepEqual(
       missingRows(path("restored"), formats).filter(
         kind => !isTransient(kind) && !/^node_table|^data_table (control|node|placement)$/.test(kind),
       ),
       [],
-    ); // a restore creates a new cluster
+    );
     copyFileSync(path(`${crashes[0]}/token.key`), path("restored/token.key"));
     const startNode = () => start(t, session, "restored");
+    // A restore must not raise the cluster version (the enabled feature level) as `upgrade finish` would.
     await expectAnswers(
       await (version === rc1.version ? rc1.hideSecrets(path("restored"), session, startNode) : startNode()),
       session,
@@ -102,7 +104,7 @@ for (const release of releases) {
           answer: { cluster_version: Math.max(releasedVersion, rc1.restoredClusterVersion) },
         },
       ],
-    ); // a restore does not finish the upgrade
+    );
   });
 
   for (const name of crashes)

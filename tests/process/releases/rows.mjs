@@ -1,8 +1,8 @@
-// Reports which row kinds are missing from a data directory. Reads the rows with RocksDB's ldb
-// tool, and decodes them according to docs/reference/storage_format.md.
+// Reports which types of database rows are missing from a data directory. Reads the rows with RocksDB's
+// ldb tool, and decodes them according to docs/reference/storage_format.md.
 import { execFileSync } from "node:child_process";
 
-/// Only a cluster that began with rc.1 has this job.
+/// Row types that new test data cannot contain. `directory_job` extends a search index that rc.1 created.
 const unreachable = ["job_row directory_job"];
 
 const ldb = (data, family, ...words) =>
@@ -25,7 +25,8 @@ const afterNumber = (value, at) => (value[at] < 128 ? at + 1 : afterNumber(value
 const afterName = (value, at) => at + 1 + value[at];
 const entryKind = value => `entry_content ${value[afterName(value, afterNumber(value, 1))]}`;
 
-/// The tables that hold a variant, and where its `wire_id` is.
+/// For each id of a table whose values are variants, a function that reads the type tag (`wire_id`)
+/// from a value.
 const variants = {
   4: entryKind,
   6: value => `outbox_row ${value[afterName(value, 1)]}`,
@@ -33,7 +34,7 @@ const variants = {
   32: entryKind,
 };
 
-/// Returns { kind, id } for all kinds of rows in the text of a formats.txt.
+/// Returns { kind, id } for each type of database row in `formats`, the text of a release's formats.txt.
 export function kindsOfRows(formats) {
   const lines = /^(?:storage::)?(\w+_table|entry_content|outbox_row|job_row) [=#](\d+) (\S+)$/gm;
   return [...formats.matchAll(lines)]
@@ -41,7 +42,8 @@ export function kindsOfRows(formats) {
     .filter(({ kind }) => !unreachable.includes(kind));
 }
 
-/// Returns kinds such as "data_table hook" or "entry_content pin_entry".
+/// Returns the row types in `formats` that the database lacks, such as "data_table hook" or
+/// "entry_content pin_entry".
 export function missingRows(data, formats) {
   const found = new Set([
     ...scan(data, "node").map(([key]) => `node_table ${key[0]}`),

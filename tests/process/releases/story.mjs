@@ -1,5 +1,5 @@
-// The user and backend actions that generate a release's test data. For a new row kind, add a step
-// that writes the row, and a recorded request that depends on it. For a new export field, add a
+// The user and backend actions that generate a release's test data. For a new type of database row, add
+// a step that writes the row, and a recorded request that depends on it. For a new export field, add a
 // step that sets the field.
 import assert from "node:assert/strict";
 import { enroll } from "../lib/authenticator.mjs";
@@ -99,8 +99,8 @@ export class Story {
     return seq;
   }
 
-  /// Writes every persistent row kind. Returns the recorded requests and responses that depend on
-  /// those rows.
+  /// Writes every long-lived type of database row. Returns the recorded requests and responses that
+  /// depend on those rows.
   async tell({ purges }) {
     await this.#openAccounts();
     await this.#removeThings();
@@ -117,7 +117,7 @@ export class Story {
     const recorded = await parallel(this.#reads, 1, async request => {
       const { status, answer } = await send(this.#node, request);
       assert(status === 200 && !answer.err, JSON.stringify([request, answer]));
-      delete answer.ok?.next; // a cursor belongs to one cluster
+      delete answer.ok?.next; // cursors are not recorded, because they are valid only in the cluster that issued them
       delete answer.ok?.cursor;
       return { ...request, status, answer };
     });
@@ -163,7 +163,8 @@ export class Story {
     this.#writes.push({ method: "GET", path: "/api/v1/register", status: 200, answer: { server_name: "Story" } });
   }
 
-  /// Runs the deletions. This step comes early, because a purge empties the Raft logs.
+  /// Runs the deletions. This step comes early, because purging deleted data from disk also empties the
+  /// Raft logs.
   async #removeThings() {
     const node = this.#node;
     const stolen = await addKey(node, "stolen");
@@ -216,7 +217,7 @@ export class Story {
     });
     this.#writes.push({
       method: "POST",
-      path: "/api/v1/register", // the name is reserved
+      path: "/api/v1/register", // fails, because the imported message above reserves its author's name
       body: { user: "ceo", password },
       status: 409,
       answer: {},
@@ -344,8 +345,8 @@ export class Story {
     for (const user of ["ann", "bob", "cat", "dan"]) this.#read(user, "conv.list");
   }
 
-  /// Creates a conversation that is too large to delete in one step, and extra users that `tell()`
-  /// does not use.
+  /// Creates a conversation that is too large to delete in one batch, and extra users who are not part
+  /// of the main test data.
   async prepareWork() {
     for (const { user, token } of await this.#node.accounts("gus", "hal", "ivy", "jon", "max"))
       this.#tokens[user] = token;
@@ -355,7 +356,7 @@ export class Story {
     const liked = { conv: "a:liked" };
     await this.#ask("shop", "conv.put", liked);
     await this.#ask("shop", "msg.send", { ...liked, cid: "1", body: {} });
-    for (const i of range(257)) // more than one step of a job
+    for (const i of range(257)) // more reactions than a background job processes in one batch
       await this.#ask("shop", "msg.react", { ...liked, seq: 1, reaction: "👍", on: i % 2 === 0 });
     const large = { conv: "a:large" };
     await this.#ask("shop", "conv.put", { ...large, members: ["gus"] });
@@ -368,7 +369,7 @@ export class Story {
       const id = await upload(this.#node, this.#tokens.gus, "x", large);
       await this.#ask("gus", "msg.send", { ...large, cid: `${i}`, body: {}, files: [{ id }] });
     }
-    await this.#addCrowd(large.conv, "extra", 1000); // more than one step of a job
+    await this.#addCrowd(large.conv, "extra", 1000); // more members than a background job handles in one batch
   }
 
   sendMessage() {

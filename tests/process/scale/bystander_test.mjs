@@ -18,7 +18,7 @@ const LARGE = 101; // limits::small_group_members_max + 1
 const TEXT = "nothing for bystanders";
 
 let tap, cluster, bystander, others, key, service;
-let probes; // an empty group in each shard that the bystander lacks
+let probes; // an empty group chat in each shard that has no replica on the node `bystander`
 let ann, bob; // connections on two of the other nodes
 let guest; // a member of both groups, who is offline unless a test connects it
 let direct, small, large;
@@ -100,7 +100,7 @@ before(async () => {
   large = await createGroup([...members, ...offline]);
   ({ conv: direct } = await ann.ask("conv.create", { kind: "direct", members: [bob.user] }));
   await ann.send(direct, TEXT);
-  // Presence is sent to the partners in a user's conversation list, which is updated asynchronously.
+  // Wait for Ann's conversation list, which is updated asynchronously and determines who receives her presence.
   await until("all conversations in Ann's list", async () => (await ann.ask("conv.list")).conversations.length === 3);
 });
 after(async () => {
@@ -144,7 +144,7 @@ async function revokeSession() {
   await bob.ask("presence.unwatch");
 }
 
-/// Causes every kind of frame on the other nodes.
+/// Generates every kind of event (messages, receipts, typing and so on) on the nodes other than `bystander`.
 async function chat() {
   for (const conv of [direct, small, large]) {
     let seq;
@@ -156,7 +156,8 @@ async function chat() {
   }
   await changeStatus(bob);
   await revokeSession();
-  // Cluster links preserve order, so these responses arrive after any events from the leaders.
+  // Read from the shard leaders to flush pending events: node-to-node connections preserve order, so
+  // any events arrive before these responses.
   await parallel(probes, 4, readAtBystander);
 }
 
@@ -175,7 +176,8 @@ async function expectSilence() {
     },
     { ms: 30000 },
   );
-  // Check the counter too, because revocations contain no text that the proxy could match.
+  // Also check the node's counter of received frames, because session revocations contain no text that
+  // the recording proxy could match.
   await until(
     () => `a bystander that counts no frame, but it counted ${seen}`,
     async () => {
@@ -196,7 +198,8 @@ test("a message that is sent right after the response to hello arrives as a fram
     const user = await createUser("newcomer");
     const conv = i % 2 ? await createGroup([ann.user, user]) : large;
     if (conv === large) await service("PUT", `conversations/${conv}/members/${user}`);
-    // A new connection subscribes to the large groups in the user's conversation list.
+    // Wait until the group is in the user's conversation list, from which a new connection takes the
+    // large groups to subscribe to.
     await until(
       "the group in the user's list",
       async () => (await backEnd(others[0], mint(bystander, user).token)("GET", "sync")).conversations.length === 1,
@@ -265,7 +268,7 @@ async function awaitInFeed(type, action) {
 }
 
 test("a feed reader that waits on the node receives stored and live events", async () => {
-  // The first try does nothing, so that the request finds no stored event.
+  // Send nothing on the first attempt, so that the long poll finds no stored event and has to wait.
   let tries = 0;
   await awaitInFeed("message", () => tries++ > 0 && ann.send(direct, TEXT));
   await awaitInFeed("typing", () => ann.ask("typing", { conv: direct, on: true }));

@@ -1,9 +1,9 @@
-// Checks frames against docs/reference/asyncapi.yaml.
+// Validates WebSocket messages against docs/reference/asyncapi.yaml.
 import { asyncapi } from "./contract_files.mjs";
 
 const messages = asyncapi.doc.components.messages;
 
-/// The sorted names of all messages of a kind: command, reply or event.
+/// The sorted names of all AsyncAPI messages of a kind: command, reply or event.
 export const named = kind =>
   Object.keys(messages)
     .filter(name => name.startsWith(`${kind}.`))
@@ -71,7 +71,7 @@ export function serverFault(item, op) {
 export const closeFault = code =>
   closeCodes.has(code) || silentEnds.has(code) ? null : `close code ${code} is not written down`;
 
-/// A frame violates docs/reference/asyncapi.yaml.
+/// Thrown when a WebSocket message violates docs/reference/asyncapi.yaml.
 export class Broken extends Error {}
 
 const reported = [];

@@ -102,7 +102,7 @@ class Contract {
     return node?.$ref ? this.at(node.$ref) : node;
   }
 
-  /// The schema of a message.
+  /// Returns the payload schema of the AsyncAPI message `name`.
   payload(name) {
     return this.whole(this.doc.components.messages[name].payload);
   }

@@ -39,6 +39,7 @@ function recordingSocket(packets) {
 /// Returns the total number of entries in the node's Raft logs, once it stops changing.
 async function settledEntries(node) {
   let count;
+  // The pause between polls is longer than the time for which the SDK delays a delivery receipt.
   await until(
     "quiet logs",
     async () => {
@@ -47,7 +48,7 @@ async function settledEntries(node) {
       return count === before;
     },
     { pause: 600 },
-  ); // longer than the SDK delays a delivery receipt
+  );
   return count;
 }
 

@@ -7,7 +7,8 @@ import { Client } from "../client.mjs";
 import { mint } from "../token.mjs";
 import { parallel, until } from "../wait.mjs";
 
-/// Returns `groupsEach` lists of groups. Each list has every user once.
+/// Divides the users into group chats of `groupSize`, `groupsEach` times over. Returns one list of
+/// chats per division.
 async function createGroups(service, users, { groupsEach, groupSize }) {
   const count = users.length / groupSize;
   const layers = Array.from({ length: groupsEach }, (_, layer) =>

@@ -7,9 +7,11 @@ import { mint } from "../token.mjs";
 import { HeadlessPage } from "../traffic/headless_page.mjs";
 import { parallel, until } from "../wait.mjs";
 
-/// Longer than the SDK delays a receipt or a follow-up `sync`.
+/// Traffic counts as finished after this much silence, which is longer than the SDK delays a receipt or
+/// a follow-up `sync`.
 const quietMs = 1200;
-/// The newest conversations are direct ones, for which the web client shows names and presence.
+/// The number of direct conversations at the top of the user's list, for which the web client shows
+/// names and presence.
 const partnerCount = 40;
 const body = { text: "x".repeat(100) };
 
@@ -86,8 +88,8 @@ export async function countReconnect(node, { conversations }) {
   try {
     page.open(open);
     const firstScreen = await meter.visit(page);
-    // The web client has sent delivery receipts for 100 messages. This extra connection replaces
-    // the cursor checkpoint that would follow them.
+    // Connect once without measuring, to move the sync cursor past the 100 delivery receipts that the
+    // web client has just sent. In real use, the SDK's periodic `sync` does this.
     await meter.visit(page);
     const reconnect = await meter.visit(page);
     await server.send(`a:${user}-0`, body, { from: `${user}-0` });

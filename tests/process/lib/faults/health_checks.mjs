@@ -86,7 +86,7 @@ export class HealthChecks {
     }
   }
 
-  /// Throws if a status has been wrong.
+  /// Throws if the cluster has reported a health status that contradicted the results of the test's sends.
   check() {
     if (this.#failure) throw this.#failure;
   }
@@ -97,8 +97,8 @@ export class HealthChecks {
     return until("a critical status", () => this.check() ?? this.#outages > before);
   }
 
-  /// Runs `upgrade check` on `node`, as an operator does. After a yes, kills the
-  /// node, writes to each shard within `ms`, and restarts it. Returns the verdict.
+  /// Runs `upgrade check` on `node`, as an operator does. If the node is reported as safe to stop,
+  /// kills the node, writes to each shard within `ms`, and restarts it. Returns the verdict.
   async stopIfAllowed(node, ms) {
     const answer = await askAdmin(node, "upgrade/check");
     if (!answer?.may_stop) {

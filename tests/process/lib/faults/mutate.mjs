@@ -127,7 +127,7 @@ function changeBytes(random, text, others) {
     case 1:
       return Buffer.concat([bytes.subarray(0, at()), Buffer.from(random.pick(others)).subarray(random.below(20))]);
     case 2: {
-      // repeats a part
+      // Repeat a random range of the bytes.
       const [from, to] = [at(), at()].sort((a, b) => a - b);
       return Buffer.concat([bytes.subarray(0, to), bytes.subarray(from)]);
     }

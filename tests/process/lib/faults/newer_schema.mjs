@@ -30,7 +30,8 @@ function record(payload) {
 export function addColumnFamily(dir, name) {
   const current = readFileSync(join(dir, "CURRENT"), "utf8").trim();
   const manifest = join(dir, current);
-  // Version edit: 200 = column family (varint id), 201 = add it (name).
+  // Encode a RocksDB VersionEdit record: tag 200 with the column family's id as a varint, then tag 201
+  // (add column family) with its name.
   const payload = Buffer.concat([Buffer.from([0xc8, 1, 99, 0xc9, 1, name.length]), Buffer.from(name)]);
   const left = blockBytes - (statSync(manifest).size % blockBytes);
   const padding = left < headerBytes + payload.length ? left : 0;

@@ -24,14 +24,14 @@ export class SlowDisks {
     ];
   }
 
-  /// From now on, each sync on this disk takes `ms` longer.
+  /// From now on, each fsync on this disk takes `ms` longer.
   slow(name, ms) {
     writeFileSync(this.#knob(name), `${ms}`);
   }
   mend(name) {
     rmSync(this.#knob(name), { force: true });
   }
-  /// Writes and syncs block until `thaw` or `remove`.
+  /// Blocks all writes and fsyncs on the disk `name` until `thaw` or `remove` is called.
   freeze(name) {
     writeFileSync(this.#knob(`${name}.frozen`), "");
   }

@@ -11,7 +11,7 @@ import { SlowDisks } from "./slow_disk.mjs";
 
 export const zones = ["a", "b", "c"];
 const count = 2 * zones.length;
-const replaceAfterMs = 20000; // most faults end sooner
+const replaceAfterMs = 20000; // downtime after which the cluster replaces a node; most faults end sooner
 
 const each = (nodes, action) => Promise.all(nodes.map(action));
 const name = node => `node ${node.number}`;

@@ -27,7 +27,7 @@ export class Crowd {
     return { user, token };
   }
 
-  /// Makes the node create these users. The responses are not checked against the contract, which
+  /// Makes the node create these users. The responses are not validated against openapi.yaml, which
   /// would cost CPU.
   async create(node, users) {
     await parallel(users, 50, async user => {

@@ -11,12 +11,12 @@ import { parallel, until } from "../wait.mjs";
 
 const users = ["owner", "device-ann", "device-bob"];
 const busyCount = 6;
-/// The number of idle conversations that the owner and Ann share, which is more than fits on the
+/// The number of idle conversations that the group owner and Ann share, which is more than fits on the
 /// first page of their lists.
 const quietCount = 110;
 const comparedLines = 50;
-/// The time limit for convergence. It is shorter than the SDK's checkpoint interval, because a
-/// checkpoint would repair incorrect state and hide the bug.
+/// The time limit for a device to match the server. It is shorter than the interval of the SDK's
+/// periodic `sync`, which would repair incorrect state and hide the bug.
 const agreeMs = 25000;
 
 const newestOwn = ({ log }, me) => log.lines.findLast(line => line.from === me && line.body);
@@ -41,8 +41,8 @@ const actions = [
 
 const lineOf = ({ seq, id, body, deleted, reactions }) => ({ seq, id, body, deleted, reactions });
 
-/// Extracts the fields to compare, from a server's conversation row or from an SDK Conversation
-/// with these fields added.
+/// Extracts the fields to compare, from an item of the server's conversation list or from an SDK
+/// Conversation with these fields added.
 function summaryOf({ title, role, members, head, read, delivered, unread, unread_from, notify, last }) {
   return {
     title,
@@ -147,7 +147,7 @@ export class Devices {
     return this.#acted;
   }
 
-  /// Some device acts every `pauseMs`, until `check` or `close`.
+  /// Makes a random device act every `pauseMs`, until `check` or `close` is called.
   start(pauseMs = 50) {
     this.#timer = setInterval(() => {
       const action = this.#act(this.#random.pick(this.#devices), this.#random)
@@ -201,8 +201,8 @@ export class Devices {
     const witness = await Client.open(node, mint(node, user));
     try {
       const rows = await listAll(witness);
-      // Every message was sent after the device loaded its first page, so the device must have each
-      // conversation that has a message.
+      // Every message was sent after the device loaded the first page of its conversation list, so the
+      // device must have each conversation that has a message.
       for (const { conv, last } of rows.values())
         if (last || client.hasAllConversations || this.#busy.includes(conv))
           assert(client.conversations.has(conv), `it lacks ${conv}`);

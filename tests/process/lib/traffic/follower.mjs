@@ -1,20 +1,20 @@
 // A client that repeatedly loses its connection and resumes on another node, following
-// docs/reference/protocol.md. It checks that no entry is missed, out of order, or delivered twice
-// on one connection.
+// docs/reference/protocol.md. It checks that no conversation event is missed, out of order, or
+// delivered twice on one connection.
 import assert from "node:assert/strict";
 import { Client, Gone, Refused } from "../client.mjs";
 import { rest, until } from "../wait.mjs";
 
-/// The fields of an entry that never change. The body of a message can change.
+/// The fields of a conversation event that never change. The body of a message can change.
 export const signature = ({ ev = "message", seq, id, ts, from, cid, target, reaction, on, members }) =>
   JSON.stringify([ev, seq, id, ts, from, cid, target, reaction, on, members]);
 
-/// The entries that a client has received in one conversation, by seq.
+/// The events that a client has received in one conversation, by seq.
 export class Entries {
   #bySeq = new Map();
-  contiguous = 0; // no entry is missing up to this seq
+  contiguous = 0; // no conversation event is missing up to this seq
 
-  /// Fails if two sources disagree about the entry at a seq.
+  /// Records a conversation event. Fails if a different event was already received for its seq.
   add(entry) {
     const text = signature(entry);
     const known = this.#bySeq.get(entry.seq);
@@ -31,9 +31,9 @@ export class Entries {
 export class Follower {
   #logs = new Map(); // conv -> Entries
   #heads = new Map(); // conv -> the newest seq that the node has mentioned
-  /// The conversations that have appeared in a sync page or an entry. `sync` may briefly omit a new
-  /// conversation. `conv.added` then follows, possibly after an entry, so a gap before that entry
-  /// is not a bug.
+  /// The conversations that have appeared in a `sync` response or an event. `sync` may briefly omit a
+  /// new conversation, and one of its messages may arrive before `conv.added`. A gap in the seqs before
+  /// that message is not a bug.
   #found = new Set();
   #unsent = null; // the unacknowledged message: { conv, cid, body }
   #sent = 0;
@@ -91,8 +91,8 @@ export class Follower {
     await Promise.race([soon, life]);
   }
 
-  /// Stays connected, without sending messages, until the client has all entries up to the seqs in
-  /// `heads`. The client fetches only what the node announces.
+  /// Stays connected, without sending messages, until the client has all conversation events up to the
+  /// seqs in `heads`. The client fetches only what the node announces.
   async catchUp(node, heads) {
     const client = await Client.connect(node);
     const life = this.#live(client, "sync", false);
@@ -192,7 +192,7 @@ export class Follower {
       this.#found.add(conv);
       for (const entry of messages) this.log(conv).add(entry);
       this.#told(conv, head);
-      // A sync row omits edits and reactions, which `#fill` fetches afterwards.
+      // Check only the range of seqs, because `sync` omits edit and reaction events. `#fill` fetches those.
       assert(
         !complete || (to_seq === head && from_seq <= this.log(conv).contiguous + 1),
         `${conv}: complete, but covers ${from_seq} to ${to_seq} of ${head}`,

@@ -25,7 +25,7 @@ export class HeadlessPage {
     this.store.on("change", () => this.#draw());
     this.look();
     // biome-ignore lint/correctness/noUnusedVariables: ??= reads it
-    let settings; // cached: alerts.js keeps them longer than a test runs
+    let settings; // notification settings, fetched once: the web client caches them for longer than a test runs
     this.store.on("messages", ({ conversation, messages }) => {
       if (
         this.client.state === "online" &&

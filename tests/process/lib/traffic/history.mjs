@@ -18,16 +18,16 @@ export class History {
   marks = [];
   #made = new Map();
 
-  /// Call it before the first attempt to send a message. Returns the record for
-  /// `acknowledged`, which is also in `sends`.
+  /// Adds a message to `sends`, and must be called before the first attempt to send it. Returns the
+  /// record to pass to `acknowledged`.
   invoked(user, conv, cid, body, now = performance.now()) {
     const record = { conv, cid, user, body, invoked: now, acks: [] };
     this.sends.push(record);
     return record;
   }
 
-  /// Call it before the first attempt to change a message. `what` is { ev,
-  /// target } and the new body or the reaction. Returns the record for
+  /// Records an edit, deletion or reaction, and must be called before the first attempt to send it.
+  /// `what` is { ev, target } plus the new body or the reaction. Returns the record to pass to
   /// `acknowledged`.
   changing(user, conv, what) {
     const record = { conv, user, ...what, acks: [] };
@@ -59,8 +59,7 @@ export class History {
     return this.#texts("changes", one => `${one.conv} ${one.target}`).get(`${conv} ${target}`) ?? [];
   }
 
-  /// Maps `nameOf` of each record in a list to its bodies. Cached until the
-  /// list grows.
+  /// Groups the message bodies in `this[list]` by `nameOf(record)`. The result is cached until the list grows.
   #texts(list, nameOf) {
     const from = this[list];
     const known = this.#made.get(list);
@@ -105,10 +104,10 @@ export class History {
   }
 }
 
-/// Returns everything that is wrong, as lines of text; empty if all is well.
-/// `finals` is what each node stores at the end: [{ node, convs: Map(conv -> {
-/// messages, marks }) }]. `messages` has all entries of the log, in the order
-/// in which the node returned them. `marks` is [{ user, delivered, read }].
+/// Returns everything that is wrong, as lines of text; empty if all is well. `finals` is what each node
+/// stores at the end: [{ node, convs: Map(conv -> { messages, marks }) }]. `messages` has all events of
+/// the conversation, in the order in which the node returned them. `marks` is
+/// [{ user, delivered, read }].
 export function problems(history, finals) {
   const found = [];
   for (const final of finals) {
@@ -152,8 +151,8 @@ function compare(found, first, other) {
   }
 }
 
-/// Whether two records describe the same entry. Ignores what later edits,
-/// deletions and reactions change.
+/// Whether two records describe the same conversation event. Ignores what later edits, deletions and
+/// reactions change.
 function alike(a, b) {
   const fixed = ({ ev, seq, id, cid, from, ts, target, reaction, on }) =>
     JSON.stringify([ev, seq, id, cid, from, ts, target, reaction, on]);
@@ -192,7 +191,7 @@ function checkAcks(found, name, { acks }, places) {
 function checkHeard(found, history, { name, events }, final) {
   const last = new Map();
   for (const event of events) {
-    if (event.seq === undefined) continue; // not a conversation entry
+    if (event.seq === undefined) continue; // only stored conversation events have a seq
     const { conv, seq } = event;
     const heard = event.ev === "message" ? { ...event, ev: undefined } : event;
     const kept = final.convs.get(conv)?.messages[seq - 1];

@@ -4,12 +4,13 @@
 
 const nameOf = (user, { ev, target, reaction }) => [user, ev, target, reaction].join(" ");
 
-/// Entries that are not messages have an `ev`.
+/// Whether a conversation event is something other than a message, such as an edit. Stored messages
+/// have no `ev`.
 const isChange = entry => entry.ev !== undefined;
 
-/// Adds every problem with the changes in one node's final logs to `found`.
-/// `changes` is [{ conv, user, ev, target, body?, reaction?, acks }]. A test
-/// makes each change only once, so a late retry changes nothing.
+/// Checks the edits, deletions and reactions that one node stores at the end, and adds each problem to
+/// `found`. `changes` is [{ conv, user, ev, target, body?, reaction?, acks }]. A test makes each change
+/// only once, so a late retry changes nothing.
 export function checkChanges(found, changes, sends, final) {
   for (const [conv, { messages }] of final.convs) {
     const mine = new Map(changes.filter(one => one.conv === conv).map(one => [nameOf(one.user, one), one]));
@@ -24,7 +25,8 @@ export function checkChanges(found, changes, sends, final) {
   }
 }
 
-/// Maps the name of each change in a log to its entry.
+/// Returns a conversation's stored edits, deletions and reactions, keyed by `nameOf`. Adds any problems
+/// to `found`.
 function keptChanges(found, conv, entries, mine) {
   const kept = new Map();
   for (const entry of entries.filter(isChange)) {

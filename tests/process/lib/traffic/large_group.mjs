@@ -13,7 +13,7 @@ import { Listener } from "./listener.mjs";
 const LARGE = "a:large";
 const SIX = oneOfEachShard("a:six").find(conv => shardOf(conv) === shardOf(LARGE));
 const PAIR = "a:pair";
-const ADDED = 100; // limits::people_change_max
+const ADDED = 100; // the most members that one command can add (`limits::people_change_max`)
 const COUNTED = 200; // messages whose bytes are counted
 const MESSAGES = 10; // sent to all members, both before and during the failover
 const UNLIMITED = [
@@ -29,7 +29,7 @@ class Run {
   figures = {};
   opened = [];
   #cids = 0;
-  #sent = []; // the `cid`s of the large group, by seq
+  #sent = []; // the idempotency keys (`cid`) of the messages sent to the large group, by seq
 
   constructor(cluster, members) {
     this.cluster = cluster;
@@ -88,7 +88,7 @@ class Run {
     return parallel(users, 100, user => this.open(user, { conv, after: head }));
   }
 
-  /// Measures the cluster link traffic of messages. The first message is included, to catch any
+  /// Measures the node-to-node traffic that messages cause. The first message is included, to catch any
   /// one-time cost per member.
   async countBytes(conv) {
     const six = await this.listen(this.names.slice(0, 6), conv);

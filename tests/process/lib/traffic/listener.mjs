@@ -1,5 +1,5 @@
-// A client that is light enough for ten thousand in one process. It follows one
-// conversation, and fetches entries only when the protocol says so.
+// A client that is light enough for ten thousand in one process. It follows one conversation, and
+// fetches history only when the protocol requires it.
 import { once } from "node:events";
 import WebSocket from "ws";
 import { longMs, rest } from "../wait.mjs";
@@ -8,7 +8,7 @@ const RETRY_MS = 200;
 const LOST = { err: { code: "closed", retry: true } };
 
 export class Listener {
-  /// The `cid`s of the conversation's messages, in order.
+  /// The idempotency keys (`cid`) of the conversation's messages, in order.
   cids = [];
   /// The newest seq that came as an event.
   liveSeq = 0;
@@ -19,10 +19,10 @@ export class Listener {
   #ready;
   #asked = new Map();
   #rid = 0;
-  #wanted = 0; // reasons to fetch since the last fetch began
+  #wanted = 0; // pending history fetches, including the running one; waiting fetches are merged into one
   #isClosed = false;
 
-  /// `pickNode` is called for each connection. Entries up to `after` are skipped.
+  /// `pickNode` is called for each connection. Messages with a seq up to `after` are skipped.
   static async open({ token, pickNode, conv, after = 0 }) {
     const listener = new Listener();
     listener.#options = { token, pickNode, conv };

@@ -1,6 +1,6 @@
 // A client that follows its conversations through restarts and gaps. It uses only the rules of
-// docs/reference/protocol.md. So if an entry is missing at the end, a node failed to announce that
-// entry.
+// docs/reference/protocol.md. So if a conversation event is missing at the end, a node failed to
+// announce it.
 import { Gone, Refused } from "../client.mjs";
 import { Log } from "../log.mjs";
 import { Roamer } from "./roamer.mjs";
@@ -104,11 +104,11 @@ export class Reader {
       }
       if (!(after = page.next)) break;
     }
-    for (const conv of this.#logs.keys()) // for typing events, which are best-effort
-      client.ask("presence.watch", { conv }).catch(() => {});
+    // Subscribe to typing events. They are best-effort, so errors are ignored.
+    for (const conv of this.#logs.keys()) client.ask("presence.watch", { conv }).catch(() => {});
   }
 
-  /// Fetches the entries that are missing up to the latest seq.
+  /// Fetches the conversation events that are missing up to the latest seq.
   async #fill(client, conv) {
     const log = this.log(conv);
     while (log.contiguous < (this.#heads.get(conv) ?? 0)) {

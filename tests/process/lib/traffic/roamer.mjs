@@ -11,11 +11,12 @@ export class Roamer {
   #client = null;
   #opening = null;
   #over = false;
-  #told = null; // the newest goaway that the client has not followed yet
+  #told = null; // the latest `goaway` event (a redirect to another node) that is not yet acted on
 
   /// All errors that nodes returned, even if a retry succeeded: [{ op, code }].
   refusals = [];
-  /// [{ at, node, url, delay_ms }]: each goaway, with the node that sent it.
+  /// [{ at, node, url, delay_ms }]: each `goaway` event (a request to reconnect elsewhere), with the
+  /// node that sent it.
   goaways = [];
   /// The nodes that the client has been connected to, in order.
   visited = [];
@@ -65,17 +66,18 @@ export class Roamer {
     return nodes.find(node => node.http === told?.url) ?? nodes[this.#next++ % nodes.length];
   }
 
-  /// Remembers a goaway when it arrives. The node closes the socket after it.
+  /// Records the `goaway` event with which a node redirects the client before closing the socket.
   #heed(node, client) {
     client
       .when("a goaway", () => client.goaway, 3600000)
+      // The rejection is ignored: it only means that the socket closed without a `goaway` event.
       .then(
         ({ url, delay_ms }) => {
           this.#told = url ? { url, delay_ms } : null;
           this.goaways.push({ at: performance.now(), node, url, delay_ms });
         },
         () => {},
-      ); // the socket closed without a goaway
+      );
   }
 
   /// Retries a command until the response is not a retryable error. This is safe because `msg.send`

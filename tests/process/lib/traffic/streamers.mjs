@@ -68,7 +68,7 @@ export class Streamers {
   async #write(client, random) {
     while (!this.#over) {
       const count = 1 + random.below(words.length);
-      // An outage may outlast the SDK's retries.
+      // Tolerate a failed stream, because an outage may outlast the SDK's retries.
       const outcome = await client.stream(this.#conv, speak(count)).catch(error => assert(error.retry, error));
       if (outcome?.status === "done") this.#written.set(outcome.seq, words.slice(0, count).join(""));
       else ++this.#interrupted;

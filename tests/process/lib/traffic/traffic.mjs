@@ -8,7 +8,7 @@ import { Reader } from "./reader.mjs";
 import { Roamer } from "./roamer.mjs";
 import { longMs, parallel, rest, until, within } from "../wait.mjs";
 
-const convCount = 12; // enough that each of a few nodes leads at least one
+const convCount = 12; // enough that every node of a small cluster is the leader for some conversation
 
 /// The default pause of a writer after its message number `n`, in ms. A test
 /// that runs longer than 10 s mostly waits for replicas to move, and the full rate

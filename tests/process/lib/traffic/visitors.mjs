@@ -15,7 +15,7 @@ const AWAY_MS = 5000; // maximum time between two connections
 /// The state that one connection has received.
 class Session {
   #early = new Set(); // "conv seq" of the events received after a gap
-  #heardAt = new Map(); // user -> the number of the last presence event
+  #heardAt = new Map(); // user -> the value of `#presenceEvents` at that user's last presence event
   #presenceEvents = 0;
   #mustSync = true;
   #told = new Map(); // user -> [{ status, source, ms }], the newest last
@@ -59,7 +59,7 @@ class Session {
       .map(([conv, seq]) => `${this} lacks ${seq + 1} of ${conv}`);
   }
 
-  /// Sends the queries that the protocol requires after `hello` and after `resync`.
+  /// Sends the queries with which a client catches up after connecting and after a `resync` event.
   async catchUp() {
     if (this.end) throw this.end;
     const resyncs = this.resyncs;

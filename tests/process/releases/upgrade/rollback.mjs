@@ -1,6 +1,6 @@
 // ./dev check upgrade: tests that until `upgrade finish`, this build stores only what the previous
-// release would have stored. This build writes every row kind, and the previous release then opens
-// the data.
+// release would have stored. This build writes every type of database row, and the previous release
+// then opens the data.
 import assert from "node:assert/strict";
 import { copyFileSync, cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -68,7 +68,8 @@ test("the previous release restores a backup of this build", async () => {
   await withNode(previous, "restored", expectResponses);
 });
 
-// Values cannot be compared byte by byte: the codec writes an unused new field as a zero.
+// This test compares only database keys. The values may differ, because this build encodes unused new
+// fields as zeros.
 test("both releases apply the same Raft log with the same result", async () => {
   const keysOf = data => scan(data, "data").map(([key]) => key.toString("hex"));
   const replayed = copyData("replayed");

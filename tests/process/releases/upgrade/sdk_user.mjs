@@ -69,7 +69,7 @@ export class SdkUser {
       const reply = await client.send(conv, { text: "Payed" }, undefined, { reply_to: seq });
       await client.edit(conv, reply.seq, { text: "Paid" });
       await client.deleteMessage(conv, reply.seq);
-      await rest(500); // sets the rate
+      await rest(500); // limits the request rate
     }
   }
 
