@@ -27,7 +27,8 @@ export function followAddress(store, signal) {
     location.hash = hash;
   });
   store.on("thread", write);
-  // Remove the seq from the URL after a jump, so that clicking the same message link again still fires `hashchange`.
+  // Remove the seq from the URL after scrolling to the linked message, so that clicking the same message link again
+  // still fires `hashchange`.
   store.on("reached", () => seqOf(location.hash) && write());
   open();
 }

@@ -33,7 +33,7 @@ function textOf(error) {
       return t("The server is temporarily unavailable. Try again in a moment.");
     case "disconnected":
       return t("The server cannot be reached. Check your connection.");
-    case "forbidden": // only the server's message gives the cause, such as a proxy's Host header
+    case "forbidden": // only the server's message gives the cause, such as a wrong Host header from a proxy
       return isEnglish() ? error.message : t("The server rejected the request: {detail}", { detail: error.message });
     default:
       return errorText(error);
@@ -49,7 +49,7 @@ async function ask(request, fields, words = {}) {
   }
 }
 
-/** Like `ask`, for a request that logs `user` in. Prompts for 2FA if the server requires it. */
+/** Calls an SDK account function that logs `user` in, like `ask`. Prompts for 2FA if the server requires it. */
 function askForToken(user, request, fields, words) {
   return ask(request, fields, words).catch(async error => {
     if (!["otp_required", "second_factor_required"].includes(error.code)) throw error;
@@ -81,7 +81,7 @@ export async function inviteInfo(code) {
   }
 }
 
-/** Returns {conv}, the group that the user has joined. */
+/** Accepts an invite link. Returns {conv}, the group that the user has joined. */
 export function acceptInvite({ token }, code) {
   return ask(async () => {
     const { ok, err } = await post(
@@ -143,7 +143,7 @@ export async function login(user, password) {
   try {
     return remember(await askForToken(user, account.login, { user, password }));
   } catch (error) {
-    // Check again for a password reset, which an admin may have done after revoking the session.
+    // The password may be wrong because an admin has reset it since the saved session ended. If so, explain that.
     const ended = rememberedSession();
     const notice = error.code === "bad_credentials" && ended?.user === user && (await accountNoticeFor(ended));
     if (notice) error.message = t("Wrong password. {reason}", { reason: notice });
@@ -151,7 +151,10 @@ export async function login(user, password) {
   }
 }
 
-/** Re-authenticates the session of `token` with the password, so that it counts as a recent login. */
+/**
+ * Re-authenticates the session of `token` with the password, so that it counts as a recent login, which sensitive
+ * actions require.
+ */
 export function confirmPassword({ user, token }, password) {
   const logInWith = fields =>
     askForToken(user, account.login, { user, password, ...fields }, { bad_credentials: t("Incorrect password.") });

@@ -48,7 +48,7 @@ function forgetAddress() {
   history.replaceState(null, "", `${BASE}/`);
 }
 
-/** Shows the login flow. `known` is {session} or {expired}; see `enter`. */
+/** Shows the login flow. `known` has the saved session as `session`, or one that has just ended as `expired`. */
 function showEntry(known) {
   document.title = "Caucus";
   enter({ ...known, show, onSession: showConversations });
@@ -62,7 +62,7 @@ function makeClient(session, written) {
     outboxStore: written,
     storage: cacheStorage,
     longestHole: LONGEST_HOLE,
-    // Ignore `goaway` redirects, which may point to a node that this page is not allowed to connect to.
+    // Ignore the redirect from a node that is shutting down: this page may not be allowed to connect to its target.
     roams: false,
   });
 }
@@ -205,8 +205,8 @@ function showConversations(remembered) {
 
 async function start() {
   finishLogout();
-  // Skip node discovery for invite, setup and reset links. They need a request of their own, and the first view has a
-  // budget of five requests.
+  // Do not fetch the list of failover nodes for invite, setup and reset links. Those links need a request of their own,
+  // and the first screen must load within five requests.
   await Promise.all([applyLanguage(), !rememberedSession() && !entryLinkIn(location.hash) && findNodes()]);
   showEntry({ session: rememberedSession() });
   showOfflineNotice();

@@ -18,7 +18,7 @@ function askForToken(notice) {
     tokenView({
       notice,
       onToken: token => {
-        // Kept only until the tab is closed.
+        // Use `sessionStorage`, so that the operator's token is kept only until the tab is closed.
         sessionStorage.setItem(TOKEN_KEY, token);
         watch(token);
       },

@@ -115,7 +115,7 @@ class Question {
     return this.#answer !== null;
   }
 
-  /** Resolves with the token. */
+  /** Asks the host page for a token, and resolves with that token. */
   ask(question) {
     this.#answer ??= new Promise(resolve => {
       const post = () => parent.postMessage({ caucus: question }, PAGE_ORIGIN);
@@ -126,7 +126,7 @@ class Question {
     return this.#answer;
   }
 
-  /** Stops requesting. Without a token, the promise from `ask` never resolves. */
+  /** Stops asking the host page for a token. If `token` is omitted, the promise from `ask` never resolves. */
   close(token) {
     clearInterval(this.#timer);
     if (token) this.#resolve?.(token);
@@ -135,7 +135,7 @@ class Question {
 }
 
 const question = new Question();
-/** {user, token, client, store, written, end()} while a user is logged in. */
+/** The running chat, as {user, token, client, store, written, end()}, or null if no user is logged in. */
 let shown = null;
 
 function showText(text) {
@@ -191,7 +191,7 @@ function makeClient(token, written, signal) {
     device: "embed",
     outboxStore: written,
     longestHole: LONGEST_HOLE,
-    // Ignore `goaway` redirects, because other nodes reject this page's origin.
+    // Ignore the redirect from a node that is shutting down, because other nodes reject this page's origin.
     roams: false,
     renewToken: async () => ({ token: await question.ask("token_needed") }),
   });

@@ -48,7 +48,7 @@ export class Session {
     return this.replaceToken(changePassword(this.#session, password, new_password));
   }
 
-  /** Gets a token that counts as a recent login. Throws if the password is wrong. */
+  /** Gets a token that counts as a recent login, which sensitive actions require. Throws if the password is wrong. */
   async reauthenticate(password) {
     this.#renewed(await confirmPassword(this.#session, password));
     this.#client.setToken(this.token);

@@ -68,7 +68,10 @@ export interface Unsent<B = Body> {
   refusal?: { code: ErrorCode; text: string; retry: boolean };
 }
 
-/** In the state "acked", the server has stored the message, but the conversation's `log` does not contain it yet. */
+/**
+ * A message in the outbox. In the state "acked", the server has stored the message, but the conversation's local `log`
+ * does not contain it yet.
+ */
 export type OutboxEntry<B = Body> = Readonly<
   Omit<Unsent<B>, "refusal" | "user"> &
     ({ state: "queued" | "sending" } | { state: "acked"; outcome: Ack } | { state: "failed"; outcome: CaucusError })
@@ -76,12 +79,14 @@ export type OutboxEntry<B = Body> = Readonly<
 
 /** The user's outgoing messages that have not appeared in their conversations yet, oldest first. */
 export interface Outbox<B = Body> {
-  /** Returns the messages of all conversations. */
+  /** Returns the outbox messages of all conversations. */
   all(): OutboxEntry<B>[];
-  /** Returns the messages of one conversation. */
+  /** Returns the outbox messages of one conversation. */
   of(conv: string): OutboxEntry<B>[];
-  /** Returns the message with this `cid`. The scope of a `cid` is one conversation, so
-   * this throws a TypeError if `conv` is missing and several conversations use it. */
+  /**
+   * Returns the outbox message with this idempotency key (`cid`). A `cid` is unique only within a conversation, so this
+   * throws a TypeError if `conv` is omitted and several conversations use the same `cid`.
+   */
   get(cid: string, conv?: string): OutboxEntry<B> | undefined;
 }
 
@@ -118,7 +123,7 @@ export interface ClientOptions<B = Body> {
   url: string | string[];
   /** The access token. If omitted, the client calls `renewToken` before it connects. */
   token?: string;
-  /** `device` and `agent` identify this client to the server in `hello`. */
+  /** `device` and `agent` identify this client to the server in the `hello` handshake. */
   device?: string;
   agent?: string;
   /** The WebSocket implementation, for platforms that have none, such as Node.js before version 22. */
@@ -130,9 +135,15 @@ export interface ClientOptions<B = Body> {
   outboxStore?: { load(): Unsent<B>[]; save(messages: Unsent<B>[]): void };
   /** Caches the most recent conversations and messages, so that the client can start offline. */
   storage?: ClientStorage;
-  /** The largest gap, in entries, that the client backfills. It skips a larger gap and emits `restarted`. */
+  /**
+   * The maximum number of missed events that the client fetches for one conversation. If more are missing, it skips
+   * them and emits `restarted`.
+   */
   longestHole?: number;
-  /** If false, the client ignores the redirect URL in a `goaway` event and only connects to `url`. */
+  /**
+   * If false, the client only connects to `url`, and ignores the URL that a node suggests when it shuts down (the
+   * `goaway` event).
+   */
   roams?: boolean;
   /**
    * Fetches a new token. Use it when your backend or identity provider issues the tokens. If it throws, the client
@@ -156,7 +167,7 @@ export interface Conversation<B = Body> {
   readonly role: MemberRole;
   /** The user's permissions in this conversation. Call `loadRights` to populate this field and the next three. */
   readonly rights: readonly Right[] | null;
-  /** When the user's timeout (`conv.mute`) ends, in ms of server time. 0 if the user is not timed out. */
+  /** If a moderator has temporarily muted the user (`conv.mute`), when that ends, in ms of server time. Otherwise 0. */
   readonly mutedUntil: number;
   readonly readOnly: ReadOnly;
   readonly history: HistoryMode;
@@ -183,10 +194,10 @@ export interface Conversation<B = Body> {
   /** Returns why a message should notify the user, or null if it should not. Does not check for blocked users. */
   attentionOf(message: Message<B>, ms: number): "message" | "thread" | "mention" | null;
   readonly last: Message<B> | null;
-  /** The streamed messages that are still open, by their seq. */
+  /** The messages whose text is still being streamed, keyed by seq. */
   readonly unfinished: ReadonlyMap<number, Message<B>>;
   readonly activeAt: number;
-  /** The loaded part of the log. */
+  /** The part of the conversation's history that is loaded in memory. */
   readonly log: {
     readonly lines: readonly Line<B>[];
     readonly base: number;
@@ -227,7 +238,10 @@ export interface ClientEvents<B = Body>
   token: Login;
 }
 
-/** Adds the generated methods, except those that the class overrides with a different signature or behaviour. */
+/**
+ * Adds the methods that are generated from the protocol schema, except those that the class overrides with a different
+ * signature or behaviour.
+ */
 export interface CaucusClient<B extends object = Body>
   extends Omit<Methods<B>, "send" | "fileLinks" | "markRead" | "typing" | "create" | "join" | "leave" | "setStatus"> {}
 
@@ -245,13 +259,15 @@ export class CaucusClient<B extends object = Body> {
   readonly me: string | null;
   /** The commands that the server supports, or undefined if it supports all of them. */
   readonly commands?: string[];
-  /** The server's latest response to `hello`. Initially {}. */
+  /** The server's latest response to the `hello` handshake. Initially {}. */
   readonly hello: Partial<Hello>;
-  /** The user's server-wide permissions. Empty before the first `hello`. */
+  /** The user's server-wide permissions. Empty until the first `hello` handshake. */
   readonly rights: readonly Right[];
   readonly outbox: Outbox<B>;
   readonly cache: ClientCache;
-  /** Initially the 100 most recently active conversations. Others are added when they have new activity. */
+  /**
+   * The loaded conversations by id: initially the 100 most recently active. Others are added when they have activity.
+   */
   readonly conversations: Map<string, Conversation<B>>;
   readonly hasAllConversations: boolean;
 
@@ -305,9 +321,9 @@ export class CaucusClient<B extends object = Body> {
    */
   stream(conv: string, pieces: TextSource, options?: StreamOptions<B>): Promise<StreamResult>;
   /**
-   * Resumes a streamed message that an earlier call with the same `cid` may have started. If that stream is already
-   * done or cancelled, returns its result without writing. Rejects with `message_not_found` if the message was deleted,
-   * and with `conflict` if another writer has taken it over.
+   * Resumes a streamed message that an earlier call with the same idempotency key (`cid`) may have started. If that
+   * stream is already done or cancelled, returns its result without writing. Rejects with `message_not_found` if the
+   * message was deleted, and with `conflict` if another writer has taken it over.
    */
   stream(conv: string, source: ResumableSource, options: ResumeOptions<B>): Promise<StreamResult>;
   /**
@@ -330,7 +346,7 @@ export class CaucusClient<B extends object = Body> {
   discard(cid: string, conv?: string): void;
   /**
    * Adopts and sends the unsent messages that another client of this user saved, such as a closed tab. They keep their
-   * `cid`, so a message is stored only once even if both clients send it.
+   * idempotency keys (`cid`), so a message is stored only once even if both clients send it.
    */
   takeOver(saved: Unsent<B>[]): void;
   /** Loads up to `limit` older messages, including system messages. Returns the number loaded. */
@@ -386,9 +402,9 @@ export class CaucusClient<B extends object = Body> {
   /** Unsubscribes from these users' presence, or from all watched users if `users` is omitted. */
   unwatch(users?: string[]): Promise<Empty>;
   /**
-   * Subscribes to a group's `typing` and `presence.batch` events. Use it while the group is on screen. A disconnect or
-   * a `resync` ends the subscription, so call it again on `ready` and `heads`. For the current presence, call `members`
-   * afterwards.
+   * Subscribes to a group's `typing` and `presence.batch` events. Use it while the group is on screen. The subscription
+   * ends on a disconnect or when the server requests a resync, so call this again on the `ready` and `heads` events.
+   * For the current presence, call `members` afterwards.
    */
   watchGroup(conv: string): Promise<Empty>;
   /** Cancels a `watchGroup` subscription. */
@@ -486,12 +502,13 @@ export function baseOf(url: string): string;
 
 // -- buttons --
 
-/** A message, or the result of `send`. */
+/** Identifies the version of a message that the user saw. Pass a message, or the result of `send`. */
 export type SeenMessage = Pick<Message, "conv" | "seq" | "edited"> & { id?: string };
 
 /**
- * Clicks a button on this version of `message`. Rejects with `conflict` if another click has already decided the
- * approval, or if the message has since been edited. In a poll, the action "" retracts the vote.
+ * Clicks a button on this version of `message`. Rejects with `conflict` if another click has already decided an
+ * approval (a message that accepts only one click), or if the message has since been edited. In a poll, the action ""
+ * retracts the vote.
  */
 export function click(
   caucus: Pick<Methods, "act">,
@@ -523,7 +540,7 @@ export function waitForDecision(
 
 // -- two-factor authentication (2FA) --
 
-/** Returns {enabled, available, required, recovery_codes_left}. */
+/** Returns the user's 2FA status: {enabled, available, required, recovery_codes_left}. */
 export function secondFactor(
   base: Addresses,
   session: { token: string },

@@ -88,7 +88,7 @@ export class CaucusClient extends BatchCommands {
   cache;
   /** The commands that the server supports, or undefined if it supports all of them. */
   commands;
-  /** The server's latest response to `hello`, including the user's `role`. Initially {}. */
+  /** The server's latest response to the `hello` handshake, including the user's `role`. Initially {}. */
   hello = {};
   #events = new Emitter();
   #options;
@@ -156,7 +156,8 @@ export class CaucusClient extends BatchCommands {
       onChange: (conv, cid) => this.emit("outbox", { conv, cid }),
       onAck: (entry, ack) => this.#inbox.takeAck(entry, ack),
     });
-    // A message can be removed from the outbox while it waits for a retry. Send the next message immediately.
+    // A message can be removed from the outbox while it waits for a retry, which unblocks the next message. So try to
+    // send after every outbox change.
     this.on("outbox", ({ conv }) => this.#sender.pump(conv));
     this.on("state", () => this.#socket.failure && this.#sender.resume());
     this.cache = this.#makeCache();
@@ -187,7 +188,7 @@ export class CaucusClient extends BatchCommands {
       onFresh: () => this.#catchUp.dropCursor(),
       prepare: () => this.#tokenManager.prepare(),
       canRenew: error => this.#tokenManager.canRenew(error),
-      // If the token was replaced in the meantime, try the new one.
+      // If the rejected token has since been replaced, reconnect with the new token.
       onUnauthorized: () => (this.#tokenManager.isNew ? this.connect() : this.emit("unauthorized")),
     });
   }
@@ -220,12 +221,12 @@ export class CaucusClient extends BatchCommands {
     return this.#inbox.me;
   }
 
-  /** The user's server-wide permissions. Empty before the first `hello`. */
+  /** The user's server-wide permissions. Empty until the first `hello` handshake. */
   get rights() {
     return this.#rights.own;
   }
 
-  /** conv -> Conversation */
+  /** The loaded conversations, as a Map from conversation id to Conversation. */
   get conversations() {
     return this.#inbox.conversations;
   }
@@ -321,7 +322,10 @@ export class CaucusClient extends BatchCommands {
     return this.request(op, { ...fields, ...given(options) });
   }
 
-  /** Sends a write with retries. If it adds a log entry whose event never arrives, the inbox fetches that entry. */
+  /**
+   * Sends a write command with retries. If the command creates a conversation event that the server never pushes, the
+   * client fetches that event.
+   */
   async _write(op, fields, options) {
     const answer = await this.persist(op, { ...fields, ...given(options) });
     if (answer.changed) this.#inbox.noteSeq(answer);
@@ -446,7 +450,7 @@ export class CaucusClient extends BatchCommands {
   async addMembers(conv, members) {
     const answer = await super.addMembers(conv, members);
     if (answer.changed && !answer.seq)
-      // Large groups log no entry for new members, so fetch the new member count.
+      // Groups of over 100 members get no event for new members, so fetch the new member count.
       this.#inbox.loadRow(conv).catch(() => {});
     return answer;
   }
@@ -523,7 +527,7 @@ export class CaucusClient extends BatchCommands {
     });
     await this.loadAllConversations().finally(stop);
     if (wasCutOff)
-      // Do not mark messages that arrived during the outage as read.
+      // Fail after a disconnect, or the messages that arrived while offline would also be marked as read.
       throw CaucusError.disconnected();
     for (const conv of this.conversations.keys()) this.markConversationRead(conv);
   }
@@ -601,8 +605,8 @@ export class CaucusClient extends BatchCommands {
       case "error":
         return this.emit("refused", event);
       default:
-        // An event with a conversation and a seq is a log entry. Forward all other events to the listeners, including
-        // unknown events from newer servers.
+        // An event with a conversation and a seq belongs to that conversation's history. Forward all other events to
+        // the listeners, including unknown events from newer servers.
         return event.conv !== undefined && Number.isInteger(event.seq)
           ? this.#inbox.takeEntry(event)
           : this.emit(event.ev, event);
@@ -621,7 +625,7 @@ export class CaucusClient extends BatchCommands {
     this.commands = commands;
     this.outbox.user = user;
     if (this.me !== null && this.me !== user)
-      // The cached conversations belong to another user.
+      // A different user has logged in, so drop the previous user's conversations.
       [...this.conversations.keys()].forEach(conv => this.#inbox.forget(conv));
     this.#inbox.me = user;
     this.#status.adopt(status);

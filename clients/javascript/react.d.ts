@@ -50,8 +50,8 @@ export function useProfile(user: string | null | undefined): Readonly<Profile> |
 /** The ids of the other users who are typing. Report the current user's typing with `client.typing`. */
 export function useTyping(conv: string | null | undefined): readonly string[];
 /**
- * A user's presence status and `last_seen`, or null while loading. Without the `find` permission, live updates arrive
- * only for direct-message peers and for members of a group that another hook is watching.
+ * A user's presence status and `last_seen`, or null while loading. Without permission to look up users (`find`), live
+ * updates arrive only for direct-message peers and for members of a group that another hook is watching.
  */
 export function usePresence(user: string | null | undefined): Readonly<Presence> | null;
 /**

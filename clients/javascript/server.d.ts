@@ -63,7 +63,7 @@ export interface CheckRequest<B = Body> {
   body: B;
   mentions?: string[];
   mentions_all?: "here" | "everyone";
-  /** A file that the sender cannot attach has only its `id`. */
+  /** The attachments. A file that the sender is not able to attach is listed with only its `id`. */
   files?: { id: string; thumbnail?: string; name?: string; type?: string; size?: number }[];
   reply_to?: number;
   actions?: { id: string; label: string }[];
@@ -75,7 +75,10 @@ export interface CheckRequest<B = Body> {
 export type CheckAnswer<B = Body> =
   { action: "allow" } | { action: "refuse"; reason: string } | { action: "replace"; body: B };
 
-/** Adds the generated methods, except those that the class overrides with a different return type. */
+/**
+ * Adds the methods that are generated from the protocol schema, except those that the class overrides with a different
+ * return type.
+ */
 export interface CaucusServer<B extends object = Body>
   extends Omit<Methods<B>, "fileLinks" | "importMessages" | "leave" | "removeMembers"> {}
 

@@ -27,7 +27,7 @@ export { click, waitForDecision } from "./client/buttons.js";
 // `verifyCheck` differs only in the type of its result.
 export { signWebhook, verifyWebhook, verifyWebhook as verifyCheck } from "./webhook.js";
 
-/** Within the node's limits of 64 messages and 128 KiB for one request. */
+/** Import batch sizes, within the server's limits of 64 messages and 128 KiB for one request. */
 const IMPORT_MESSAGES_MAX = 64;
 const IMPORT_BYTES_MAX = 120 * 1024;
 const PATIENCE_MS = 30_000;
@@ -35,7 +35,10 @@ const PATIENCE_MS = 30_000;
 const WAIT_S = 30;
 /** The request timeout, which exceeds the longest time that the server takes to respond. */
 const ANSWER_MS = (WAIT_S + 15) * 1000;
-/** Id fields are validated so that an accidental `undefined` is not interpreted as "all" or as the service itself. */
+/**
+ * Id fields are validated so that an accidental `undefined` is not interpreted as "all" or as the API key's own
+ * identity.
+ */
 const ID_FIELDS = ["conv", "user", "from", "id", "code"];
 const ID_LISTS = ["members", "users", "ids"];
 const REMOVALS = ["conv.delete", "conv.leave", "conv.remove"];
@@ -219,7 +222,7 @@ export class CaucusServer extends BatchCommands {
     const isRemoval = method === "DELETE" || REMOVALS.includes(fields?.op);
     for (let tries = 1; ; ++tries)
       try {
-        // Disable NodeList's own retries for deletions, so that `tries` counts every attempt.
+        // For deletions, disable the automatic retry on other nodes, so that `tries` counts every attempt.
         return await this.#try(method, path, fields, !isRemoval);
       } catch (error) {
         // Treat this as success: an earlier attempt probably did the deletion, but its response was lost.

@@ -97,9 +97,11 @@ export class CaucusStore<B extends object = Body> {
   /** Subscribes to the typing and profile changes of a group's members, and resubscribes after a
    * reconnect. The server allows 20 watched groups at a time. Returns a function that ends the watch. */
   watchTyping(conv: string): () => void;
-  /** Loads a user's presence and keeps it up to date. Without the `find` permission, or beyond 100
-   * watched users, only direct-message peers and members of watched groups are updated. Returns a
-   * function that ends the watch. */
+  /**
+   * Loads a user's presence and keeps it up to date. Without permission to look up users (`find`), or beyond 100
+   * watched users, only direct-message peers and members of watched groups are updated. Returns a function that ends
+   * the watch.
+   */
   watchPresence(user: string): () => void;
   /** Loads a conversation's receipts and keeps them up to date. Returns a function that ends the watch. */
   watchReceipts(conv: string): () => void;

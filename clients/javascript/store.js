@@ -26,7 +26,7 @@ const CHANGES = [
   "removed",
   "outbox",
 ];
-/** Watching a conversation loads a page of history if fewer than this many entries are loaded. */
+/** Watching a conversation loads a page of history if fewer than this many conversation events are loaded. */
 const FIRST_LINES = 50;
 
 /** A snapshot that is rebuilt lazily, on the first read after a change. */
@@ -49,7 +49,7 @@ export class CaucusStore {
   #willNotify = false;
   #connection = new Cached();
   #inbox = new Cached();
-  /** Conversation -> {summary, details} */
+  /** The cached snapshots of each Conversation, as {summary, details}. */
   #caches = new WeakMap();
   #shownConversations;
 
@@ -62,7 +62,7 @@ export class CaucusStore {
     this._users.on("change", () => this.#notifySoon());
     for (const name of CHANGES) client.on(name, detail => this.#invalidate((detail.conversation ?? detail).conv));
     client.on("restarted", ({ conv }) => this.#shownConversations.reload(conv));
-    // A view may watch a conversation before the user has joined it.
+    // A view may watch a conversation before the user has joined it, so load its data once the conversation appears.
     client.on("conversation", ({ conv, rights }) => rights ?? this.#shownConversations.reload(conv));
   }
 

@@ -49,7 +49,7 @@ export type FileUrl = FileLink & { url: string };
 /** Chunks of text, as strings or UTF-8 bytes. A chunk may end in the middle of a character. */
 export type TextSource = AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>;
 
-/** Buttons on a message. With `once` they form an approval, and otherwise a poll. */
+/** Buttons on a message. With `once` they form an approval, which the first click decides, and otherwise a poll. */
 export interface ButtonOptions {
   actions?: Action[];
   /** Only the first click succeeds. */
@@ -89,7 +89,7 @@ export interface StreamResult {
   length: number;
 }
 
-/** Any conversation log entry that is not a message. */
+/** Any event in a conversation's history that is not a message, such as an edit or a join. */
 export type Change<B = Body> = Extract<Entry<B>, { ev: string }>;
 
 /** A system message, such as a membership or title change. */
@@ -98,7 +98,10 @@ export type Notice = Extract<Change, { ev: `conv.${string}` }>;
 /** A timeline item: a message or a system message. Only messages have a `body`. */
 export type Line<B = Body> = (Message<B> & { ev?: "message" }) | (Notice & { body?: undefined });
 
-/** The events delivered to webhooks. The feed includes the excluded ones only if they are requested in `types`. */
+/**
+ * The events delivered to webhooks: all but receipts (`mark`), typing and presence. The event feed includes those three
+ * only if they are requested in `types`.
+ */
 export type StoredEvent<B = Body> = Exclude<EventOfFeed<B>, { ev: "mark" | "typing" | "presence" }>;
 
 export type EventName = EventOfFeed["ev"];

@@ -4,7 +4,10 @@ import { CaucusError } from "./client/errors.js";
 
 /** Maximum difference between a request's timestamp and the current time. Limits replay attacks. */
 const AGE_S_MAX = 300;
-/** Requires at least 24 bytes, as the standard does. An empty secret would let anyone forge signatures. */
+/**
+ * Matches a secret of at least 24 bytes, as Standard Webhooks requires. An empty secret would let anyone forge
+ * signatures.
+ */
 const SECRET = /^(?:whsec_)?([A-Za-z0-9+/]{32,}={0,2})$/;
 
 function bytesOf(base64) {

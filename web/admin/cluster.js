@@ -6,7 +6,7 @@ import { clusterView } from "../views/cluster.js";
 const POLL_MS = 1000;
 const DENIALS = ["bad_token", "token_expired", "forbidden"];
 
-/** Polls until its element leaves the page, or the node denies access. */
+/** Builds the cluster status view, which polls until it is removed from the DOM or the server denies access. */
 export function clusterTab({ operate, onDenied }) {
   const view = clusterView();
   async function look() {

@@ -7,7 +7,10 @@ export function defaultGroupRow(box) {
   return h("label", { class: "check-row" }, box, t("Add new users to this group automatically"));
 }
 
-/** Adds or removes a default group. Fetches the current setting first, because the copy in `hello` may be stale. */
+/**
+ * Adds or removes a default group. Fetches the current setting first, because the copy from the `hello` handshake may
+ * be stale.
+ */
 export async function setDefaultGroup({ client, operate }, conv, isDefault) {
   const { settings } = await operate("GET", "admin/settings");
   const groups = settings

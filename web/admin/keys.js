@@ -44,7 +44,10 @@ async function revokeOnce(name, operate) {
   return hasFound;
 }
 
-/** Repeats until a pass finds nothing, because a node may briefly accept the key after its removal. */
+/**
+ * Revokes an API key and everything created with it. The clean-up repeats until it finds nothing, because a node may
+ * briefly accept the key after its removal.
+ */
 async function revokeKey(name, operate) {
   if (
     !(await ask({

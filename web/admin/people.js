@@ -149,7 +149,10 @@ async function eraseMessages({ user }, tab) {
     showChanged(await tab.client.removeUser(user, { messages: "erase" }), tab);
 }
 
-/** The row of a deleted account. While it is in the DOM, it polls the deletion's progress until that completes. */
+/**
+ * Renders the list row of a deleted account. While it is in the DOM, it polls the deletion's progress until that
+ * completes.
+ */
 function removedRowOf(person, tab) {
   const {
     user,

@@ -4,7 +4,7 @@ import { numberText, t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { ADMIN_URL } from "./admin_page.js";
 
-/** New reports are polled. The server sends no event for them, because no shard has the list of all admins. */
+/** New abuse reports are polled. The server sends no event for them, because no shard has the list of all admins. */
 const POLL_MS = 15_000;
 
 /** Returns the badge, which is hidden when the count is zero. The store's `reports` event refreshes it. */

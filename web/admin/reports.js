@@ -12,12 +12,12 @@ import { nameOf, shortTimeOf, textOf } from "../ui/format.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
 import { pieces } from "../views/formatted_text.js";
 
-/** Closing one report closes all reports about the same message, so remove them all from the list. */
+/** Closing one abuse report closes all reports about the same message, so remove them all from the list. */
 function dropReports({ conv, seq }, list) {
   list.update(reports => reports.filter(report => report.conv !== conv || report.seq !== seq));
 }
 
-/** Also identifies the message by id, because a server rollback can reassign its seq. */
+/** Identifies the reported message by id too, because a rollback of the server's data can reassign its seq. */
 const preconditionOf = (report, client) => (acceptsIds(client) ? { id: report.message.id } : {});
 
 async function closeReport(report, client, list) {
@@ -48,7 +48,7 @@ function reportedFile(file, store) {
         {},
         h("summary", {}, t("Show image")),
         linkedImage(file.id, store, t("Reported image")),
-        // The sender supplies the thumbnail, so it may differ from the image.
+        // Show the thumbnail too: the sender supplies it, so it may differ from the image.
         file.thumbnail && linkedImage(file.thumbnail, store, t("Thumbnail")),
       ),
   ];

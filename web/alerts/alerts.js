@@ -8,7 +8,10 @@ import { authoredText } from "../ui/format.js";
 import { hashOf, threadHashOf } from "../ui/names.js";
 import { Chime } from "./chime.js";
 
-/** Stores "off", "no pushes" or "on". If unset, the browser's notification permission decides. */
+/**
+ * The `localStorage` key for the notification mode: "off", "on", or "no pushes" (on, but without Web Push). If unset,
+ * the browser's notification permission decides.
+ */
 const MODE_KEY = keyOf("notifications");
 const SOUND_KEY = keyOf("sound");
 /** Delay before notifying, which lets another tab or device mark the message as read first. */
@@ -25,7 +28,7 @@ export class Alerts {
   #signal;
   #waiting = new Map(); // conv -> the message waiting to trigger a notification
   #shown = new Map(); // tag -> notification created by the page rather than the service worker
-  #settings = null; // {answer, until, status}
+  #settings = null; // the cached notification settings, as {answer, until, status}
   #closeTimer = null;
   /** conv -> latest seq at the end of the initial sync. Null until then. */
   #firstHeads = null;
@@ -35,7 +38,8 @@ export class Alerts {
     this.#store = store;
     this.#pushes = pushes;
     this.#signal = signal;
-    // Deferred, because the event for a finished stream fires just before the conversation's state is updated.
+    // Deferred, because the event for a finished streamed message fires just before the conversation's state is
+    // updated.
     store.on("messages", event => this.#firstHeads && queueMicrotask(() => this.#onMessages(event)));
     store.client.on("mentioned", event => this.#firstHeads && this.#onMentioned(event).catch(() => {}));
     store.client.on("ready", () => {
@@ -76,7 +80,10 @@ export class Alerts {
     });
   }
 
-  /** Whether `toggle` would turn notifications off. Unlike `isOn`, it is false once a logout has unsubscribed push. */
+  /**
+   * Whether `toggle` would turn notifications off. Unlike `isOn`, it is false once a logout has ended the Web Push
+   * subscription.
+   */
   async isSwitchedOn() {
     return this.#isOnWithoutPushes || this.#pushes.isOn().catch(() => false);
   }
@@ -225,8 +232,8 @@ export class Alerts {
 }
 
 /**
- * Builds a notification's `data` in the format of push_worker.js. `cause` is the seq of the later entry that triggered
- * the notification, which here is the end of a stream.
+ * Builds a notification's `data` in the format of push_worker.js. `cause` is the seq of the later conversation event
+ * that triggered the notification, which here is the end of a streamed message.
  */
 function dataOf({ conv, lastClose }, { seq, thread, thread_only }) {
   return { conv, seq, thread: thread_only && thread, cause: lastClose?.target === seq ? lastClose.seq : undefined };

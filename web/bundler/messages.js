@@ -14,7 +14,7 @@ const ARGUMENTS = new Map([
   ["tn", ["msgid", "msgid_plural"]],
 ]);
 
-/** The key of a message in a catalogue. */
+/** Returns a UI string's key in a translation catalogue. */
 export const keyOf = ({ msgctxt, msgid }) => (msgctxt ? `${msgctxt}\x04${msgid}` : msgid);
 
 export const placeholdersOf = text => text.match(/\{\w+\}/g) ?? [];
@@ -61,7 +61,7 @@ function checkValues(call, { msgid, msgid_plural = "" }, file) {
   if (missing) throw new Error(`${file}: "${msgid}" gets no value for ${missing}`);
 }
 
-/** Returns a Map: key -> {msgctxt, msgid, msgid_plural, files}. */
+/** Returns all translatable strings as a Map: key -> {msgctxt, msgid, msgid_plural, files}. */
 export function extractMessages() {
   const messages = new Map();
   visitScripts((node, ancestors, file) => {

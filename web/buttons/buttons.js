@@ -1,4 +1,4 @@
-// Renders a message's buttons, as an approval or as a poll with vote counts.
+// Renders a message's buttons, as an approval (the first click decides) or as a poll with vote counts.
 
 import { click } from "../client/buttons.js";
 import { bodyTextOf, isOpen } from "../client/entries.js";
@@ -91,7 +91,8 @@ class ButtonsView {
 
   draw(message) {
     const before = this.#message;
-    // Also disable a new approval briefly, because it may appear under the pointer where another one just was.
+    // Briefly disable the buttons after the message changes. Do the same for a new approval request, because it may
+    // appear under the pointer where another one just was.
     if (before ? before.edited !== message.edited || before.stream !== message.stream : message.once)
       this.#startPause();
     this.#message = message;

@@ -10,7 +10,9 @@ const OPTIONS_MAX = 10;
 const LABEL_LENGTH_MAX = 80;
 const QUESTION_LENGTH_MAX = 1000;
 
-/** Returns {element, labels()}. There is always an empty field for one more option. */
+/**
+ * Builds the inputs for a poll's options, as {element, labels()}. There is always an empty field for one more option.
+ */
 function optionFields() {
   const inputs = [];
   const element = h("div", { class: "poll-options" });

@@ -86,7 +86,7 @@ export class EmojiPicker {
     const { left, top } = anchor.getBoundingClientRect();
     this.element.style.setProperty("--left", `${left - GAP}px`);
     this.element.style.setProperty("--bottom", `${innerHeight - top + GAP}px`);
-    // A phone's keyboard would cover half of the picker.
+    // No autofocus on touch screens, where the on-screen keyboard would cover half of the picker.
     this.#search.autofocus = !isTouchScreen();
     this.#showGroup(0);
     if (this.#table?.length) return;
@@ -100,7 +100,7 @@ export class EmojiPicker {
     this.#draw();
   }
 
-  /** Returns [[title, entries]]. */
+  /** Returns the picker's sections for a search query, as [[title, emoji entries]]. */
   #findSections(query) {
     const table = this.#table ?? [];
     if (query) return [[t("Results"), searchEmoji(table, query).slice(0, RESULTS_MAX)]];

@@ -104,7 +104,10 @@ export function registerForm({ onSession, button, link = {}, activation }) {
   });
   let account = null;
 
-  /** An activation link fixes the username, which may be any valid id. The account may already have a display name. */
+  /**
+   * An activation link is issued for one account, so it determines the username, which may be any valid id. The account
+   * may already have a display name.
+   */
   function followActivation() {
     const id = userIn(activationOf(invited.value));
     Object.assign(user, id ? { ...anyId(), value: id } : newId());
@@ -117,7 +120,7 @@ export function registerForm({ onSession, button, link = {}, activation }) {
 
   async function action() {
     if (account?.user !== user.value)
-      // Skipped on a retry where registration had succeeded and only the login failed.
+      // Registration is skipped on a retry if it had already succeeded and only the login failed.
       account = await register({
         user: user.value,
         password: password.input.value,

@@ -10,7 +10,8 @@ const POLL_MS = 1000;
 /** Polls the deletion's progress, which the server reports as the `reason` for rejecting the old token. */
 export function deletionNotice({ token }, onClose) {
   const card = messageCard(t("Goodbye"), t("Your account is being deleted."), onClose, t("OK"));
-  card.querySelector(".login-foot").remove(); // the footer says that messages are stored safely
+  // The standard footer says that messages are stored safely, which would mislead after an account deletion.
+  card.querySelector(".login-foot").remove();
   const line = card.querySelector(".lead");
   line.setAttribute("role", "status");
   async function refresh() {

@@ -162,7 +162,7 @@ class Entry {
 
   async #reset(code) {
     const reset = await resetInfo(code);
-    // Prevents an admin who opens the single-use link from consuming it.
+    // Prevents another logged-in user, such as the admin, from using up the single-use password reset link.
     if (this.#session && this.#session.user !== reset.user)
       return messageCard(
         t("This link is for {name}", { name: reset.user }),

@@ -12,9 +12,9 @@ export class Attachment {
   key = randomId();
   /** The File to upload, or an already uploaded `files` entry if an unsent message was returned to the composer. */
   source;
-  /** From 0 to 1. */
+  /** The upload progress, from 0 to 1. */
   progress = 0;
-  /** A request has failed, and the progress has not changed since. */
+  /** Whether an upload request has failed and there has been no progress since. */
   isStalled = false;
   miniature = null;
   error = null;

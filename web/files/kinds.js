@@ -2,7 +2,7 @@
 
 import { isolate, numberText, t, tn } from "../i18n/i18n.js";
 
-/** The types that the node serves inline: net/transfer/file_headers.cpp. */
+/** The MIME types that the server serves for inline display. Mirrors net/transfer/file_headers.cpp. */
 const KINDS = {
   picture: /^image\/(png|jpeg|gif|webp|avif|bmp)(;|$)/i,
   video: /^video\/(mp4|webm|ogg|quicktime)(;|$)/i,
@@ -13,13 +13,16 @@ const PICTURE_BYTES_MAX = 25 * 1024 * 1024;
 /** Size limits for inline media, in CSS pixels. */
 const BOX = { width: 400, height: 320, least: 64 };
 
-/** "picture", "video", "audio" or "file". */
+/** Classifies an attachment as "picture", "video", "audio" or "file". */
 export function kindOf({ type = "", size }) {
   const kind = Object.keys(KINDS).find(name => KINDS[name].test(type)) ?? "file";
   return kind === "picture" && size > PICTURE_BYTES_MAX ? "file" : kind;
 }
 
-/** The server cannot check an AVIF image's dimensions, so the full image is shown only in the viewer. */
+/**
+ * The server cannot check whether an AVIF image is too large to decode, so the full image is shown only when the user
+ * opens it in the image viewer.
+ */
 export const isAvif = ({ type = "" }) => /^image\/avif(;|$)/i.test(type);
 
 /** Returns the display size from the message's metadata, so that the layout does not shift when the file loads. */
@@ -43,7 +46,10 @@ export function sizeText(bytes) {
   return power > 0 ? isolate(`${numberText(size)} ${units[power - 1]}`) : tn("{count} byte", "{count} bytes", size);
 }
 
-/** For example "PDF · 1.2 MB". Prefers the extension to the MIME type, since it decides how a saved file opens. */
+/**
+ * Describes a file, for example "PDF · 1.2 MB". Prefers the extension to the MIME type, since it decides how a saved
+ * file opens.
+ */
 export function factsOf(file) {
   const ending = /\.(\w{1,8})$/.exec(fileNameOf(file))?.[1].toUpperCase();
   return `${ending ?? (file.type || t("File"))} · ${sizeText(file.size)}`;

@@ -6,7 +6,7 @@ import { h } from "../ui/dom.js";
 /** Minimum delay before a failed image is retried on the next render. Doubles with each failure. */
 const RETRY_MS = 2000;
 
-/** store -> element -> draw */
+/** The redraw callbacks of `keepDrawn`, keyed by UI store and then by element. */
 const drawings = new WeakMap();
 
 /** Calls `draw` now, and after each store change while `element` is in the DOM. */

@@ -4,7 +4,7 @@
 import { baseOf } from "../client/account.js";
 import { realTimers } from "../client/timers.js";
 
-/** The node's limit for `file.link`. */
+/** The server's limit on files per `file.link` request. */
 const BATCH_MAX = 100;
 const RENEW_BEFORE_MS = 5 * 60_000;
 /** Retry delay for a file that is missing from the response. Doubles with each miss. */
@@ -17,7 +17,7 @@ export class FileLinks {
   #client;
   #onChange;
   #timers;
-  /** id -> {path?, expires?, askAt, misses}. Times are in server time. */
+  /** The cached signed URLs: file id -> {path?, expires?, askAt, misses}. Times are in server time. */
   #links = new Map();
   #wanted = new Set();
   #isLoading = false;

@@ -53,7 +53,8 @@ export function showOwnFiles({ client }) {
     empty: t("You have no files."),
     rowOf,
     load: async after => {
-      await client.loadAllConversations(); // `placeOf` assumes that the user has left any unloaded group
+      // Load all conversations first, or `placeOf` would describe an unloaded group as one that the user has left.
+      await client.loadAllConversations();
       const { files, next } = await client.listUploads({ after });
       return { items: files, next };
     },

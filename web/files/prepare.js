@@ -34,7 +34,7 @@ function isPhoto({ type, name }) {
   return PHOTO_TYPE.test(type) || PHOTO_NAME.test(name);
 }
 
-/** Whether the file may contain camera metadata, so that the "Original" option applies. */
+/** Whether the file may contain camera metadata, so that the "Original" option (send the file unchanged) applies. */
 export function mayHaveCameraData(file) {
   return isPhoto(file) || MP4_TYPE.test(file.type);
 }

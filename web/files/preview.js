@@ -2,7 +2,7 @@
 
 import { rgbaToThumbHash, thumbHashToDataURL } from "thumbhash";
 
-/** `canvas`: at most 100 pixels wide and high. */
+/** Encodes `canvas`, which must be at most 100 pixels wide and high, as a blurred placeholder. */
 export function encodePreview(canvas) {
   const { width, height } = canvas;
   const { data } = canvas.getContext("2d").getImageData(0, 0, width, height);

@@ -10,9 +10,9 @@ import { Attachment } from "./attachment.js";
 import { factsOf, fileNameOf } from "./kinds.js";
 import { mayHaveCameraData } from "./prepare.js";
 
-/** The node's limit for one message. */
+/** The server's limit on attachments per message. */
 const FILES_MAX = 10;
-/** The limit across all drafts and waiting messages. */
+/** Maximum number of attachments across all drafts and all messages that are waiting for their uploads. */
 const TRAY_FILES_MAX = 100;
 
 function canBeOriginal({ source }) {
@@ -36,11 +36,11 @@ export class Tray {
    */
   #batches = [];
   #warnBeforeUnload = event => event.preventDefault();
-  /** Cancels all uploads. Persisted messages are resumed by the next `#adopt`, in any tab. */
+  /** Cancels all uploads. Any tab can later resume the messages saved in browser storage (see `#adopt`). */
   #stop = () => {
     for (const { attachments } of this.#batches.filter(({ isKept }) => isKept))
       attachments
-        .filter(({ source }) => source instanceof Blob) // uploads without a local copy must not be deleted
+        .filter(({ source }) => source instanceof Blob) // keeps uploads that have no local file to resend
         .forEach(attachment => attachment.cancel());
     this.#batches = this.#batches.filter(({ isKept }) => !isKept);
     this.#drop(() => true);
@@ -109,7 +109,7 @@ export class Tray {
     this.#onEdit(Object.assign(this.#draft, { message, at: this.#store.client.nodeTime() }));
   }
 
-  /** Re-renders after the user has changed a batch, and persists the batch if it is waiting to be sent. */
+  /** Re-renders after the user has changed a message's attachments, and persists them if it is waiting to be sent. */
   async #onEdit(batch) {
     this.#update();
     if (!batch.message || !this.#batches.includes(batch)) return;

@@ -95,7 +95,7 @@ class Viewer {
     this.#pictures = picturesAround(this.#message, store);
     const index = this.#index;
     if (index < 0)
-      // The image's message was deleted.
+      // Close the viewer, because the message with the displayed image was deleted.
       return this.#dialog.close();
     const { message, file } = this.#pictures[index];
     const caption = [

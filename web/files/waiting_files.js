@@ -13,7 +13,7 @@ function isWithinLimits(records) {
 
 export class WaitingFiles {
   #storage;
-  /** key -> the AbortController that releases the lock or cancels the lock request. */
+  /** Maps each waiting message's key to the AbortController that releases its Web Lock or cancels the request. */
   #locks = new Map();
 
   /** Without `storage`, nothing is persisted. */
@@ -25,7 +25,7 @@ export class WaitingFiles {
     return (await this.#update()).size === 0;
   }
 
-  /** Adds or replaces a record {key, at, sources, ...}. Returns whether it is stored. */
+  /** Adds or replaces a waiting message's record {key, at, sources, ...}. Returns whether it is stored. */
   async keep(record) {
     const { key } = record;
     this.#lock(key, () => {});
@@ -41,7 +41,7 @@ export class WaitingFiles {
     this.release(key);
   }
 
-  /** Releases a record's lock, so that another tab or a later `adopt` can take it over. */
+  /** Releases a waiting message's Web Lock, so that another tab or a later `adopt` can take it over. */
   release(key) {
     this.#locks.get(key)?.abort();
     this.#locks.delete(key);
@@ -51,7 +51,7 @@ export class WaitingFiles {
     [...this.#locks.keys()].forEach(key => this.release(key));
   }
 
-  /** Calls `onRecord` for each record that matches `isWanted`, once this tab has acquired its lock. */
+  /** Calls `onRecord` for each waiting message that matches `isWanted`, once this tab has acquired its Web Lock. */
   async adopt(isWanted, onRecord) {
     const wanted = [...(await this.#update()).values()].filter(isWanted);
     for (const { key } of wanted.sort((a, b) => a.at - b.at))

@@ -53,7 +53,7 @@ function textsByCode(detail) {
     timeout: uncertain,
     internal: uncertain,
     no_answer: uncertain,
-    // The reasons of `forbidden` and `bad_token`:
+    // The remaining keys are values of `reason`, which refines the error codes `forbidden` and `bad_token`.
     login_too_old: t("This action needs a recent login."),
     password_reset: t("Your password was reset."),
     removal_pending: t("Your account is being deleted."),

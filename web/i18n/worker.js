@@ -15,7 +15,7 @@ export async function shareLanguage() {
     if (!isEnglish() || (await caches.has(CACHE)))
       await (await caches.open(CACHE)).put(ADDRESS, new Response(language()));
   } catch {
-    // Cache Storage requires HTTPS, but so does the service worker.
+    // Ignore the error: Cache Storage is missing without HTTPS, but then there is no service worker either.
   }
 }
 

@@ -39,8 +39,9 @@ export function aloneBar(store) {
 }
 
 /**
- * Calls `open(conversation)` if the user is only in default groups and the URL selects no conversation. Waits for the
- * first conversation, because default groups may be added shortly after login.
+ * Calls `open(conversation)` if the user is only in default groups (those that new users join automatically) and the
+ * URL selects no conversation. Waits for the first conversation, because default groups may be added shortly after
+ * login.
  */
 export function welcomeNewcomer(store, open) {
   const { client } = store;

@@ -23,8 +23,8 @@ const USES_MAX = 1_000_000;
 const endedTexts = () => ({ used: t("Limit reached"), expired: t("Expired"), revoked: t("Revoked") });
 
 /**
- * Whether users can join the group themselves once it is `open`. Backend-chosen ids (`a:`) are guessable, so those
- * groups also need the `public` flag.
+ * Whether making the group public (`open`) lets users join it on their own. Ids that an application's backend chose
+ * (prefix `a:`) are guessable, so those groups also need the backend's `public` flag.
  */
 export function isJoinable(group) {
   return group.public || !group.conv.startsWith("a:");

@@ -5,7 +5,7 @@ import { copyText } from "../ui/clipboard.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
-/** The white margin that scanners need, in modules. */
+/** The white margin that QR scanners need, measured in the code's squares (modules). */
 const QUIET_ZONE = 4;
 const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
 

@@ -15,7 +15,10 @@ export class Switcher {
   #store;
   #onOpen;
   #search;
-  /** [{key, name, hint, face(), find()}]; `find` returns the conversation. */
+  /**
+   * The search results, as [{key, name, hint, face(), find()}]. `face` renders the avatar, and `find` returns the
+   * conversation.
+   */
   #choices = [];
   /** The selected result's key. An index would not work, because a new message may reorder the results. */
   #chosen = null;

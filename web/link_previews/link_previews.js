@@ -12,7 +12,10 @@ const TYPING_PAUSE_MS = 700;
 const withoutWww = host => host.replace(/^www\./, "");
 const normalized = url => (URL.canParse(url) ? new URL(url).href : url);
 
-/** Shows both the link's host and the final host, because a site may redirect the server and users differently. */
+/**
+ * Shows both the link's host and the final host, because a site may redirect the server's preview request to a
+ * different place than it redirects users.
+ */
 function hostsOf({ url, host }) {
   const hosts = new Set([URL.canParse(url) ? new URL(url).host : url, host].map(withoutWww));
   return h(

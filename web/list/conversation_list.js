@@ -79,7 +79,7 @@ export class ConversationList {
     this.#rows.draw(items);
   }
 
-  /** Opens the row below (1) or above (-1). */
+  /** Opens the next (`step` 1) or previous (-1) conversation in the list. */
   openNext(step) {
     const index = this.shown.indexOf(this.#store.current);
     this.#open(this.shown[index < 0 ? 0 : index + step]);

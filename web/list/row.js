@@ -30,14 +30,14 @@ function menuItems(one, store) {
   } = one;
   const hasUnread = store.hasUnread(one);
   const markRead = () => {
-    // Mark only the messages that existed when the menu was opened.
+    // Mark as read only the messages that existed when the menu was opened.
     client.markRead(conv, head);
     client.markThreadRead(conv, null, head);
   };
   const archive = async () => {
     if (!(await move("archive"))) return;
     if (hasUnread)
-      // Unread messages would keep the archived conversation in the main list.
+      // Mark the conversation as read, because unread messages would keep it in the main list although archived.
       markRead();
     if (one === store.current) store.emit("navigate", "#/");
   };
@@ -75,7 +75,7 @@ function stateOf(one, store) {
   };
 }
 
-/** Returns {version, build}. */
+/** Returns a conversation's list row as {version, build}. `build` is called again when `version` changes. */
 export function rowOf(one, store) {
   const state = stateOf(one, store);
   const { name, preview, unread, silenced } = state;

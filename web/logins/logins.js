@@ -9,7 +9,7 @@ import { shortTimeOf } from "../ui/format.js";
 import { PagedList } from "../ui/paged_list.js";
 import { agentText } from "./agent.js";
 
-/** The id of the row that represents all sessions created before the server tracked them. */
+/** The placeholder session id that represents all sessions created before the server tracked them. */
 const EARLIER = "0";
 
 function detailsOf({ id, address, began_ms, renewed_ms, expires_ms, pushes }, now) {

@@ -10,7 +10,7 @@ import { isUserId } from "../ui/names.js";
 const LOOKUP_MS = 2000;
 const SEARCHES_MAX = 10;
 
-/** `names`: [{start, length}], in order. Replaces each with `write(name, index)`. */
+/** Replaces each range in `names` ([{start, length}], in text order) with `write(name, index)`. */
 function replaceNames(text, names, write) {
   return names.reduceRight(
     (result, name, i) => result.slice(0, name.start) + write(name, i) + result.slice(name.start + name.length),
@@ -52,7 +52,7 @@ export function withIds(text, people) {
 
 export class MentionResolver {
   #store;
-  /** The promise of the latest pending lookup. Later messages wait for it, to preserve the send order. */
+  /** The promise of the latest pending name lookup. Later messages wait for it, to preserve the send order. */
   #waiting = null;
 
   constructor(store) {

@@ -18,7 +18,7 @@ function findReason(store) {
     : t("You cannot post here.");
 }
 
-/** Returns {element, draw}. */
+/** Builds the bar that explains why the user cannot post. Returns {element, draw}. */
 export function blockedBar(store) {
   const text = h("span", { role: "status" });
   const unblock = textButton(t("Unblock"), () => store.attempt(() => store.blocks.remove(store.current.peer)));

@@ -1,4 +1,4 @@
-// The button that lets a group admin time out a member (`conv.mute`) or end a timeout.
+// The button that lets a group admin temporarily stop a member from posting (`conv.mute`), or lift that timeout.
 
 import { t } from "../i18n/i18n.js";
 import { iconButton } from "../ui/dom.js";

@@ -8,7 +8,7 @@ export function actingRole({ role }, client) {
   return client.hello.role === "admin" ? "owner" : role;
 }
 
-/** Whether the user may time out or remove a member with this role. See docs/reference/operations.md. */
+/** Whether the user may temporarily mute or remove a member with this role. See docs/reference/operations.md. */
 export function outranks(group, client, role = "member") {
   const mine = actingRole(group, client);
   return !group.mutedUntil && (mine === "owner" || (mine === "admin" && role === "member"));
@@ -30,7 +30,7 @@ export async function removeMember({ client, profiles }, conv, user) {
 
 /**
  * Removes and bans a user. That requires a member record, which the author of an imported message may lack. In that
- * case, a zero-length `conv.mute` creates the record first.
+ * case, a mute that expires immediately (`conv.mute`) creates the record first.
  */
 async function banMember(client, conv, user) {
   try {

@@ -9,7 +9,7 @@ import { summaryOf } from "../ui/markdown.js";
 import { recordText } from "../ui/paged_list.js";
 import { WindowedList } from "../ui/windowed_list.js";
 
-/** In characters. Stays within the server's byte limit for any UTF-8 text. */
+/** Maximum length of an abuse report's reason, in characters. Any text of this length fits the server's byte limit. */
 const REASON_MAX = 300;
 
 export async function toggleBlock({ blocks, profiles }, user) {

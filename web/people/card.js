@@ -8,7 +8,7 @@ import { h } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
 import { toggleBlock } from "./blocking.js";
 
-/** The node's limits. */
+/** The server's length limits for a profile's display name and "about" text. */
 const NAME_MAX = 64;
 const ABOUT_MAX = 200;
 

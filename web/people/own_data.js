@@ -107,7 +107,7 @@ class OwnData {
     return rows;
   }
 
-  /** Returns nothing if the server no longer has the file. */
+  /** Adds one file to the export. Returns nothing if the server no longer has the file. */
   async *#file({ id, sha256 = id, name, type, width, height, preview }) {
     const {
       links: [link],
@@ -134,7 +134,7 @@ class OwnData {
  */
 export async function packOwnData(client, options) {
   const data = new OwnData(client, options);
-  // Collect all entries first. Errors thrown while streaming into a Response would lose their message.
+  // Collect all zip entries first. Errors thrown while streaming into a Response would lose their message.
   const entries = [];
   for await (const entry of data.entries()) entries.push(entry);
   return { zip: await downloadZip(entries).blob(), missing: data.missing };

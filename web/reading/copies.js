@@ -1,5 +1,5 @@
-// Base class for messages loaded outside the SDK's log, which holds only the latest ones. It keeps them up to date with
-// edits, deletions, reactions and reply counts.
+// Base class for messages loaded separately from the SDK's message log, which holds only a conversation's latest
+// messages. It keeps them up to date with edits, deletions, reactions and reply counts.
 
 import { changed } from "../client/entries.js";
 import { StaleGuard } from "../client/stale_guard.js";
@@ -18,7 +18,7 @@ export class Copies {
     this.conv = conv;
   }
 
-  /** Applies new log entries and refetched messages. */
+  /** Updates the loaded messages from new conversation events, such as edits, and from refetched messages. */
   follow(entries) {
     this.#guard.record(entries);
     for (const entry of entries)

@@ -5,7 +5,7 @@ import { isLine } from "../client/entries.js";
 import { Copies } from "./copies.js";
 
 const PAGE = 40;
-/** Maximum window size. The messages furthest from the scroll position are evicted first. */
+/** Maximum number of messages in an excerpt. The messages furthest from the scroll position are evicted first. */
 export const LINES_MAX = 1000;
 
 export class Excerpt extends Copies {
@@ -19,7 +19,7 @@ export class Excerpt extends Copies {
   /** The seq at the current scroll position. */
   place = Infinity;
 
-  /** Creates an empty window just after seq `start`. */
+  /** Creates an empty excerpt of the history that starts just after seq `start`. */
   constructor(store, { conv, log }, start, thread) {
     super(store, conv);
     this.base = this.seen = Math.min(start, log.head);
@@ -27,7 +27,7 @@ export class Excerpt extends Copies {
     this.thread = thread;
   }
 
-  /** Creates a window around seq `place` from the messages already in the SDK's log. */
+  /** Creates an excerpt of the history around seq `place` from the messages already in the SDK's log. */
   static ofLog(store, one, place, thread) {
     const { base, seen } = one.log;
     const lines = one.log.lines.filter(line => !thread || line.thread === thread);
@@ -72,7 +72,7 @@ export class Excerpt extends Copies {
       }
     super.follow(entries);
     if (!this.isLoading)
-      // Trimming during a load could leave a gap next to the arriving page.
+      // Do not evict messages during a load: that could leave a gap between the remaining and the arriving ones.
       this.#trim();
   }
 
@@ -81,9 +81,10 @@ export class Excerpt extends Copies {
     return this.load("msg.history", { ...range, limit: PAGE, ...(thread && { thread }) }, onPage);
   }
 
-  /** Trims the window to `LINES_MAX` messages around seq `middle`. */
+  /** Trims the excerpt to `LINES_MAX` messages around seq `middle`. */
   #trim(middle = this.place) {
-    // In the main timeline, drop thread-only replies so that they do not use up the limit. Keep a jump's target.
+    // The main timeline does not show thread-only replies, so drop them before they count towards the limit. Keep the
+    // message that the user is jumping to.
     for (const { seq, thread_only } of this.thread ? [] : this.bySeq.values())
       if (thread_only && seq !== this.place) this.bySeq.delete(seq);
     const { lines } = this;

@@ -5,7 +5,7 @@ import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { newRepliesText, quoteOf } from "./quote.js";
 
-/** Returns {thread, label, text}, or undefined. */
+/** Finds another thread with unread replies or a draft. Returns {thread, label, text}, or undefined. */
 function findNextThread(store) {
   const isElsewhere = ({ thread }) => thread && thread !== store.reading.thread;
   const replies = store.unreadRepliesOf(store.current).filter(isElsewhere);
@@ -17,7 +17,7 @@ function findNextThread(store) {
   return draft && { ...draft, label: t("Draft") };
 }
 
-/** Returns {element, draw}. */
+/** Builds the bar that links to a thread with unread replies or a draft. Returns {element, draw}. */
 export function newRepliesBar(store) {
   const label = h("strong");
   const subject = h("span", { dir: "auto" });

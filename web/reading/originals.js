@@ -2,7 +2,7 @@
 
 import { Copies } from "./copies.js";
 
-/** The node's limit for `msg.get`. */
+/** The server's limit on messages per `msg.get` request. */
 const BATCH_MAX = 100;
 /** Cache limit, well above what can be displayed at once. The cache is cleared when it grows larger. */
 const ORIGINALS_MAX = 20_000;

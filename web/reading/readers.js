@@ -7,7 +7,7 @@ import { h } from "../ui/dom.js";
 import { openPopover } from "../ui/menu.js";
 import { PagedList } from "../ui/paged_list.js";
 
-/** The node's limit for `conv.members`. */
+/** The server's maximum page size for `conv.members`. */
 const PAGE = 100;
 
 /** Returns the open conversation's receipts as a Map: user -> {delivered, read}. Undefined if unavailable. */
@@ -33,7 +33,7 @@ function peopleList(title, users, store) {
       ];
 }
 
-/** Large groups send no receipt events, so read positions are fetched from the paginated member list. */
+/** Groups of over 100 members send no receipt events, so read positions are fetched from the paginated member list. */
 function pagedReaders(seq, store) {
   const { client, profiles, me, openConv } = store;
   const list = new PagedList({
@@ -66,7 +66,7 @@ function knownReaders(seq, store) {
   ];
 }
 
-/** Opens the read receipts popover at `anchor`. It updates live, except in large groups. */
+/** Opens the read receipts popover at `anchor`. It updates live, except in groups of over 100 members. */
 export function showReaders(anchor, seq, store) {
   const element = h("div", {
     class: "menu readers",

@@ -11,15 +11,17 @@ function covers(range, seq) {
 }
 
 export class Reading {
-  /** A window of older history that is displayed instead of the SDK's log, or null. */
+  /** The range of older messages that is displayed instead of the latest messages, or null. */
   excerpt = null;
   /** The seq of the open thread's root message, or null. */
   thread = null;
   /** The seq of the reply to scroll to when the thread opens, or null. */
   reply = null;
-  /** The Excerpt with the replies of the open thread. Null until its conversation is known. */
+  /** The loaded replies of the open thread, as an Excerpt. Null until the conversation is loaded. */
   replies = null;
-  /** The pending jump, {seq, isExact, isQuiet, state}, or null. `state` is "wanted", "loading" or "loaded". */
+  /**
+   * The pending jump to a message, {seq, isExact, isQuiet, state}, or null. `state` is "wanted", "loading" or "loaded".
+   */
   target = null;
   #store;
   #originals;
@@ -49,7 +51,7 @@ export class Reading {
     this.loadTarget();
   }
 
-  /** Switches from a long log to a bounded window around seq `place`, because each render visits every message. */
+  /** If too many messages are loaded, displays only those around seq `place`, because each render visits them all. */
   limitLines(place) {
     const one = this.#store.current;
     if (!this.excerpt && one.log.lines.length > LINES_MAX)
@@ -61,7 +63,10 @@ export class Reading {
     this.#store.changed();
   }
 
-  /** Loads the history for the pending jump. Call it again once the conversation or connection is available. */
+  /**
+   * Loads the history for the pending jump to a message. Call it again once the conversation or connection is
+   * available.
+   */
   async loadTarget() {
     const { target } = this;
     const { current: one, client } = this.#store;
@@ -92,7 +97,7 @@ export class Reading {
     this.#store.changed();
   }
 
-  /** Returns and clears the pending jump if its history has loaded. Otherwise returns null. */
+  /** Returns and clears the pending jump to a message if its history has loaded. Otherwise returns null. */
   takeTarget() {
     const { target } = this;
     if (target?.state !== "loaded") return null;
@@ -111,7 +116,7 @@ export class Reading {
     this.#store.changed();
   }
 
-  /** Returns `replies`, creating it once the conversation is loaded. */
+  /** Returns the open thread's replies as an Excerpt, which is created once the conversation is loaded. */
   prepareReplies() {
     const store = this.#store;
     const { current: one } = store;
@@ -133,12 +138,12 @@ export class Reading {
     return first && messageSeqOf(first);
   }
 
-  /** Applies new log entries and refetched messages to all loaded windows. */
+  /** Applies new conversation events and refetched messages to all message ranges that this view has loaded. */
   follow(entries) {
     for (const copies of [this.excerpt, this.target?.excerpt, this.replies, this.#originals]) copies?.follow(entries);
   }
 
-  /** Discards all loaded windows after the SDK has skipped a gap, because they may have missed changes. */
+  /** Discards this view's loaded messages after the SDK has skipped missed events, which may have changed them. */
   restart() {
     const { target, excerpt } = this;
     this.#originals = new Originals(this.#store, this.#store.openConv);

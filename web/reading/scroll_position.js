@@ -57,7 +57,10 @@ export class ScrollPosition {
     return node.getBoundingClientRect().bottom <= this.#scroller.getBoundingClientRect().bottom + 1;
   }
 
-  /** Runs `draw` and keeps a pinned list at the bottom. `hasNewer`: the rows end before the latest message. */
+  /**
+   * Runs `draw`, and keeps the list at the bottom if it was there. `hasNewer` means that the displayed rows end before
+   * the latest message.
+   */
   keep(hasNewer, draw) {
     this.#noticeScroll();
     this.#hasNewer = hasNewer;

@@ -114,7 +114,7 @@ export class Timeline {
   }
 
   #scrollToTarget() {
-    // Close a thread panel that covers the timeline. The next render then scrolls.
+    // To jump to a message, first close a thread panel that covers the timeline. The next render then scrolls.
     if (this.#reading.target && this.#reading.replies && this.isCovered) return this.#reading.openThread(null);
     const target = this.#reading.takeTarget();
     if (!target) return;
@@ -128,7 +128,7 @@ export class Timeline {
 
   /** Sets the initial scroll position: the first unread message, or else where the user left off. */
   #scrollOnce(one) {
-    // Going to a message would close the thread that covers the list.
+    // Do not scroll while a thread panel covers the timeline, because jumping to a message would close the panel.
     if (this.#hasScrolled || !this.#store.isPrepared(one.conv) || this.isCovered) return;
     this.#hasScrolled = true;
     if (this.#list.dividerSeq) return this.#list.scrollTo(this.#list.dividerSeq);
@@ -159,7 +159,8 @@ export class Timeline {
     if (!list.position.follows) {
       if (this.#isReadingOn && list.lastSeen > one.read) this.#store.markSeen(list.lastSeen);
     } else if (this.#wasAtEnd && one.unreadFrom === null && one.unread > list.inView.length) {
-      // Unread messages scrolled past while the user was away, or arrived in a burst after a reconnect.
+      // Unread messages scrolled past while the user was away, or arrived in a burst after a reconnect. Scroll back to
+      // the first of them.
       this.#store.lookAway();
       this.#goBackTo(one.firstUnread);
     } else if (this.#isReadingOn || !this.#isGoingBack) {
@@ -170,7 +171,7 @@ export class Timeline {
   #afterMove() {
     const store = this.#store;
     const { current: one, reading } = store;
-    // Mark nothing as read while a jump is pending or the timeline is hidden.
+    // Mark nothing as read while a jump to a message is pending or the timeline is hidden.
     if (!one || reading !== this.#reading || reading.target || !this.#hasScrolled || this.isCovered) return;
     const { position } = this.#list;
     this.#buttons.draw();

@@ -24,8 +24,9 @@ const LETTER = "[\\p{Cased}\\d]";
 const isLetter = character => new RegExp(LETTER, "u").test(character ?? "");
 
 /**
- * Builds a regex that finds a server match in the text with its Markdown removed. It respects word boundaries: "art" is
- * not highlighted in "party", but "Art" is in "PopArt" if the server matched it there.
+ * Builds a regex that finds a word that the server's search matched, in the message text with its Markdown removed. It
+ * respects word boundaries: "art" is not highlighted in "party", but "Art" is in "PopArt" if the server matched it
+ * there.
  */
 function patternOf(match, before) {
   const characters = [...match].slice(0, MATCH_MAX);

@@ -13,7 +13,7 @@ import { fullTimeOf } from "../ui/format.js";
 import { closeOnBack } from "../ui/history.js";
 import { markedText, resultList, timeOf } from "./results.js";
 
-/** The local midnight `days` after the input's date. Undefined without a valid date. */
+/** Returns the timestamp of local midnight, `days` days after the date in `input`. Undefined if the date is invalid. */
 function midnightOf(input, days = 0) {
   const date = new Date(`${input.value}T00:00`);
   return input.value && input.validity.valid ? date.setDate(date.getDate() + days) : undefined;

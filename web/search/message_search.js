@@ -4,11 +4,11 @@ import { StaleGuard } from "../client/stale_guard.js";
 import { errorText } from "../i18n/errors.js";
 
 const TYPING_PAUSE_MS = 200;
-/** A page can be empty without being the last. One load reads at most this many pages to find a result. */
+/** A page of results can be empty without being the last. One load reads at most this many pages to find a result. */
 const EMPTY_PAGES_MAX = 10;
 
 export class MessageSearch {
-  /** The fields of `msg.search`, or null. */
+  /** The current query, as the fields of a `msg.search` request, or null. */
   query = null;
   /** The results. The previous query's results stay until the first new page arrives. */
   messages = [];

@@ -68,8 +68,10 @@ function statusOf(search, count) {
   return search.query.has_files ? t("No files found.") : t("No messages found.");
 }
 
-/** Returns {element, draw(query)}. `query`: the fields of `msg.search`, or null to hide
- * the element. `rowOf(message)` returns {version, build}. */
+/**
+ * Builds the list of search results. Returns {element, draw(query)}. `query`: the fields of `msg.search`, or null to
+ * hide the element. `rowOf(message)` returns {version, build}.
+ */
 export function resultList(store, rowOf, heading) {
   const { client } = store;
   const search = new MessageSearch(client, () => store.changed());

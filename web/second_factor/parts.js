@@ -20,7 +20,9 @@ function explain(error) {
   );
 }
 
-/** Returns {element, value}. `value()` normalises full-width digits from Japanese keyboards. */
+/**
+ * Builds a one-time code input, as {element, value}. `value()` normalises full-width digits from Japanese keyboards.
+ */
 function codeField(label, hint, attributes) {
   const input = h("input", {
     class: "secret",
@@ -62,7 +64,10 @@ export function showForm(title, { action, ...options }, ...children) {
   return new Promise(resolve => dialog.addEventListener("close", () => resolve(work?.catch(() => null) ?? null)));
 }
 
-/** user -> pending TOTP secret. Reused when the dialog reopens, because the app may already have scanned it. */
+/**
+ * user -> pending TOTP secret. Reused when the dialog reopens, because the authenticator app may already have scanned
+ * it.
+ */
 const unusedSecrets = new Map();
 
 /** Shows the QR code, plus a link and a copy button, because a phone cannot scan its own screen. */

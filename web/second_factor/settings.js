@@ -59,7 +59,7 @@ async function turnOff({ store }) {
     store.emit("problem", { text: t("Two-factor authentication is off.") });
 }
 
-/** `page`: {store, session, onNewToken}. */
+/** Opens the 2FA settings dialog. `page` is {store, session, onNewToken}. */
 export async function showSecondFactor(page) {
   const state = await secondFactor(nodes, { token: page.session.token });
   if (!state.available) throw new Error(t("Two-factor authentication is only available for accounts with a password."));

@@ -14,7 +14,7 @@ const statuses = () => [
   ["invisible", t("Invisible")],
 ];
 
-/** Returns {button, menu, draw}. */
+/** Builds the account button and its menu. Returns {button, menu, draw}. */
 export function accountMenu(store, { user, onSettings, onLogout }) {
   const select = status => {
     store.client.setStatus(status);

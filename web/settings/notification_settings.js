@@ -28,7 +28,7 @@ export function deviceSettings(store, alerts) {
   );
 }
 
-/** Returns {element, read}. */
+/** Builds the inputs for quiet hours: start, end and time zone. Returns {element, read}. */
 function quietHoursFields(hours) {
   const ownZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   const chosen = hours.time_zone ?? ownZone;

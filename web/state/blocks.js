@@ -20,7 +20,7 @@ export class Blocks extends UserList {
       this.set(user, on);
     });
     const loader = new Loader({ client, timers, load: () => this.loadPages(range => client.blocks(range)) });
-    // After either event, `block` events may have been missed.
+    // Reload the block list after a reconnect (`ready`) or after the server has skipped events (`heads`).
     for (const name of ["ready", "heads"])
       client.on(name, () => {
         if (client.knows("block.list")) loader.request("blocks");

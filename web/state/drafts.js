@@ -1,6 +1,6 @@
-// Synchronises drafts between the user's devices. The server stores one object per conversation: {text?,
-// reply_to?, threads?: {SEQ: {text, reply_to?}}}. `Written` stores local changes that are not uploaded yet,
-// which take precedence. A draft's key is "CONV", or "CONV/SEQ" for a thread.
+// Synchronises drafts between the user's devices. The server stores one object per conversation: {text?, reply_to?,
+// threads?: {SEQ: {text, reply_to?}}}. Local changes that are not uploaded yet are kept in localStorage (written.js),
+// and take precedence. A draft's key is "CONV", or "CONV/SEQ" for a thread.
 
 /** A draft is uploaded after this pause in typing, so a message typed in one go causes no upload. */
 const PAUSE_MS = 5000;
@@ -88,7 +88,8 @@ export class Drafts {
   async #uploadOne(conv) {
     const packWith = parts => pack(new Map([...this.#storedParts(conv), ...parts]));
     const all = this.#changes().filter(([key]) => convIn(key) === conv);
-    // If the result is too large, still upload the deletions, so that other devices drop drafts that were sent.
+    // If the conversation's drafts exceed the server's size limit, still upload the deletions, so that other devices
+    // drop drafts that were sent.
     const changes = fitsNode(packWith(all)) ? all : all.filter(([, { text }]) => !text);
     if (changes.length === 0) return;
     const draft = packWith(changes);
@@ -101,7 +102,8 @@ export class Drafts {
     );
     this.#uploading.delete(conv);
     if (!isDone) {
-      // Clearing `sentOver` makes the next `upload` retry, even if the server's draft changes meanwhile.
+      // The upload failed. Clear `sentOver`, the server version that it was meant to replace, so that the next `upload`
+      // retries even if the server's draft changes meanwhile.
       for (const [key] of changes) this.#written.keepDraft(key, { ...this.#written.draft(key), sentOver: undefined });
       return;
     }
@@ -113,8 +115,10 @@ export class Drafts {
     }
   }
 
-  /** Drops local changes that were uploaded without a response (the tab was closing) if the server's
-   * draft has changed since. Uploading them again could overwrite newer edits from another device. */
+  /**
+   * Drops local draft changes whose upload was never acknowledged, for example because the tab closed, if the server's
+   * draft has changed since. Uploading them again could overwrite newer edits from another device.
+   */
   #dropOvertaken() {
     for (const [key, { sentOver }] of this.#changes())
       if (

@@ -21,7 +21,7 @@ export class People extends Emitter {
   #client;
   #store;
   #users;
-  /** {conv, end} of the watched conversation, or null. */
+  /** The subscription to the open conversation's typing and presence events, as {conv, end()}, or null. */
   #watch = null;
   #notified = false;
 
@@ -30,7 +30,8 @@ export class People extends Emitter {
     this.#client = client;
     this.#store = new CaucusStore(client);
     this.#users = this.#store._users;
-    // `subscribe` would also fire for each append to a streamed message, which Store throttles.
+    // Listen only for changes to user data. `CaucusStore.subscribe` would also fire for each chunk of a streamed
+    // message, and so bypass the render throttling in state/store.js.
     this.#users.on("change", () => this.changed());
     this.#users.on("watching", event => this.#onGroupWatched(event));
     // Duplicate names can be detected only if the profiles of all members are loaded.
@@ -57,7 +58,7 @@ export class People extends Emitter {
     return this.#client.me;
   }
 
-  /** Whether the user has an account-wide permission, such as "start". */
+  /** Whether the user has an account-wide permission, such as "start" (starting conversations). */
   may(right) {
     return !this.me || this.#client.rights.includes(right);
   }
@@ -85,7 +86,7 @@ export class People extends Emitter {
   presenceOf(user, { withLastSeen = false } = {}) {
     if (!user || this.blocks.has(user) || this.profiles.isRemoved(user)) return undefined;
     if (user === this.me) return { status: this.#client.status, last_seen: 0 };
-    // caucus-redis has no `presence.get`: it pushes the presence of all users.
+    // The alternative server `caucus-redis` has no `presence.get` command: it pushes the presence of all users.
     if (this.#client.knows("presence.get")) {
       const isFriend = this.#isFriend(user);
       if (!isFriend && !this.membersOf(this.#watch?.conv)?.has(user)) return undefined;
@@ -94,7 +95,9 @@ export class People extends Emitter {
     return this.#users.presence.get(user);
   }
 
-  /** Whether the server pushes this user's presence without a watch: true for direct-message peers and contacts. */
+  /**
+   * Whether the server pushes this user's presence without a subscription: true for direct-message peers and contacts.
+   */
   #isFriend(user) {
     return this.#client.conversations.has(`d:${[this.me, user].sort().join(":")}`) || this.contacts.has(user);
   }
@@ -130,7 +133,7 @@ export class People extends Emitter {
     return this.#users.members.load(conv);
   }
 
-  /** Forces a reload, for groups whose membership changes are not pushed to this client. */
+  /** Forces a reload of the member list, for groups whose membership changes are not pushed to this client. */
   reloadMembers(conv) {
     this.#users.members.invalidate(conv);
     return this.loadMembers(conv);
@@ -148,8 +151,10 @@ export class People extends Emitter {
     return { users, more };
   }
 
-  /** Moves the watch to this conversation, which may be null. A direct conversation needs a watch
-   * only if it was opened empty: after the first message, the server pushes the peer's presence anyway. */
+  /**
+   * Moves the typing and presence subscription to this conversation, which may be null. A direct conversation needs a
+   * subscription only if it was opened empty: after the first message, the server pushes the peer's presence anyway.
+   */
   watch(conversation) {
     const { conv, kind, peer, last } = conversation ?? {};
     if (conv === this.#watch?.conv || !this.#client.knows("presence.watch")) return;
@@ -169,12 +174,13 @@ export class People extends Emitter {
     });
   }
 
-  /** Invalidates the data that may have changed while the group was not watched. */
+  /** Invalidates the member data that may have changed while the client was not subscribed to this group. */
   #onGroupWatched({ conv, isNew }) {
     const needsWatch = user => user !== this.me && !this.#isFriend(user);
     if (isNew) this.#users.profiles.invalidate(needsWatch);
     this.#users.presence.invalidate([...(this.membersOf(conv)?.keys() ?? [])].filter(needsWatch));
-    // Joining a large group creates no entry. A failed reload is retried when the next entry arrives.
+    // Groups of over 100 members send no event when a user joins, so reload the member list. A failed reload is retried
+    // at the conversation's next event.
     if (isNew && this.membersOf(conv) && isLargeGroup(this.#client.conversations.get(conv)))
       this.reloadMembers(conv).catch(() => {});
   }

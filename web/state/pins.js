@@ -3,7 +3,7 @@
 import { StaleGuard } from "../client/stale_guard.js";
 
 export class Pins {
-  /** Sorted newest first. */
+  /** The pinned messages, newest first. */
   messages = [];
   #client;
   #onChange;

@@ -82,7 +82,7 @@ export class Profiles {
     return removed ? formerMember() : name || user;
   }
 
-  /** Returns "" if the profile is not cached. Sends no request. */
+  /** Returns the display name, or "" if the profile is not cached. Sends no request. */
   loadedNameOf(user) {
     return this.#profiles.get(user)?.name ?? "";
   }

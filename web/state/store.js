@@ -44,7 +44,7 @@ export class Store extends People {
   #growthTimer = null;
   /** True if there has been no input for a while, so the user may be away. */
   isIdle = false;
-  /** The `unreadFrom` that the open conversation had when it was opened. */
+  /** The "mark as unread" position (`unreadFrom`) that the current conversation had when the user opened it. */
   #markAtOpen = null;
 
   /** `written` is the local storage for drafts. Without it, drafts are disabled. */
@@ -99,8 +99,10 @@ export class Store extends People {
     return this.current?.rights?.includes(right) ?? this.may(right);
   }
 
-  /** Editing also requires `send`, because it uses the composer. It requires `custom` if the body has
-   * fields other than `text`, because the edit resends them. */
+  /**
+   * Whether the user may edit this message. Editing uses the composer, so it also needs the `send` permission. If the
+   * body has fields other than `text`, it needs the `custom` permission too, because the edit resends them.
+   */
   mayEdit({ from, body, stream }) {
     return (
       from === this.me &&
@@ -202,7 +204,7 @@ export class Store extends People {
   /** Marks the open conversation as read up to `seq`, by default up to its newest message. */
   markSeen(seq = this.current?.log.last?.seq) {
     const one = this.current;
-    // An edit that mentions the user may have a higher seq than the newest message.
+    // An edit that mentions the user may have a higher seq than the newest message, so mark it as read too.
     const edit = (seq >= one?.last?.seq && one.mentioned.at(-1)?.seq) || 0;
     if (!seq || this.#staysUnread(one) || !(one.unread || one.unreadFrom || edit || one.unreadClose)) return;
     this.#markAtOpen = null;
@@ -214,7 +216,10 @@ export class Store extends People {
     return one.unreadFrom !== null && one.unreadFrom !== this.#markAtOpen;
   }
 
-  /** Called when the user switches away from the tab. Moves the divider so that later messages appear as new. */
+  /**
+   * Called when the user switches away from the tab. Moves the "New messages" divider so that later messages appear as
+   * new.
+   */
   lookAway() {
     const one = this.current;
     if (one) this.#dividers.set(one.conv, one.firstUnread - 1);
@@ -352,7 +357,7 @@ export class Store extends People {
     if (one && this.client.state === "waiting") return this.#prepareOffline(one);
     if (this.openConv === null || this.client.state !== "online") return;
     if (!one) return this.loadAllConversations(); // the conversation may be on a later page of the list
-    this.watch(one); // watch before loading, so that no change is missed
+    this.watch(one); // subscribe to the conversation's events before loading, so that no change is missed
     this.#placeDivider(one);
     if (one.log.hasOlder && one.log.lines.length < PAGE) this.loadNewest(one.conv);
     else this.#prepared.add(one.conv);

@@ -4,7 +4,7 @@ import { logicalKey } from "./keys.js";
 
 const STEPS = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 };
 
-/** `selector`: the elements within `element` that can have the focus. */
+/** Adds arrow key navigation to `element`. `selector` matches the descendants that can receive the focus. */
 export function arrowKeys(element, selector = "button") {
   element.addEventListener("keydown", event => {
     const all = [...element.querySelectorAll(selector)].filter(node => !node.hidden && !node.disabled);

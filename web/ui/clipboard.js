@@ -8,7 +8,7 @@ function copyBySelection(text) {
   const box = h("textarea", { class: "visually-hidden", readonly: true }, text);
   box.style.top = "0";
   box.style.whiteSpace = "pre"; // preserves the indentation of code
-  // Nothing outside of the topmost dialog can be selected.
+  // Append the temporary text box to the topmost dialog, if any, because text outside it cannot be selected.
   ([...document.querySelectorAll("dialog[open]")].at(-1) ?? document.body).append(box);
   box.focus({ preventScroll: true });
   box.select();

@@ -59,7 +59,7 @@ export function listTime(ms, now) {
 
 const statusText = () => ({ online: t("Online"), away: t("Away"), busy: t("Do not disturb") });
 
-/** `presence`: {status, last_seen}, or undefined if it is not known. */
+/** Describes a user's presence. `presence` is {status, last_seen}, or undefined if it is not known. */
 export function presenceText(presence, now) {
   if (!presence) return "";
   if (statusText()[presence.status]) return statusText()[presence.status];
@@ -102,7 +102,7 @@ export function beginningOf(text, length = 200) {
   return `${text.slice(0, cut)}…`;
 }
 
-/** "ben", "ben and clara", "ben, clara and 3 others". */
+/** Formats a list of names, as in "ben", "ben and clara" or "ben, clara and 3 others". */
 export function listNames(names) {
   const shown = names.length > 3 ? names.slice(0, 2) : names;
   const rest = names.length - shown.length;
@@ -134,7 +134,7 @@ export function initialsOf(name) {
   return letters.toUpperCase();
 }
 
-/** 86400 gives "1 day", in the largest unit that fits exactly. */
+/** Formats a duration in the largest unit that fits exactly: 86400 seconds is "1 day". */
 export function durationText(seconds) {
   const [unit, size] = Object.entries({ year: 365 * 86_400, day: 86_400, hour: 3600, minute: 60, second: 1 }).find(
     ([, length]) => seconds % length === 0,

@@ -31,11 +31,14 @@ function isEmphasis(children, markup) {
   const text = flatten(children);
   const endsInPath = /[/\\]$/.test(children.at(-1)?.text ?? "");
   const isBoldFolder = markup.length > 1 && /^\.?[\p{L}\d]\S*$/u.test(text);
-  const endsInBracket = /\([\w ]+$/.test(text); // *p = (int*)q
+  const endsInBracket = /\([\w ]+$/.test(text); // as in the C code *p = (int*)q
   return WORD.test(text) && !endsInBracket && (!endsInPath || isBoldFolder);
 }
 
-/** Whether a list item starts with a number, in which case its marker may be a minus sign or a cron field. */
+/**
+ * Whether a list item starts with a number, in which case its "-" or "*" may be a minus sign or a crontab field rather
+ * than a bullet.
+ */
 function beginsWithNumber({ children: [, first] }) {
   return /^[\p{Sc}.]? ?\p{Nd}/u.test(first?.text ?? "");
 }
@@ -96,7 +99,7 @@ class TreeBuilder {
     const tag = token.type === "heading_open" ? "heading" : token.tag;
     const element = { tag, children: [], href: token.attrGet("href") };
     if (tag === "li")
-      // Keep the typed marker, because the browser would renumber the items.
+      // Keep the list marker as typed, because the browser would renumber the items.
       element.children.push({ tag: "marker", children: [{ text: `${token.info}${token.markup} ` }] });
     this.#siblings.push(element);
     this.#open.push(element);
@@ -105,7 +108,7 @@ class TreeBuilder {
   #closeElement({ markup }) {
     const { tag, href, children } = this.#open.pop();
     if (tag === "a" && !href)
-      // An empty target indicates code rather than a link, as in handlers[0]().
+      // An empty link target indicates code rather than a link, as in handlers[0]().
       this.#undoElement("[", "]()");
     else if (tag === "a" && children.length === 0) children.push({ text: href }, ...targetNodes(disguisedHostOf(href)));
     else if (markup === "autolink")
@@ -183,7 +186,8 @@ export function parseText(text, isUser = () => false, isTranslated = false) {
 
 /**
  * Whether the text was converted by an incoming webhook or by the Slack or Mattermost importer, which escape
- * punctuation with backslashes. Imports are recognised by their `cid` (apps/caucus/import/), which survives an export.
+ * punctuation with backslashes. Imports are recognised by the prefix of their idempotency key, `cid`
+ * (apps/caucus/import/), which survives an export.
  */
 function isTranslated({ hook, imported, cid }) {
   return Boolean(hook || (imported && /^(slack|mm|import)-/.test(cid)));

@@ -2,7 +2,7 @@
 
 import { foldName } from "./names.js";
 
-/** The node's limit for one message. */
+/** The server's limit on mentions per message. */
 export const MENTIONS_MAX = 50;
 const SUGGESTIONS_MAX = 6;
 const NAME_MAX = 64;

@@ -62,7 +62,7 @@ export async function withNames(store, names, action) {
 
 /** Returns the usernames that certainly have no account. */
 async function findUnknown(store, names) {
-  // Without the `find` permission, `profile.get` also omits users who exist.
+  // Without permission to look up users (`find`), `profile.get` also omits users who exist.
   if (names.length === 0 || !store.may("find")) return [];
   const { profiles } = await store.client.profiles(names);
   return names.filter(name => !profiles.some(({ user }) => user === name));

@@ -70,7 +70,10 @@ function topicText(entry, name) {
   return name ? t("{name} set the topic: {topic}", { name, topic }) : t("You set the topic: {topic}", { topic });
 }
 
-/** Whether to hide an update because it changes only backend settings: permissions, moderation webhook or `data`. */
+/**
+ * Whether to hide a group update from the timeline because it changes only settings meant for backends: permissions,
+ * the moderation webhook or the custom `data`.
+ */
 export function isSilent(entry, earlier) {
   return (
     earlier !== null &&
@@ -82,7 +85,7 @@ export function isSilent(entry, earlier) {
 
 /** Describes a change to who can post, history visibility or permissions. Returns null if there is none. */
 function policyText(entry, name, earlier) {
-  // Without an earlier entry to compare with, either setting may have changed, so describe both.
+  // Without an earlier settings event to compare with, either setting may have changed, so describe both.
   const tells = field => (earlier ? entry[field] !== earlier[field] : entry.read_only || entry.history);
   const [first, second] = [
     tells("read_only") && writersTexts()[entry.read_only ?? "off"],
@@ -97,7 +100,10 @@ function policyText(entry, name, earlier) {
   return name ? t("{name} changed the settings", { name }) : t("You changed the settings");
 }
 
-/** Describes a retention change, or the group's current state if there is no `earlier` entry. Otherwise null. */
+/**
+ * Describes a retention change, or the group's current state if there is no `earlier` settings event to compare with.
+ * Returns null in all other cases.
+ */
 function stateText({ title, open, keep_messages_s }, earlier) {
   if (keep_messages_s !== earlier?.keep_messages_s)
     return keep_messages_s
@@ -122,7 +128,10 @@ function renamingText({ title, open }, name, earlier) {
     : t("You named the group “{title}” and made it private", { title });
 }
 
-/** A `conv.updated` entry contains the full new state, so compare it with `earlier` to find what changed. */
+/**
+ * A `conv.updated` event contains all of the group's settings, so compare it with the `earlier` event to find what
+ * changed.
+ */
 function groupText(entry, name, earlier) {
   const state = stateText(entry, earlier);
   if (state)
@@ -134,7 +143,7 @@ function groupText(entry, name, earlier) {
   return name ? t("{name} made the group private", { name }) : t("You made the group private");
 }
 
-/** Returns a system message's text. `earlier` is the previous entry with the group's settings, or null. */
+/** Returns a system message's text. `earlier` is the previous event with the group's settings, or null. */
 export function noticeText(entry, me, earlier, nameOf = id => id) {
   const name = entry.from === me ? null : nameOf(entry.from);
   const people = entry.members && namesOf(entry, me, nameOf);

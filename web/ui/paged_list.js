@@ -6,7 +6,7 @@ import { problemLine, textButton } from "./dialog.js";
 import { h } from "./dom.js";
 import { WindowedList } from "./windowed_list.js";
 
-/** A page can be empty without being the last. One load reads at most this many pages to find an item. */
+/** A page of results can be empty without being the last. One load reads at most this many pages to find an item. */
 const EMPTY_PAGES_MAX = 10;
 const TYPING_PAUSE_MS = 150;
 

@@ -158,7 +158,8 @@ export class WindowedList {
     }
     this.#pad(this.#start * this.#rowHeight);
     if (this.#start === 0 || anchor)
-      // Only re-estimate at the top or with an anchor. Elsewhere, a new row height would shift the content.
+      // Re-estimate the row height only at the top of the list, or if a visible row (`anchor`) can be held in place.
+      // Otherwise the new estimate would shift the content.
       this.#guessRowHeight();
     if (anchor && this.nodeOf(anchor.key)) this.#restore(anchor);
     if (focusedRow && !focused.matches(":focus")) this.#refocus(focused, focusedRow.node, this.nodeOf(focusedKey));
@@ -195,7 +196,8 @@ export class WindowedList {
   }
 
   /**
-   * Restores the anchor row's position. Prefers padding, because setting `scrollTop` stops momentum scrolling on iOS.
+   * Moves a row back to its screen position from before the render. Prefers padding, because setting `scrollTop` stops
+   * momentum scrolling on iOS.
    */
   #restore({ key, top }) {
     const findDrift = () => this.nodeOf(key).getBoundingClientRect().top - top;

@@ -5,7 +5,10 @@ import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
 const PROBE_TIMEOUT_MS = 5_000;
-/** A single failure may only mean that the server has just restarted. */
+/**
+ * The banner suggests a reverse proxy problem after this many WebSocket failures while HTTP works. A single failure may
+ * only mean that the server has just restarted.
+ */
 const FAILURES_UNTIL_PROXY_HINT = 2;
 
 function isServerReady() {
@@ -15,7 +18,7 @@ function isServerReady() {
   );
 }
 
-/** Tests only the WebSocket handshake, so that a rejected `hello` is not blamed on a reverse proxy. */
+/** Tests only the WebSocket handshake, so that a failed authentication (`hello`) is not blamed on a reverse proxy. */
 function canOpenSocket() {
   const socket = new WebSocket(`${BASE.replace(/^http/, "ws")}/ws`);
   return new Promise(resolve => {
@@ -24,7 +27,7 @@ function canOpenSocket() {
   }).finally(() => socket.close());
 }
 
-/** Returns {element, draw}. */
+/** Builds the connection banner. Returns {element, draw}. */
 export function bannerView(store) {
   const text = h("span");
   const now = h("button", {
@@ -52,7 +55,10 @@ export function bannerView(store) {
         );
   }
 
-  /** Browsers hide why a WebSocket handshake failed, so compare it with plain HTTP. */
+  /**
+   * Counts the consecutive attempts in which HTTP works but WebSockets do not, which suggests a reverse proxy problem.
+   * Browsers do not expose why a WebSocket handshake failed.
+   */
   async function countFailure() {
     failuresWhileReady = (await isServerReady()) && !(await canOpenSocket()) ? failuresWhileReady + 1 : 0;
   }

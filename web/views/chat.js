@@ -48,7 +48,7 @@ function emptyView(startButton) {
   );
 }
 
-/** Returns {element, draw, redrawDraft(key)}. */
+/** Builds the conversation pane. Returns {element, draw, redrawDraft(key)}. */
 export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const composer = new Composer(store, {
     written,

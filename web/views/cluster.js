@@ -5,7 +5,7 @@ import { h, reconcile } from "../ui/dom.js";
 
 const stateTexts = () => ({ active: t("active"), draining: t("draining"), removed: t("removed") });
 
-/** One number with a bar that shows `value` of `max`. */
+/** Renders a labelled meter that shows `value` out of `max`, with `words` as its text. */
 function gauge(label, value, max, words) {
   return h(
     "div",
@@ -55,7 +55,7 @@ function card(node, cluster, groups) {
 
 const levels = () => ({ ok: t("OK"), warning: t("Warning"), critical: t("Critical") });
 
-/** Like `caucus admin status`: the problems, then the fault tolerance, then what to do. */
+/** Renders the cluster's health like `caucus admin status`: the problems, the fault tolerance, then what to do. */
 function verdict({ health, summary, problems, advice }) {
   const items = texts =>
     texts.map(text =>

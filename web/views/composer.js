@@ -19,7 +19,7 @@ import { SuggestionBox } from "./suggestion_box.js";
 /** How often the typing indicator is refreshed, and the idle time after which it stops. */
 const TYPING_EVERY_MS = 3000;
 const TYPING_PAUSE_MS = 5000;
-/** Below the node's limit of 16 KiB for a body. */
+/** Maximum size of a message's text, below the server's limit of 16 KiB for the whole message body. */
 const TEXT_BYTES_MAX = 16_000;
 /** Shown instead of scrolling to a sent message, which would mark the unread messages above it as read. */
 export const sentBelowText = () => t("Your message is below the unread ones.");
@@ -33,7 +33,7 @@ export class Composer {
   #thread; // the root seq of this composer's thread, if any
   #draftKey = null;
   #replyTo; // the seq of the message being replied to, if any
-  #hasTyped = false; // since the draft was loaded
+  #hasTyped = false; // whether the user has typed since the draft was loaded
   #toldAt = -Infinity;
   #pauseTimer = null;
   #edited = null; // the message that is being edited
@@ -212,7 +212,7 @@ export class Composer {
     this.attachButton.hidden = !knowsUploads(this.#store.client) || !this.#store.mayHere("upload");
     this.pollButton.hidden = Boolean(thread) || !this.#store.client.knows("msg.act") || !this.#store.mayHere("custom");
     if (draftKey === this.#draftKey) return this.#drawReply();
-    // The first conversation may load while the user types a search.
+    // The first conversation may finish loading while the user is typing a search. Do not steal the focus then.
     const isTypingElsewhere = this.#conv === null && document.activeElement?.matches("input");
     this.#stopTyping();
     this.#conv = conv;
@@ -258,7 +258,7 @@ export class Composer {
   #drawReply() {
     this.alsoToConversationRow.hidden =
       !this.#thread || this.#edited !== null || !this.#store.client.knows("mark.thread");
-    // `#conv` may no longer be the open conversation, in which case the quote cannot be looked up.
+    // Also hide the reply bar if another conversation has been opened, because the quoted message is then unavailable.
     this.replyBar.hidden = !this.#replyTo || this.#edited !== null || this.#store.current?.conv !== this.#conv;
     if (this.replyBar.hidden) return;
     const { name, text } = quoteOf(this.#replyTo, this.#store);

@@ -16,7 +16,7 @@ import { formattedText } from "./formatted_text.js";
 import { explainConflict, GroupMembers } from "./group_members.js";
 import { groupRetention } from "./group_retention.js";
 
-/** How the user could come back after leaving. */
+/** Returns the text that explains whether and how the user could rejoin the group after leaving. */
 function describeReturn(group) {
   if (group.members === 1 && !group.conv.startsWith("a:"))
     return t("You are its last member, so the group will be closed.");
@@ -27,7 +27,7 @@ function describeReturn(group) {
     : t("You can join again, but only once a day.");
 }
 
-/** A form for the group's field `attributes.id`. Returns {element, draw}. */
+/** Builds a form that edits the group field named by `attributes.id`. Returns {element, draw}. */
 function textForm(label, button, attributes, change) {
   const input = h("input", { ...attributes, autocomplete: "off", dir: "auto" });
   const element = h(
@@ -58,10 +58,13 @@ export class GroupDialog {
   #onLeft;
   #conv = null;
   #members;
-  /** The optimistic value of the "Public" checkbox, as {open, seq}. It is shown until log entry `seq` arrives. */
+  /**
+   * The optimistic value of the "Public" checkbox, as {open, seq}. It is shown until the update event with that `seq`
+   * arrives.
+   */
   #choice = null;
 
-  /** `onLeft()`: the user has left the group. */
+  /** `onLeft()` is called after the user has left the group. */
   constructor(store, { onLeft }) {
     this.#store = store;
     this.#onLeft = onLeft;
@@ -195,7 +198,7 @@ export class GroupDialog {
     this.#choice = choice;
     await this.problem.attempt(async () => {
       const entry = await this.#store.client.update(this.#conv, { open });
-      choice.seq = entry.seq ?? 0; // no seq: nothing has changed
+      choice.seq = entry.seq ?? 0; // the response has no seq if nothing changed
     });
     if (choice.seq === Infinity)
       // The update failed, so revert the checkbox.

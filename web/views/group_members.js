@@ -43,7 +43,7 @@ export class GroupMembers {
   });
   #more = textButton(t("Show more"), () => this.#problem.attempt(() => this.#store.loadMoreMembers(this.#group.conv)));
 
-  /** `onChanged()`: the user has changed the members. */
+  /** `onChanged()` is called after the user has changed the group's members. */
   constructor(store, onChanged = () => {}) {
     this.#store = store;
     this.#onChanged = onChanged;

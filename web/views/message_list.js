@@ -29,7 +29,7 @@ export class MessageList {
   #actions;
   #rowActions;
   #onEnd;
-  #revealed = null; // {seq, timer}
+  #revealed = null; // the message that is highlighted after jumping to it, as {seq, timer}
 
   /**
    * `composer` handles edits and replies. `onMove()` is called after scrolling. `onGoTo(seq)` jumps to a quoted
@@ -138,7 +138,7 @@ export class MessageList {
     this.nodeOf(this.#revealed?.seq)?.classList.add("revealed");
   }
 
-  /** Loads another page into `excerpt` if the list is scrolled near either end. */
+  /** Loads more history into `excerpt`, the displayed range of messages, if the list is scrolled near either end. */
   extend(excerpt) {
     excerpt.place = this.place;
     if (this.#store.client.state !== "online") return;
@@ -167,7 +167,7 @@ export class MessageList {
     return this.#rows.items.find(({ type }) => type === "divider")?.seq;
   }
 
-  /** The seq of the list's first message from `seq` on, or undefined. */
+  /** Returns the lowest message seq in the list that is at least `seq`, or undefined. */
   findFrom(seq) {
     return this.#rows.items.find(({ message }) => message?.seq >= seq)?.message.seq;
   }

@@ -13,7 +13,7 @@ async function copy(store, text) {
   if (await copyText(text)) store.emit("problem", { text: t("Copied.") });
 }
 
-/** The items for `openMenu`. `button`: where the menu opens. */
+/** Returns a message's menu items for `openMenu`. `button` is the element at which the menu opens. */
 export function menuItemsOf(message, store, button) {
   const { conv, seq } = message;
   const isOwn = message.from === store.me;

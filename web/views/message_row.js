@@ -67,7 +67,10 @@ export function guardedRow(message, rowOf) {
   return { ...orElse(() => rowOf(message), bareRow), fallback: () => bareRow().build() };
 }
 
-/** Returns a cache key that changes with the display names in the message, and when a block collapses it. */
+/**
+ * Returns a cache key that changes with the display names in the message, and when the message is collapsed because its
+ * author is blocked.
+ */
 export function peopleVersionOf(message, store) {
   const { from, mentions = [] } = message;
   return [
@@ -279,7 +282,10 @@ export function stopRows({ message, own }, { store, kind }) {
   ];
 }
 
-/** The user's own messages are keyed by `cid`, so their key does not change when the server assigns a seq. */
+/**
+ * Returns a timeline row's key. The user's own messages use their idempotency key (`cid`), so that the row's key does
+ * not change when the server assigns a seq.
+ */
 export function keyOf({ type, ts, seq, message, own }) {
   if (type === "message") return own ? `cid ${message.cid}` : `seq ${message.seq}`;
   return `${type} ${seq ?? ts}`;

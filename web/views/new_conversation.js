@@ -26,7 +26,8 @@ export class NewConversation {
     this.#picker = new PeoplePicker(store, {
       id: "people",
       label: t("People"),
-      // Once a user is selected, unprompted suggestions would shift the submit button just before the click.
+      // Suggest users for an empty input only until one is selected. After that, the suggestions would shift the submit
+      // button just as it is about to be clicked.
       suggestsAtOnce: () => this.#people.length === 0,
       onChange: () => this.#draw(),
     });
@@ -75,7 +76,8 @@ export class NewConversation {
     this.title.value = "";
     this.asGroup.checked = asGroup;
     this.openBox.checked = false;
-    this.defaultBox.checked = false; // off by default: with open registration, anyone could get in
+    // New users join a default group automatically, so this is opt-in: with open registration, anyone could get in.
+    this.defaultBox.checked = false;
     this.openRow.lastChild.textContent = openText(this.#store.client);
     this.problem.textContent = "";
     this.#picker.clear();

@@ -13,7 +13,10 @@ import { NewConversation } from "./new_conversation.js";
 import { sidebarView } from "./sidebar.js";
 import { toastView } from "./toast.js";
 
-/** The largest gap, in entries, that the SDK backfills. It skips a larger gap, which loads when the user scrolls up. */
+/**
+ * The maximum number of missed events that the SDK fetches for one conversation. If more are missing, it skips them,
+ * and they load when the user scrolls up.
+ */
 export const LONGEST_HOLE = 500;
 
 /** Builds the sidebar, with the dialogs and shortcuts that open other conversations. */

@@ -3,7 +3,7 @@
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
-/** `onToken(token)`: the operator has entered a token. */
+/** `onToken(token)` is called when the operator submits a token. */
 export function tokenView({ onToken, notice = "" }) {
   const input = h("input", {
     id: "token",

@@ -21,7 +21,9 @@ export function retryWaitMs({ retry_after_ms }, tries, random) {
   return retry_after_ms > 0 ? retry_after_ms + SPREAD_MS * random() : backoffMs(tries, random);
 }
 
-/** Whether this close code means that the client sent an invalid or oversized frame. Resending would not help. */
+/**
+ * Whether this close code means that the client sent an invalid or oversized WebSocket frame. Resending would not help.
+ */
 export function isOwnFault(code) {
   return [1003, 1007, 1009].includes(code);
 }

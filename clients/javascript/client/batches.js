@@ -22,7 +22,10 @@ export class BatchCommands extends Commands {
     return { profiles };
   }
 
-  /** Stops at a full page, so that `more` means the same as for a single command. */
+  /**
+   * Fetches messages in batches. Stops at the first truncated response and returns its `more` flag, so that callers
+   * paginate as they would for a single command.
+   */
   async #readMessages(conv, rest, options) {
     const messages = [];
     for (;;) {

@@ -15,7 +15,8 @@ const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
 
 export async function click(caucus, { conv, seq, id, edited }, action, options = {}) {
   checkedOptions(options, "cid");
-  // Omit `id` over the REST API, where no `hello` response shows whether the server supports that field.
+  // Send the message's `id` only over a WebSocket. A REST client has no `hello` handshake from which to learn whether
+  // the server supports that field.
   return caucus.act(conv, seq, action, { ...(edited && { edited }), ...(id && caucus.hello && { id }), ...options });
 }
 
@@ -37,7 +38,7 @@ async function readWithRetries(client, read) {
     }
 }
 
-/** Yields the clicks with a seq in (after, last]. */
+/** Yields the button clicks with a seq in (after, last]. */
 async function* readClicks(client, conv, after, last) {
   while (after < last) {
     const page = await readWithRetries(client, () =>
@@ -53,7 +54,8 @@ export function onClick(client, handler) {
   const stopHandler = events.on("click", handler);
   let queue = Promise.resolve(); // keeps the order while missed clicks are loaded
   const stopEntries = client.on("entries", ({ conversation, entries, pageAfter }) => {
-    // A history page contains only vote counts and decisions, so fetch missed clicks from the raw entry log.
+    // Messages fetched to fill a gap contain only vote totals and decisions, so fetch the individual clicks that were
+    // missed from the conversation's event log.
     const hasMissed = pageAfter !== undefined && pageAfter + entries.length < conversation.log.seen;
     const clicks = hasMissed
       ? readClicks(client, conversation.conv, pageAfter, conversation.log.seen)
@@ -112,7 +114,10 @@ export async function waitForDecision(caucus, { conv, seq, id }, options = {}) {
   }
 }
 
-/** Returns undefined if there is no decision yet, or if the server is temporarily unavailable. */
+/**
+ * Reads the click that decided an approval. Returns undefined if there is no decision yet, or if the server is
+ * temporarily unavailable.
+ */
 async function readDecision(caucus, conv, seq, id) {
   let message;
   try {
@@ -122,7 +127,7 @@ async function readDecision(caucus, conv, seq, id) {
     throw error;
   }
   if (!message?.body || (id && message.id !== id))
-    // After a server rollback, the same seq can belong to a message with a different id.
+    // If the server's data was rolled back, the same seq can now belong to a message with a different id.
     throw new CaucusError("message_not_found", "The message does not exist, or was deleted.");
   if (!message.once) throw new TypeError("waitForDecision needs a message that was sent with `once`");
   const { decided, body, edited = 0 } = message;

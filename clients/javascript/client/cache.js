@@ -9,7 +9,10 @@ import { Conversation, withoutLinesBefore } from "./conversation.js";
 const FORMAT = `2 ${Object.keys(new Conversation())}`;
 /** The key of the metadata record. All other records are keyed by conversation id. */
 const HEAD = "";
-/** Cache size limits. Older conversations are evicted first, but those that pass `mayBeImportant` are preferred. */
+/**
+ * Cache size limits. Older conversations are evicted first, but important ones, such as favourites, are kept longest
+ * (see `mayBeImportant`).
+ */
 const CONVERSATIONS_MAX = 500;
 const CHARS_MAX = 3_000_000;
 /** Once the cache reaches this size, the remaining conversations are saved with only their last message. */
@@ -20,7 +23,7 @@ const WAIT_MS = 100;
 const CHARS_PER_WAIT_MS = 500;
 /** If loading takes longer than this, the client starts with an empty cache. */
 const LOAD_TIMEOUT_MS = 3000;
-/** Client events that trigger a save. */
+/** Client events that trigger a save of the offline cache. */
 const CHANGES = ["ready", "rights", "conversation", "entries", "older"];
 const REMOVALS = ["restarted", "expired", "removed"];
 /** Events that prove that data arrived from the server. The state "online" does not: the socket may be dead. */
@@ -124,7 +127,8 @@ export class Cache {
     const records = this.#saveConversations();
     position.hasAll &&= records.size === inbox.conversations.size;
     if ([...inbox.conversations.values()].some(one => !records.has(one.conv) && mayBeImportant(one)))
-      position.importantAfter = ""; // some were evicted, so reload all important conversations at the next start
+      // Important conversations did not fit in the cache, so list them from the server at the next start.
+      position.importantAfter = "";
     return records.set(
       HEAD,
       JSON.stringify({

@@ -1,6 +1,6 @@
-// Syncs the inbox with the server. The initial sync lists the most recent conversations and obtains a cursor. Later
-// syncs fetch only the changes since that cursor. Only one sync round runs at a time, so a stale response never
-// overwrites a newer one.
+// Syncs the client's conversations with the server. The initial sync lists the most recent conversations and obtains a
+// cursor. Later syncs fetch only the changes since that cursor. Only one sync round runs at a time, so a stale response
+// never overwrites a newer one.
 
 import { retryWaitMs } from "./backoff.js";
 import { CaucusError } from "./errors.js";
@@ -8,8 +8,8 @@ import { isRolledBack, newestEntries } from "./rollback.js";
 
 const PAGE = 100;
 /**
- * Maximum number of conversations in the `since` field of `sync`, chosen so that the longest ids fit in one frame. For
- * the other conversations, the server resends entries that the client already has.
+ * Maximum number of conversations whose latest loaded seq is sent in a `sync` request (its `since` field), so that the
+ * request fits in one WebSocket frame. For the others, the server resends events that the client already has.
  */
 const SINCE_MAX = 200;
 /**
@@ -17,34 +17,43 @@ const SINCE_MAX = 200;
  * `sync` (a checkpoint), so that the next reconnect does not fetch those changes again.
  */
 const TOUCHED_MAX = 4;
-/** Minimum delay before a checkpoint sync. Jitter can double it. */
+/** Minimum delay before a `sync` whose only purpose is to advance the sync cursor. Jitter can double the delay. */
 const CHECKPOINT_MS = 30_000;
-/** Maximum delay before an event triggers a sync. Such events come in bursts and reach many clients at once. */
+/**
+ * Maximum random delay of a sync that a server event triggers. The delay spreads the load, because such events come in
+ * bursts and reach many clients at once.
+ */
 const SOON_MS = 500;
-/** Maximum number of entries to fetch for a newly discovered conversation when the server provides no cursor. */
+/** Maximum number of events to fetch for a newly discovered conversation when the server provides no sync cursor. */
 const NEW_ENTRIES_MAX = 50;
 /** These events have no seq, so they cannot be ordered relative to a concurrent sync response. */
 const UNORDERED = ["conv.added", "conv.removed", "conv.preferences"];
 
 export class CatchUp {
-  /** Whether the inbox has all conversations, and not only the newest. */
+  /** Whether all of the user's conversations are loaded, and not only the most recently active ones. */
   hasAll = false;
   #options;
   #inbox;
   /** The sync cursor. Null before the first `conv.list`, and on servers that do not support cursors. */
   #cursor = null;
-  /** Ids of the conversations that have changed since the cursor was issued. */
+  /** Ids of the conversations that have changed since the sync cursor was issued. */
   #touched = new Set();
   /**
    * Conversations that are not loaded, and whose events were ignored because the next `sync` covers them. Maps conv ->
-   * the seq of the first ignored entry, if any.
+   * the seq of the first ignored event, if any.
    */
   #deferred = new Map();
-  /** conv -> latest seq, for conversations loaded before the cursor was lost that `conv.list` has not returned yet. */
+  /**
+   * During a full sync: the previously loaded conversations that `conv.list` has not returned yet. Maps each
+   * conversation id to its latest known seq.
+   */
   #unconfirmed = new Map();
-  /** The newest entries received on earlier connections. Cleared once the rollback check finds one on the server. */
+  /**
+   * The newest conversation events received on earlier connections, kept to detect a rollback of the server's data.
+   * Cleared once the server is known to still have one of them.
+   */
   #unverified = [];
-  /** Whether the inbox had all conversations before it lost its cursor. */
+  /** Whether all conversations were loaded before the current full sync began. */
   #hadAll = false;
   /** The pagination cursor for listing all conversations. */
   #after;
@@ -67,12 +76,15 @@ export class CatchUp {
     this.#inbox = options.inbox;
   }
 
-  /** Whether the rollback check has finished. */
+  /** Whether the client has finished checking that the server's data was not rolled back, for example to a backup. */
   get isVerified() {
     return this.#unverified.length === 0 && this.#unconfirmed.size === 0;
   }
 
-  /** Picks the entries for the rollback check. Call it before `hello`: only older entries can reveal a rollback. */
+  /**
+   * Remembers the newest conversation events, to check later that the server has not lost them in a data rollback. Call
+   * it before the `hello` handshake: only events from earlier connections can reveal a rollback.
+   */
   planRollbackCheck() {
     if (this.#cursor !== null && this.#unverified.length === 0)
       this.#unverified = newestEntries(this.#inbox.conversations);
@@ -103,7 +115,7 @@ export class CatchUp {
     }
   }
 
-  /** Forces a full sync in the next round. */
+  /** Discards the sync cursor, so that the next sync lists the conversations from scratch. */
   dropCursor() {
     this.planRollbackCheck();
     this.#cursor = null;
@@ -135,13 +147,13 @@ export class CatchUp {
     this.#runIn(this.#options.random() * limitMs);
   }
 
-  /** Handles the `resync` event. */
+  /** Handles the `resync` event, with which the server asks the client to sync within `limitMs`. */
   resyncWithin(limitMs) {
     this.#owesHeads = true;
     this.runWithin(limitMs);
   }
 
-  /** Records that a conversation has changed on the server, and schedules a checkpoint sync if many have. */
+  /** Records that a conversation has changed. If many have, schedules a `sync` to advance the sync cursor. */
   touch(conv) {
     if (this.#cursor !== null && this.#touched.size < SINCE_MAX && this.#touched.add(conv).size === TOUCHED_MAX + 1)
       this.#planCheckpoint();
@@ -157,8 +169,9 @@ export class CatchUp {
     const isListed = conversations.has(conv);
     if (this.#isRunning && (isUnordered || (!isListed && user === me))) this.runWithin();
     if (isListed || this.#cursor === null || ev === "mark" || ev === "conv.removed") return true;
-    // Accept the event only if the conversation is new to the user. Otherwise `sync` must find out which earlier
-    // entries were missed. `conv.added` is no proof: it is also sent when an existing group becomes a large group.
+    // Accept the event only if the conversation is new to the user. Otherwise `sync` must find out which earlier events
+    // were missed. `conv.added` does not prove that a conversation is new: it is also sent when an existing group grows
+    // beyond 100 members.
     const isNew = (this.hasAll && !(seq > 1)) || (ev === "conv.member_added" && members.includes(me));
     if (isNew && !this.#isBehind && !this.#isRunning && !this.#deferred.has(conv)) return true;
     this.#deferred.set(conv, this.#deferred.get(conv) ?? (ev === "msg.appended" ? null : seq));
@@ -232,7 +245,10 @@ export class CatchUp {
 
   // -- incremental sync -------------------------------------------------------
 
-  /** Runs the incremental sync and the rollback check in parallel. Returns false if a full sync is needed. */
+  /**
+   * Runs the incremental sync, and checks in parallel whether the server's data was rolled back. Returns false if a
+   * full sync is needed.
+   */
   async #resume(round) {
     const unreadable = [];
     const [synced, rolledBack] = await Promise.all([
@@ -243,26 +259,31 @@ export class CatchUp {
     ]);
     if (rolledBack) this.#distrustAll();
     else if (rolledBack === false) this.#unverified = [];
-    // The `gone` list of `sync` omits conversations whose creation was rolled back, so check these individually.
+    // `sync` does not report conversations that were lost in a rollback of the server's data, so check each unreadable
+    // conversation individually.
     unreadable.forEach(conv => this.#inbox.recheck(conv));
     return synced && !rolledBack;
   }
 
-  /** Invalidates all loaded conversations: after a restore or rollback, their seqs may refer to different entries. */
+  /**
+   * Invalidates all loaded conversations. After the server's data was restored or rolled back, their seqs may refer to
+   * different events.
+   */
   #distrustAll() {
     this.#cursor = null;
     this.#unverified = [];
     for (const conv of this.#inbox.conversations.keys()) this.#unconfirmed.set(conv, Infinity);
   }
 
-  /** Fetches all changes since the cursor. Returns false if the server rejects the cursor. */
+  /** Fetches all changes since the sync cursor. Returns false if the server rejects the cursor. */
   async #sync(round) {
     const { conversations } = this.#inbox;
     const touched = [...this.#touched];
     let after;
     do {
       const heads = this.#inbox.heads();
-      // The server omits the last message for conversations in `since`, so exclude those that are not loaded yet.
+      // `since` reports the latest loaded seq of each changed conversation. The server omits the last message of those
+      // conversations from its response, so leave out any whose summary has not been fetched yet.
       const since = touched
         .filter(conv => conversations.get(conv)?.unknown === false)
         .map(conv => [conv, conversations.get(conv).log.seen]);
@@ -302,11 +323,15 @@ export class CatchUp {
     }
   }
 
-  /** `head` is the latest seq known before the request. A lower seq in `row` means that a backup was restored. */
+  /**
+   * Applies the conversation summary `row`. `head` is the latest seq that the client knew before the request. If the
+   * summary has a lower seq, the server was restored from a backup.
+   */
   #takeRow(row, head = 0) {
     const { conv } = row;
     const isRestored = row.head < (this.#unconfirmed.get(conv) ?? head);
-    this.#isBehind ||= isRestored; // the reset also discards events newer than `row`, so sync again
+    // Resetting a restored conversation also discards the events newer than this summary, so sync again.
+    this.#isBehind ||= isRestored;
     this.#inbox.takeListedRow(row, isRestored);
     this.#unconfirmed.delete(conv);
     this.#deferred.delete(conv);
@@ -317,7 +342,7 @@ export class CatchUp {
   async #listNewest(round) {
     this.#unconfirmed = new Map([...this.#inbox.heads(), ...this.#unconfirmed]);
     const page = await round.connection.request("conv.list", { order: "recent", limit: PAGE });
-    this.#inbox.loadOpenTexts(); // unlike `sync`, `conv.list` omits the text of open streams
+    this.#inbox.loadOpenTexts(); // unlike `sync`, `conv.list` omits the text of messages that are still streaming
     for (const conv of this.#unconfirmed.keys()) this.#options.emit("marks.changed", { conv });
     this.#hadAll = !page.cursor && (this.#hadAll || this.hasAll);
     this.hasAll = false;
@@ -326,15 +351,16 @@ export class CatchUp {
     this.#touched.clear();
     this.#deferred.clear();
     if (page.partial)
-      // Ignore the cursor of a partial list: syncing from it would report old messages as new.
+      // The conversation list is incomplete, so ignore its cursor: syncing from it would report old messages as new.
       round.problem = new CaucusError("unavailable");
     else this.#cursor = page.cursor ?? null;
     this.#takeList(page);
   }
 
   /**
-   * Lists the important conversations. Each page scans all of the user's conversations on the server, so if one page is
-   * not enough, the client loads all conversations instead.
+   * Lists older conversations that are favourites, have a draft, or have unread messages that notify the user. Each
+   * request scans all of the user's conversations on the server, so if one page of results is not enough, the client
+   * loads all conversations instead.
    */
   async #listImportant(round) {
     const { conversations, next, partial } = await round.connection.request("conv.list", {
@@ -350,7 +376,7 @@ export class CatchUp {
     else this.#importantAfter = undefined;
   }
 
-  /** Paginates in id order, which is stable between requests. */
+  /** Fetches the next page of the conversation list. The list is in id order, which is stable between requests. */
   async #listNextPage({ connection }) {
     const page = await connection.request("conv.list", { limit: PAGE, after: this.#after });
     this.#after = page.next;
@@ -359,7 +385,7 @@ export class CatchUp {
 
   #takeList({ conversations, next, partial }) {
     for (const row of conversations) {
-      // The number of entries to report as new if this conversation is not loaded yet.
+      // How many of its latest events to report as new if this conversation is not loaded yet.
       const news = this.#hadAll
         ? NEW_ENTRIES_MAX
         : Math.max(0, row.head + 1 - (this.#deferred.get(row.conv) ?? Infinity));

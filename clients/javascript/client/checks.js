@@ -25,7 +25,7 @@ export function checkedOptions(options, ...known) {
   for (const [name, value] of Object.entries(options)) {
     if (!known.includes(name)) throw new TypeError(`unknown option ${name}; known: ${known.join(", ")}`);
     if (typeof value === "number" && !Number.isFinite(value)) throw new TypeError(`${name} must not be ${value}`);
-    // An accidental `for: undefined` would let every member click the buttons.
+    // `for` lists the users who may click a message's buttons. An accidental `undefined` would allow every member.
     if (name === "for" && !Array.isArray(value)) throw new TypeError("`for` must be an array of usernames");
   }
   return options;

@@ -8,7 +8,7 @@ import { batchesOf, bytesOf, toJson } from "./json.js";
 
 export const SUBPROTOCOL = "caucus.v1.json";
 
-/** Below the node's limits of 64 commands and 64 KiB per frame. */
+/** Batch size limits, below the server's limits of 64 commands and 64 KiB per WebSocket frame. */
 const FRAME_COMMANDS_MAX = 60;
 const FRAME_BYTES_MAX = 60 * 1024;
 /** The server's limit on concurrent paginated requests. Further requests are queued in the client. */
@@ -31,10 +31,13 @@ export class Connection {
   #waiting = new Map();
   #pages = 0; // paginated requests in flight
   #held = []; // requests queued until `#mayAsk` allows them
-  /** Set when the server could not parse a frame. Commands are then sent one at a time to isolate the invalid one. */
+  /**
+   * Set when the server could not parse a WebSocket frame. Commands are then sent one at a time to isolate the invalid
+   * one.
+   */
   #oneByOne = false;
   #outgoing = [];
-  #expected = null; // {names, resolve, reject}
+  #expected = null; // the pending `expect` call, as {names, resolve, reject}
   #openTimer = null;
   #ended = false;
 
@@ -69,7 +72,7 @@ export class Connection {
     if (this.#ended) throw CaucusError.disconnected();
     const rid = this.#nextRid++;
     const text = toJson({ op, rid, ...fields });
-    // An oversized frame would make the server close the connection on every retry.
+    // An oversized WebSocket frame would make the server close the connection on every retry.
     if (bytesOf(text) > FRAME_BYTES_MAX)
       throw new CaucusError("too_large", "The request exceeds the maximum frame size.");
     return new Promise((resolve, reject) => {
@@ -94,7 +97,7 @@ export class Connection {
     while (this.#held.length > 0 && this.#mayAsk(this.#held[0])) this.#ask(this.#held.shift());
   }
 
-  /** Handles a request timeout. The probe distinguishes a dead connection from a single unanswered command. */
+  /** Handles a request timeout. A liveness probe distinguishes a dead connection from a single unanswered command. */
   async #miss({ rid }) {
     await this.probe();
     this.#settle({ re: rid, err: NO_ANSWER });
@@ -136,8 +139,8 @@ export class Connection {
     this.#ended = true;
     this.#timers.clear(this.#openTimer);
     const waiting = [...this.#waiting.values(), ...this.#held];
-    // The close code may blame an invalid command. If only one request was pending, fail it permanently. Otherwise the
-    // culprit is unknown, so all requests get a retryable error.
+    // Some WebSocket close codes mean that the client sent an invalid command. If only one request was pending, fail it
+    // permanently. Otherwise the culprit is unknown, so all requests get a retryable error.
     const hasCulprit = isOwnFault(code) && this.#waiting.size > 0;
     const error =
       hasCulprit && waiting.length === 1
@@ -155,7 +158,7 @@ export class Connection {
     this.#handlers.onEnd(hasCulprit ? 1006 : code);
   }
 
-  /** Batches the commands from one event loop tick into a single frame. */
+  /** Batches the commands from one event loop tick into a single WebSocket frame. */
   #enqueue(text) {
     this.#outgoing.push(text);
     if (this.#outgoing.length === 1) queueMicrotask(() => this.flush());
@@ -187,7 +190,7 @@ export class Connection {
       try {
         this.#take(item);
       } catch (error) {
-        // Rethrow a handler's error asynchronously, so that the rest of the frame is still processed.
+        // Rethrow a handler's error asynchronously, so that the rest of the WebSocket frame is still processed.
         queueMicrotask(() => {
           throw error;
         });
@@ -201,13 +204,13 @@ export class Connection {
   }
 
   /**
-   * Handles a parse error from the server, which carries no `rid`. If only one command is in flight, it is the invalid
-   * one. Otherwise the commands are retried one at a time to find it.
+   * Handles a parse error from the server, which carries no request id (`rid`). If only one command is in flight, it is
+   * the invalid one. Otherwise the commands are retried one at a time to find it.
    */
   #onUnreadableFrame(event) {
     const out = [...this.#waiting];
-    // A pending probe means that recovery has already started: the server responds to the probe only after reporting
-    // the errors of all earlier frames.
+    // A pending liveness probe means that the search for the invalid command has already started. The server responds
+    // to the probe only after it has reported the parse errors of all earlier WebSocket frames.
     if (out.some(([, { isProbe }]) => isProbe)) return;
     this.#oneByOne = out.length > 1;
     if (this.#oneByOne) this.probe();

@@ -23,7 +23,7 @@ const ROW_FIELDS = [
 
 const SMALL_GROUP_MAX = 100;
 
-/** Large groups have no delivery receipts. */
+/** Whether the group has over 100 members. Such groups have no delivery receipts. */
 export function isLargeGroup(conversation) {
   return conversation?.members > SMALL_GROUP_MAX;
 }
@@ -38,18 +38,21 @@ export class Conversation {
   /** For groups: whether the group is public, and the user's role in it. */
   open = false;
   role = "member";
-  /** rights.js populates these four fields after `loadRights`. */
+  /** The user's permissions and restrictions here. rights.js sets these four fields after `loadRights`. */
   rights = null;
   mutedUntil = 0;
   readOnly = "off";
   history = "shared";
-  /** For a group with a backend-chosen id: whether the backend allows self-joining. Joining also requires `open`. */
+  /**
+   * Only for a group whose id the application's backend chose: whether the backend lets users join on their own.
+   * Joining also requires `open`.
+   */
   public = false;
   /** The group's retention period in seconds, or 0 if it has none of its own. */
   keepMessagesS = 0;
   members = 0;
   created = 0;
-  /** Increases when the conversation is deleted and recreated with the same id. */
+  /** Distinguishes conversations that reuse an id: it increases when the conversation is deleted and recreated. */
   start = 0;
   /** Custom application data, or null. */
   data = null;
@@ -57,20 +60,26 @@ export class Conversation {
   avatar = null;
   /** `read` and `delivered` are the seqs up to which the user has read and received messages. They only increase. */
   read = 0;
-  /** {seq, target} of the latest live `message.closed` event. */
+  /** The latest `message.closed` event, which ends a streamed message, as {seq, target: that message's seq}. */
   lastClose = null;
   delivered = 0;
-  /** The seq of a read receipt that was abandoned unacknowledged. `absorb` then adopts the server's read position. */
+  /**
+   * The seq of a read receipt that the client gave up sending, or null. The next conversation summary then resets the
+   * local read position to the server's.
+   */
   lostRead = null;
   /** The notification preference {level, until?, then?}, or null to notify on all messages. See `levelAt`. */
   notify = null;
-  /** "main", "favourites" or "archive". */
+  /** The folder in which the user keeps this conversation: "main", "favourites" or "archive". */
   folder = "main";
   /** The draft saved with `setDraft`, or null. */
   draft = null;
   /** The seq from which the user has marked messages as unread, or null. */
   unreadFrom = null;
-  /** threads.js maintains these three fields. `threadMarks` maps thread -> seq for unacknowledged read receipts. */
+  /**
+   * The unread state of threads, which threads.js maintains. `threadMarks` maps each thread to the seq of a read
+   * receipt that the server has not acknowledged yet.
+   */
   unreadReplies = [];
   repliesAsOf = 0;
   threadMarks = {};
@@ -79,15 +88,18 @@ export class Conversation {
   /** Unread mentions as reported by the server. Their messages may not be loaded. */
   #listedMentions = [];
   #user;
-  /** True until the conversation's summary has been fetched. Entries can arrive before that. */
+  /** True until the conversation's summary has been fetched. Its events can arrive before that. */
   unknown = true;
-  #early = []; // system messages received while `unknown` was set
+  #early = []; // system messages received before the conversation's summary was fetched
   filling = false;
   /** The latest message according to the server's summary. It may not be in `log`. */
   #listed = null;
   /** The server's count of unread messages up to seq `head`. */
   #counted = { unread: 0, head: 0 };
-  /** Whether `#counted` must be refetched, for example because the user has read only some of those messages. */
+  /**
+   * Whether the server's unread count (`#counted`) must be refetched, for example because the user has read only some
+   * of those messages.
+   */
   #unsure = false;
   /** The seq as of which the metadata (title, member count and so on) is current. */
   #asOf = 0;
@@ -114,16 +126,16 @@ export class Conversation {
     return attentionOf(message, this.#user, this.levelAt(ms));
   }
 
-  /** How many messages there are from `firstUnread` on. Deleted messages and
-   * other entries do not count. */
+  /** The number of unread messages, counted from `firstUnread`. Deleted messages and system messages do not count. */
   get unread() {
     if (this.#readIsHeld) return this.#messagesAbove(this.firstUnread - 1);
     return this.#counted.unread + this.#messagesAbove(this.#counted.head);
   }
 
   /**
-   * The seq to mark as read so that finished streams count as read, or 0 if they already do. History pages omit
-   * `message.closed` entries, so the last loaded seq is used if one may have been missed.
+   * If a streamed message finished after the user read it, the seq to mark as read now, and otherwise 0. Fetched
+   * history omits the `message.closed` event that ends a stream, so the last loaded seq is used if that event may have
+   * been missed.
    */
   get unreadClose() {
     const { last, read } = this;
@@ -174,7 +186,7 @@ export class Conversation {
     return (held?.seq ?? 0) >= (this.#listed?.seq ?? 0) ? held : this.#listed;
   }
 
-  /** Lists are sorted by this time, in ms since 1970. */
+  /** The time of the latest activity, in ms since 1970. Conversation lists are sorted by it. */
   get activeAt() {
     return this.last?.ts ?? this.created;
   }
@@ -194,7 +206,7 @@ export class Conversation {
     if (this.lostRead === this.read) this.read = this.delivered = 0;
     this.lostRead = null;
     this.unknown = false;
-    // Replay system messages that arrived before the first summary, because they may be newer than it.
+    // Replay system messages that arrived before the conversation's summary, because they may be newer than it.
     for (const [notice, me] of this.#early.splice(0)) this.follow(notice, me);
     this.#listedMentions = row.mentioned ?? [];
     this.takePreferences(row);
@@ -226,13 +238,13 @@ export class Conversation {
   }
 
   #count({ unread, head, read }) {
-    // Ignore a count that is based on an outdated read position: it is too high.
+    // Ignore an unread count that is based on an outdated read position: it is too high.
     if (read < this.read) return;
     this.#counted = { unread, head };
     this.#unsure = false;
   }
 
-  /** Updates the conversation's state for an entry that was just appended to `log`. */
+  /** Updates the conversation's state for an event that was just appended to `log`. */
   follow(entry, me) {
     followReplies(this, entry, me);
     if (entry.ev === "message.closed") this.lastClose = { seq: entry.seq, target: entry.target };
@@ -273,7 +285,8 @@ export class Conversation {
 
   /**
    * Decrements the unread count for a deleted message. If the message is not loaded, assumes that it was counted. The
-   * next summary corrects a wrong guess, and is requested immediately if the count drops to zero.
+   * next conversation summary from the server corrects a wrong guess, and is requested immediately if the count drops
+   * to zero.
    */
   #uncount(message, seq) {
     const isKnown = message?.seq === seq;
@@ -283,7 +296,7 @@ export class Conversation {
 
   /**
    * Updates the conversation's state for a history page that was just appended to `log`. A page contains messages in
-   * their current state, not the individual edit and delete entries.
+   * their current state, not the individual edit and delete events.
    */
   followPage({ messages, changed: older = [], to_seq }) {
     const { head } = this.#counted;
@@ -335,7 +348,7 @@ export class Conversation {
     return rose;
   }
 
-  /** Discards the loaded entries and invalidates the unread count. */
+  /** Discards the loaded history and invalidates the unread count. */
   restart(start) {
     this.#unsure = true;
     return this.log.restart(start);

@@ -3,12 +3,12 @@
 
 import { withMentions } from "./mentions.js";
 
-/** Whether an entry is a message. All others have the event's name in `ev`. */
+/** Whether a conversation event is a message. All other events have their type in `ev`. */
 export function isMessage(entry) {
   return entry.ev === undefined || entry.ev === "message";
 }
 
-/** Whether an entry modifies the message with seq `entry.target`, as an edit or a reaction does. */
+/** Whether a conversation event modifies the message with seq `entry.target`, as an edit or a reaction does. */
 export function isChange(entry) {
   return entry.ev?.startsWith("message.") ?? false;
 }
@@ -23,19 +23,19 @@ export function bodyTextOf(message) {
   return typeof message?.body?.text === "string" ? message.body.text : "";
 }
 
-/** Returns a synthetic change that applies a streamed message's current text to other copies of that message. */
+/** Returns a synthetic change event that applies a streamed message's current text to other copies of that message. */
 export function textChangeOf({ seq, body, stream }) {
   return { ev: "text", target: seq, body, stream };
 }
 
 const NOTICES = ["conv.member_added", "conv.member_removed", "conv.member_muted", "conv.updated"];
 
-/** Whether an entry is a system message. Returns false for unknown kinds from newer servers. */
+/** Whether a conversation event is a system message. Returns false for unknown kinds from newer servers. */
 export function isNotice(entry) {
   return NOTICES.includes(entry.ev);
 }
 
-/** Whether the entry is displayed in the timeline. */
+/** Whether a conversation event is displayed in the timeline, as messages and system messages are. */
 export function isLine(entry) {
   return isMessage(entry) || isNotice(entry);
 }
@@ -58,7 +58,8 @@ function withReaction({ reactions = {}, ...message }, change) {
 /** Applies a button click. This is idempotent, because the event carries total counts rather than a delta. */
 function withClick({ chosen, ...message }, { from, action, ts, once, counts, credential, key, edited }, me) {
   if (once)
-    // An existing `message.decided` from a history page takes precedence, because it may include `body`.
+    // With `once`, the first click decides. If the message was fetched with a `decided` field, keep that field, because
+    // it may also hold the approved `body`.
     return {
       decided: {
         by: from,
@@ -75,8 +76,8 @@ function withClick({ chosen, ...message }, { from, action, ts, once, counts, cre
 }
 
 /**
- * The first edit after an approval copies the approved body into `decided`, as on the server. Older servers,
- * recognisable by the missing `credential`, do not do this.
+ * When a message is first edited after a click has approved it, saves the approved body in `decided`, as the server
+ * does. Older servers, whose `decided` has no `credential` field, do not save the body.
  */
 function withApprovedBody(message, edit) {
   const { decided, body, edited = 0 } = message;
@@ -100,9 +101,10 @@ function withNewerText(message, { body = message.body, stream }) {
 }
 
 /**
- * Returns `message` with `change` applied. `change` is a change entry, a reply in the message's thread, or a refetched
- * copy of the message. A fetched message may already include later changes, so an older edit never overwrites a newer
- * one, and a deleted message is never restored. `me` is the current user, whose poll vote is tracked.
+ * Returns `message` with `change` applied. `change` is a change event (e.g. an edit), a reply in the message's thread,
+ * or a refetched copy of the message. A fetched message may already include later changes, so an older edit never
+ * overwrites a newer one, and a deleted message is never restored. `me` is the current user, whose poll vote is
+ * tracked.
  */
 export function changed(message, change, me) {
   if (isMessage(change) && change.thread === message.seq) return withReplies(message, change.reply_number);
@@ -113,7 +115,7 @@ export function changed(message, change, me) {
     case "message.closed":
       return withMentions(withNewerText(message, change), change);
     case "message.edited":
-      // An edit has no body if the message was deleted later. The deletion entry follows.
+      // An edit event has no body if the message was deleted later. The deletion event then follows.
       if (change.body === undefined || change.ts < (message.edited ?? 0)) return message;
       if (change.link_preview_removed) delete (message = { ...message }).link_preview;
       return { ...withMentions(withApprovedBody(message, change), change), body: change.body, edited: change.ts };

@@ -15,7 +15,7 @@ export class CaucusError extends Error {
     this.name = "CaucusError";
     this.code = code;
     if (reason) this.reason = reason;
-    // The stream errors "gap" and "closed" report the message's current length and status.
+    // For a streamed message, the errors "gap" and "closed" report the message's current length and status.
     if (length !== undefined) Object.assign(this, { length }, status && { status });
     /** Whether the same request may succeed later. */
     this.retry = retry;
@@ -67,7 +67,7 @@ export class CaucusError extends Error {
     return new CaucusError("cannot_connect", `Cannot connect. ${hint}${cause.message.trim()}`, { cause });
   }
 
-  /** The connection ended before the reply, so the outcome is unknown. */
+  /** Creates the error for a connection that ended before the response. The command may or may not have run. */
   static disconnected() {
     return new CaucusError("disconnected", "The connection was lost.", { retry: true });
   }

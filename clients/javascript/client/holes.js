@@ -1,7 +1,7 @@
-// Fills gaps in a conversation's log. Waits briefly for the missing entries to arrive, then fetches them from history.
+// Fills gaps in a conversation's event log. Waits briefly for the missing events, then fetches them from the server.
 
 const PAGE = 100;
-/** How long to wait for out-of-order entries before fetching them. */
+/** How long to wait for out-of-order conversation events before fetching them. */
 const GRACE_MS = 250;
 const RETRY_MS = 1500;
 
@@ -13,7 +13,7 @@ export class Holes {
 
   /**
    * `deliver(conversation, page)` receives each history page. `restart(conversation)` is called if more than `longest`
-   * entries are missing, and `onRefused(conversation)` if the server rejects the history request.
+   * conversation events are missing, and `onRefused(conversation)` if the server rejects the history request.
    */
   constructor({ socket, timers, longest, deliver, restart, onRefused }) {
     this.#socket = socket;
@@ -22,7 +22,7 @@ export class Holes {
     this.#handlers = { deliver, restart, onRefused };
   }
 
-  /** Schedules a backfill if the conversation has a gap. */
+  /** Schedules a fetch of the missing events if the conversation's log has a gap. */
   lookAt(one, delayMs = GRACE_MS) {
     if (one.filling || one.log.missing === 0) return;
     one.filling = true;
@@ -47,7 +47,7 @@ export class Holes {
     this.#handlers.onRefused(one);
   }
 
-  /** Fetches the missing entries. Returns whether the gap is closed. */
+  /** Fetches the missing conversation events. Returns whether the gap is closed. */
   async #try(one) {
     const { conv, log } = one;
     while (log.missing > 0) {

@@ -1,5 +1,5 @@
-// Processes incoming data. Applies conversation summaries ("rows") and log entries to the conversations, removes
-// confirmed messages from the outbox, and sends delivery receipts.
+// Processes incoming data. Applies conversation summaries ("rows") and events to the conversations, removes confirmed
+// messages from the outbox, and sends delivery receipts.
 
 import { Conversation, isLargeGroup } from "./conversation.js";
 import { bodyTextOf, isMessage } from "./entries.js";
@@ -17,7 +17,10 @@ function startOf({ from_seq, head }) {
   return from_seq === undefined ? head : from_seq - 1;
 }
 
-/** Like `startOf`, for a conversation that the user has just joined: every entry since the join counts as new. */
+/**
+ * Returns the seq after which the local log starts, for a conversation that the user has just joined. Every event since
+ * the join counts as new.
+ */
 function startOfJoined(row) {
   return Math.min(startOf(row), Math.max(row.joined_after ?? 0, row.first_seq - 1));
 }
@@ -25,7 +28,7 @@ function startOfJoined(row) {
 export class Inbox {
   /** The user's own id; null before the first `hello` succeeds. */
   me = null;
-  /** conv -> Conversation */
+  /** The loaded conversations, as a Map from conversation id to Conversation. */
   conversations = new Map();
   marks;
   #socket;
@@ -70,7 +73,8 @@ export class Inbox {
       longest: longestHole,
       deliver: (one, page) => this.#takePage(one, page),
       restart: one => this.#restart(one, one.log.head),
-      // The user may have left or been removed. `loadRow` then drops the conversation.
+      // If the server refuses to return history, the user may no longer be a member. Refetching the conversation's
+      // summary then drops the conversation.
       onRefused: ({ conv }) => this.loadRow(conv).catch(() => {}),
     });
   }
@@ -88,7 +92,7 @@ export class Inbox {
     return one;
   }
 
-  /** Returns conv -> the newest seq that is known to exist. */
+  /** Returns a Map from each conversation id to the newest seq that is known to exist. */
   heads() {
     return new Map([...this.conversations].map(([conv, { log }]) => [conv, log.head]));
   }
@@ -104,7 +108,7 @@ export class Inbox {
       this.marks.drop(row.conv);
       for (const entry of this.#outbox.pending(row.conv))
         if (entry.state === "acked")
-          // The restore may have lost this message, so send it again.
+          // The server was restored from a backup that may lack this acknowledged message, so send it again.
           this.#outbox.setState(entry, "queued");
     }
     this.#invalidateRequest(row.conv);
@@ -155,7 +159,10 @@ export class Inbox {
     throw error;
   }
 
-  /** Applies a summary from `conv.list`, `conv.info` or `sync`. `isFirst`: the conversation has no local state. */
+  /**
+   * Applies a conversation summary from `conv.list`, `conv.info` or `sync`. `isFirst`: the conversation has no local
+   * state.
+   */
   takeRow(row, isFirst = false) {
     const { conv, head } = row;
     const before = this.conversations.get(conv);
@@ -171,8 +178,8 @@ export class Inbox {
     const known = unreadMentions(one).map(({ seq }) => seq);
     one.absorb(row);
     one.log.noteHead(head);
-    // A page without `changed` omits edits to older messages, so it cannot extend an existing log. In that case `Holes`
-    // fetches the entries instead.
+    // Without a `changed` field, the response omits edits to older messages, so its messages cannot extend an existing
+    // log. The gap filler (holes.js) then fetches the missing events instead.
     if (row.messages && (isFirst || row.changed)) this.#takePage(one, row);
     else this.#announce(one, []);
     this.#streams.takeRow(one, row);
@@ -182,13 +189,16 @@ export class Inbox {
     this.#emit("conversation", one);
   }
 
-  /** Handles `conv.added`. The event usually arrives twice and may be stale, so the current summary is fetched. */
+  /**
+   * Handles `conv.added`, which announces that the user is in a new conversation. The event usually arrives twice and
+   * may be stale, so the conversation's current summary is fetched.
+   */
   takeAdded({ conv }) {
     this.#invalidateRequest(conv, { wasAdded: true });
     if (this.conversations.get(conv)?.unknown ?? true) this.loadRow(conv).catch(() => {});
   }
 
-  /** Handles the `conv.expired` event. */
+  /** Handles the `conv.expired` event, which reports that a conversation's oldest messages are gone. */
   takeExpired(event) {
     const one = this.conversations.get(event.conv);
     if (!one) return;
@@ -214,23 +224,23 @@ export class Inbox {
 
   // -- entries ----------------------------------------------------------------
 
-  /** Handles an event that is a conversation log entry. */
+  /** Handles an event that is part of a conversation's history, such as a message, an edit or a join. */
   takeEntry(event) {
     const { conv, seq } = event;
     const putOut = event.ev === "conv.member_removed" && event.members.includes(this.me);
     if (!putOut) this.deliver(this.ensure(conv, seq - 1), [event]);
     else if (seq > (this.conversations.get(conv)?.log.seen ?? 0))
-      // The seq check ignores an old removal that arrives after the user has rejoined.
+      // The user was removed from the conversation. Comparing seqs ignores an old removal that arrives after a rejoin.
       this.drop(conv);
   }
 
-  /** Handles the `msg.appended` event. */
+  /** Handles the `msg.appended` event, which adds text to a streamed message. */
   takeAppend(event) {
     const one = this.conversations.get(event.conv);
     if (one) this.#streams.takeAppend(one, event);
   }
 
-  /** Records a seq from a command's response, so that the entry is fetched if its event never arrives. */
+  /** Records the seq in a command's response, so that the event with that seq is fetched if it never arrives. */
   noteSeq({ conv, seq }) {
     const one = this.conversations.get(conv);
     one?.log.noteHead(seq);
@@ -254,7 +264,7 @@ export class Inbox {
     else this.#invalidateRequest(event.conv);
   }
 
-  /** Handles the `conv.preferences` event. */
+  /** Handles the `conv.preferences` event, which carries settings such as the notification level and folder. */
   takePreferences(event) {
     const { conv } = event;
     this.#invalidateRequest(conv);
@@ -299,7 +309,7 @@ export class Inbox {
     if (one.wantsRow && one.log.seen > seen) this.#reloadRow(one.conv);
   }
 
-  /** Applies `first_seq`, the oldest readable seq. Older entries are dropped and do not count as a gap. */
+  /** Applies `first_seq`, the oldest readable seq. Older events are dropped and do not count as a gap. */
   #takeFirstSeq(one, { first_seq }) {
     if (!(first_seq > one.log.firstSeq)) return;
     one.dropBefore(first_seq);
@@ -308,7 +318,7 @@ export class Inbox {
     else if (!one.unknown) this.#emit("conversation", one);
   }
 
-  /** Processes the entries that were just appended to the log, and emits the resulting events. */
+  /** Processes the conversation events that were just appended to the log, and notifies the client's listeners. */
   #announce(one, joined, changed = [], pageAfter) {
     this.#streams.follow(one, [...changed, ...joined]);
     // Look the messages up in the log, because the same batch may already have edited or deleted them.
@@ -324,7 +334,7 @@ export class Inbox {
       this.#reloadRow(one.conv);
     for (const entry of joined) one.follow(entry, this.me);
     // The server advances the read position past the user's own messages without sending an event. Do the same here,
-    // unless the last summary already included these messages.
+    // unless the last conversation summary already included these messages.
     if (messages.some(({ seq }) => seq === one.read + 1 && one.isNewerThanRow(seq)))
       this.raiseMarks(one, { read: one.passOwnMessages(one.read) });
     if (one.wantsRow && joined.some(({ ev }) => ev === "message.deleted")) this.#reloadRow(one.conv);
@@ -337,7 +347,8 @@ export class Inbox {
 
   #tellDelivered(one) {
     if (one.unknown || isLargeGroup(one)) return;
-    // Sending a message is not a delivery receipt, so acknowledge the latest message from another user.
+    // Sending a message does not mark earlier ones as delivered, so send a receipt for the latest message from another
+    // user.
     const last =
       one.last?.from !== this.me ? one.last : one.log.lines.findLast(line => isMessage(line) && line.from !== this.me);
     const seq = last?.seq ?? 0;
@@ -354,7 +365,7 @@ export class Inbox {
       limit: Math.min(limit, HISTORY_PAGE_MAX),
       seen: log.head, // this node may lag behind a node that the client used earlier
     });
-    if (log !== one.log) return []; // the log was reset after a server restore
+    if (log !== one.log) return []; // the server was restored from a backup, which reset the log
     this.#takeFirstSeq(one, page);
     const lines = log.prepend(page);
     this.#streams.follow(one, lines);
@@ -363,7 +374,7 @@ export class Inbox {
     return lines;
   }
 
-  /** Retries the gaps and summaries that could not be fetched earlier. Call it after reconnecting. */
+  /** Refetches the missing events and conversation summaries that failed to load. Call it after reconnecting. */
   loadMissing() {
     for (const one of this.conversations.values()) {
       this.#holes.lookAt(one);

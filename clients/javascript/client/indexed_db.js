@@ -31,7 +31,10 @@ function runTransaction(database, change) {
   });
 }
 
-/** Opens a connection per update: Safari closes idle ones, and a browser may delete the database at any time. */
+/**
+ * Opens a new IndexedDB connection per update: Safari closes idle ones, and a browser may delete the database at any
+ * time.
+ */
 export function indexedDbStorage(name) {
   return {
     async update(change) {

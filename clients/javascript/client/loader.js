@@ -5,7 +5,7 @@ import { retryWaitMs } from "./backoff.js";
 
 export class Loader {
   #options;
-  /** key -> number of watches */
+  /** Maps each watched key, such as a user id, to its number of watchers. */
   #counts = new Map();
   #queue = new Set();
   #inFlight = new Set();
@@ -31,13 +31,16 @@ export class Loader {
     return this.#counts.has(key);
   }
 
-  /** Returns a function that ends the watch and must be called only once. */
+  /**
+   * Loads a key's data, and reloads it after each reconnect. Returns a function that ends this watch and must be called
+   * only once.
+   */
   watch(key) {
     const count = this.#counts.get(key) ?? 0;
     this.#counts.set(key, count + 1);
     if (count === 0) this.request(key);
     if (this.#options.batch === 1) this.flush();
-    // Deferred, because one render may end a watch and start it again.
+    // End the watch in a microtask, because one UI render may end a watch and start it again.
     return () => queueMicrotask(() => this.#unwatch(key));
   }
 
@@ -48,7 +51,7 @@ export class Loader {
     this.#options.unload?.(key);
   }
 
-  /** Loads a key once. Keys requested during the same render share a batch. */
+  /** Loads a key's data once. Keys requested during the same UI render are loaded in one batch. */
   request(key) {
     this.#queue.add(key);
     queueMicrotask(() => this.flush());
@@ -60,7 +63,7 @@ export class Loader {
     this.#inFlight.delete(key);
   }
 
-  /** Does nothing unless the key is watched. */
+  /** Loads a key's data again if the key is being watched. */
   reload(key) {
     if (this.isWatched(key)) this.request(key);
   }

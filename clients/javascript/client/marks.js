@@ -15,9 +15,9 @@ export class Marks {
   #timers;
   #random;
   #onDone;
-  /** Receipts waiting to be sent: key -> {conversation, kind, tries}. */
+  /** Receipts waiting to be sent: "KIND CONV" -> {conversation, kind, tries}. */
   #owed = new Map();
-  /** key -> throttle timer. No receipt with that key is sent until the timer fires. */
+  /** One throttle timer per receipt kind and conversation. No further such receipt is sent until the timer fires. */
   #pauses = new Map();
   #inFlight = new Set();
 

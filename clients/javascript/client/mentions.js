@@ -1,6 +1,6 @@
 // Determines which users a message mentions. Mirrors the server's rule in model/conversations/mentions.hpp.
 
-/** The seq of the message that an entry, a mention or an unread reply is about. */
+/** The seq of the message that a conversation event, a mention or an unread reply is about. */
 export function messageSeqOf({ seq, target }) {
   return target ?? seq;
 }
@@ -26,7 +26,10 @@ export function unreadMentions({ mentioned, unreadReplies = [] }) {
   return [...mentioned, ...unreadReplies.filter(({ mention }) => mention)];
 }
 
-/** Whether an entry or a refetched message may change the user's unread mentions, which must then be refetched. */
+/**
+ * Whether a conversation event or a refetched message may change the user's unread mentions, which must then be
+ * refetched.
+ */
 export function mayChangeMentions(conversation, entry, user) {
   const isEdit = entry.target ? entry.mentions : (entry.edited ?? entry.stream);
   const isDeletion = entry.ev === "message.deleted" || entry.deleted;

@@ -1,13 +1,16 @@
-// The loaded part of a conversation's log. It is always a contiguous range of seqs, even if entries arrive twice or out
+// The loaded part of a conversation's log. It is always a contiguous range of seqs, even if events arrive twice or out
 // of order. `lines` holds what is displayed: messages with all changes applied, and system messages.
 
 import { changed, isChange, isLine, isMessage } from "./entries.js";
 
-/** Maximum number of out-of-order entries to buffer. Further entries are dropped, and refetched with the gap. */
+/**
+ * Maximum number of out-of-order conversation events to buffer. Further events are dropped, and refetched with the
+ * gap.
+ */
 const HELD_MAX = 1000;
 /**
- * Maximum number of buffered changes to messages older than the loaded range. The oldest changes are dropped first,
- * because history pages fetched later already include them.
+ * Maximum number of buffered changes (edits, reactions and so on) to messages older than the loaded range. The oldest
+ * changes are dropped first, because history pages fetched later already include them.
  */
 const EARLY_MAX = 1000;
 /** Maximum number of messages in memory. The oldest are evicted, and reloaded when the user scrolls up. */
@@ -19,11 +22,11 @@ export class MessageLog {
   seen;
   /** The newest seq that is known to exist. */
   head;
-  /** The node has no entry before this seq. */
+  /** The oldest seq that is still available on the server. */
   firstSeq = 1;
   /** The loaded messages and system messages, in ascending seq order. */
   lines = [];
-  /** {seq, id} of the most recently appended entry of any kind, or null. */
+  /** {seq, id} of the most recently appended conversation event of any kind, or null. */
   newest = null;
   #held = new Map();
   #early = [];
@@ -37,12 +40,12 @@ export class MessageLog {
     this.head = start;
   }
 
-  /** The number of entries known to exist after the loaded range. */
+  /** The number of conversation events known to exist after the loaded range. */
   get missing() {
     return this.head - this.seen;
   }
 
-  /** Whether the server has entries older than the loaded range. */
+  /** Whether the server has conversation events older than the loaded range. */
   get hasOlder() {
     return this.base >= this.firstSeq;
   }
@@ -61,7 +64,7 @@ export class MessageLog {
     if (Number.isInteger(head) && head > this.head) this.head = head;
   }
 
-  /** Appends an entry, or buffers it if it is out of order. Returns all entries appended as a result, in order. */
+  /** Appends a conversation event, or buffers it if it is out of order. Returns all events appended as a result. */
   offer(entry) {
     const { seq } = entry;
     if (!Number.isInteger(seq) || seq <= this.seen) return [];
@@ -73,10 +76,10 @@ export class MessageLog {
     return this.#join([entry], seq);
   }
 
-  /** Appends a history page. Returns `joined`, the new entries, and `older`, earlier messages that may have changed. */
+  /** Appends a history page. Returns `joined`, the new events, and `older`, earlier messages that may have changed. */
   append(page) {
     if (page.from_seq > this.seen + 1 || page.to_seq <= this.seen) return { joined: [], older: [] };
-    // Live events may have extended the log while the page request was in flight.
+    // Live events may have extended the log while the history request was in flight.
     const older = [...(page.changed ?? []), ...page.messages].filter(
       entry => entry.seq <= this.seen && isMessage(entry),
     );
@@ -87,7 +90,10 @@ export class MessageLog {
     return { joined: this.#join(fresh, page.to_seq), older };
   }
 
-  /** Appends `joined`, which covers seqs up to `last`, then the buffered entries that follow. Returns all of them. */
+  /**
+   * Appends the events in `joined`, which end at seq `last`, and then any buffered out-of-order events that directly
+   * follow. Returns all appended events.
+   */
   #join(joined, last) {
     this.seen = last;
     for (let next; (next = this.#held.get(this.seen + 1)); ) {
@@ -112,8 +118,8 @@ export class MessageLog {
   }
 
   /**
-   * Applies a change to its message, or replaces a message. A change to a message older than the loaded range is
-   * buffered, because a history page that is already in flight may not include it.
+   * Applies a change, such as an edit, to its message, or replaces a message. A change to a message older than the
+   * loaded range is buffered, because a history page that is already in flight may not include it.
    */
   #change(entry, target = entry.target ?? entry.seq) {
     const index = this.#indexOf(target);
@@ -138,7 +144,7 @@ export class MessageLog {
     this.base = this.lines[0].seq - 1;
   }
 
-  /** Prepends a page of older history. Returns the added lines. */
+  /** Prepends a page of older history. Returns the added messages and system messages. */
   prepend(page) {
     if (page.to_seq < this.base || page.from_seq > this.base) return [];
     const older = page.messages.filter(entry => isLine(entry) && entry.seq <= this.base && entry.seq >= this.firstSeq);
@@ -158,8 +164,8 @@ export class MessageLog {
   }
 
   /**
-   * Discards the loaded range and restarts at seq `start`, because a gap is too large or its entries have expired.
-   * Returns the buffered entries that could now be appended.
+   * Discards the loaded range and restarts at seq `start`, because a gap is too large or its events have expired.
+   * Returns the buffered events that could now be appended.
    */
   restart(start) {
     this.lines = [];
@@ -172,7 +178,7 @@ export class MessageLog {
     return waiting.sort((a, b) => a.seq - b.seq).flatMap(m => this.offer(m));
   }
 
-  /** Returns the public fields, with only the newest `count` lines. */
+  /** Serialises the log for the offline cache, with only the newest `count` messages and system messages. */
   save(count) {
     const cut = Math.max(0, this.lines.length - count);
     return { ...this, lines: this.lines.slice(cut), base: this.lines[cut - 1]?.seq ?? this.base };

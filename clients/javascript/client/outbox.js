@@ -3,7 +3,7 @@
 
 import { CaucusError } from "./errors.js";
 
-/** The fields of an entry that go to the server. */
+/** Returns the fields of an outbox entry that are sent to the server. */
 function contentOf({ conv, cid, body, mentions, mentions_all, reply_to, thread_only, files, buttons, link_preview }) {
   return {
     conv,
@@ -19,7 +19,7 @@ function contentOf({ conv, cid, body, mentions, mentions_all, reply_to, thread_o
   };
 }
 
-/** A message that was written before the first `hello` has no user. */
+/** A message that was queued before the client first connected has no author yet, so it matches any user. */
 const isSameUser = (a, b) => !a || !b || a === b;
 
 /**
@@ -35,13 +35,16 @@ export class Outbox {
   #entries = new Set();
   #store;
 
-  /** `store` is {load() -> entries, save(entries)}. It persists the entries across page reloads. */
+  /** `store` is {load() -> entries, save(entries)}. It persists the outbox entries across page reloads. */
   constructor(store = null) {
     this.#store = store;
     this.adopt(store?.load() ?? []);
   }
 
-  /** Adds saved entries, for example from a closed tab, skipping duplicates. Returns the affected conversation ids. */
+  /**
+   * Adds saved outbox entries, for example from a closed tab, skipping duplicates. Returns the affected conversation
+   * ids.
+   */
   adopt(saved) {
     const held = [...this.#entries];
     const fresh = saved.filter(
@@ -56,8 +59,8 @@ export class Outbox {
   }
 
   /**
-   * Queues a message and returns a promise of its ack. As on the server, a duplicate gets the same ack, the same `cid`
-   * with different content is a `conflict`, and the `cid` of a failed message can be reused.
+   * Queues a message and returns a promise of its ack. As on the server, a duplicate gets the same ack, the same
+   * idempotency key (`cid`) with different content is a `conflict`, and the `cid` of a failed message can be reused.
    */
   add(message) {
     let entry = this.get(message.cid, message.conv);
@@ -78,7 +81,7 @@ export class Outbox {
     return found[0];
   }
 
-  /** Returns the user's entries in one conversation, or in all conversations, oldest first. */
+  /** Returns the user's outbox entries in one conversation, or in all conversations, oldest first. */
   pending(conv) {
     return [...this.#entries].filter(entry => entry.conv === (conv ?? entry.conv) && isSameUser(entry.user, this.user));
   }
@@ -87,7 +90,7 @@ export class Outbox {
     return this.of();
   }
 
-  /** Returns the entries to display, excluding those that are already in the conversation's log. */
+  /** Returns the outbox entries to display, excluding those that are already in the conversation's log. */
   of(conv) {
     return this.pending(conv).filter(({ isInLog, state }) => !isInLog || state === "failed");
   }
@@ -96,8 +99,10 @@ export class Outbox {
     return new Set(this.pending().map(entry => entry.conv));
   }
 
-  /** The next entry to send, or null. A conversation sends only one at a time,
-   * so that messages arrive in the order in which they were written. */
+  /**
+   * The next outbox message to send, or null. A conversation sends only one at a time, so that messages arrive in the
+   * order in which they were written.
+   */
   next(conv) {
     const entries = this.pending(conv);
     if (entries.some(entry => entry.state === "sending")) return null;
@@ -118,8 +123,9 @@ export class Outbox {
   }
 
   /**
-   * Completes an entry when a message with its `cid` appears in the conversation. `ack` is {conv, seq, id, ts}. A
-   * caller-supplied `cid` may have been used for different content, so such an entry also needs the server's response.
+   * Removes an outbox entry and resolves its `send` with `ack` ({conv, seq, id, ts}), once a message with the same
+   * idempotency key (`cid`) appears in the conversation. If the caller chose the key, it may have been used for
+   * different content, so the entry stays until the server has also acknowledged it.
    */
   settle(entry, ack) {
     entry.isInLog = true;

@@ -37,7 +37,7 @@ export class ReconnectingSocket {
   #hasWorked = false;
   /** URLs that failed with a permanent error. */
   #useless = new Set();
-  /** Changes when an attempt begins or is cancelled. */
+  /** Changes when a connection attempt begins or is cancelled, so that an outdated attempt can be recognised. */
   #generation = 0;
   /** The URL of the current connection, or of the next connection attempt. */
   #url;
@@ -97,7 +97,7 @@ export class ReconnectingSocket {
     else if (this.online) this.#probe();
   }
 
-  /** Saves the delay and URL of a `goaway` event for the next reconnect. The server closes the connection. */
+  /** Saves the reconnect delay and URL from a `goaway` event, which a node sends before it closes the connection. */
   noteGoaway({ delay_ms: delayMs = 0, url }) {
     this.#goaway = { delayMs, url };
   }

@@ -24,26 +24,29 @@ const ALL = Object.freeze([
   "link_preview",
 ]);
 /**
- * Bounds on the timer for the end of a member's timeout (`conv.mute`). The estimated server time may run ahead, and
- * `setTimeout` overflows after 24 days.
+ * Bounds on the timer that reloads permissions when a temporary mute (`conv.mute`) ends. The minimum is needed because
+ * the estimated server time may run ahead, and the maximum because `setTimeout` overflows after 24 days.
  */
 const MUTE_WAIT_MIN_MS = 1000;
 const MUTE_WAIT_MAX_MS = 24 * 3600 * 1000;
-/** Upper bound on the error of `nodeTime`. */
+/** The maximum error of the client's estimate of the server's time (`nodeTime`). */
 const CLOCK_ERROR_MS = 5000;
 
-/** Ignores entries about other members, so that one change does not make a whole large group refetch permissions. */
+/**
+ * Whether a conversation event may change the user's permissions. Events about other members are ignored, so that one
+ * change does not make every member of a group refetch permissions.
+ */
 function mayChangeRights({ ev, members }, me) {
   return ev?.startsWith("conv.") && (members?.includes(me) ?? true);
 }
 
 export class Rights {
-  /** The user's server-wide permissions. Empty before the first `hello`. */
+  /** The user's server-wide permissions. Empty until the first `hello` handshake. */
   own = [];
   #client;
   #timers;
   #random;
-  /** conv -> {loading, isStale, timer, tries} */
+  /** The conversations whose permissions are kept up to date: id -> {loading, isStale, timer, tries}. */
   #watches = new Map();
   #role;
 
@@ -110,7 +113,7 @@ export class Rights {
     const isMuted = !rights.includes("send") && leftMs > -CLOCK_ERROR_MS;
     Object.assign(conversation, { rights, mutedUntil: isMuted ? muted_until : 0, readOnly: read_only, history });
     if (isMuted)
-      // The server sends no event when a member's timeout expires.
+      // The server sends no event when a temporary mute ends, so schedule a reload of the permissions.
       this.#refreshIn(conv, Math.min(MUTE_WAIT_MAX_MS, Math.max(MUTE_WAIT_MIN_MS, leftMs)));
     this.#client.emit("rights", { conv, rights });
     return rights;
@@ -124,7 +127,7 @@ export class Rights {
     for (const conv of this.#watches.keys()) this.#refresh(conv);
   }
 
-  /** Runs after a reconnect. Entries missed while offline have already triggered their own refresh. */
+  /** Reloads stale permissions after a reconnect. Events missed while offline have triggered their own reload. */
   #refreshStale() {
     for (const [conv, { isStale, loading }] of this.#watches)
       if (loading)

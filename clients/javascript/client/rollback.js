@@ -4,16 +4,22 @@
 
 import { CaucusError } from "./errors.js";
 
-/** Maximum number of conversations to try. The rollback check gives up if the user has left all of them. */
+/**
+ * Maximum number of conversations to try when checking whether the server's data was rolled back. The check gives up if
+ * the user has left all of them.
+ */
 const CANDIDATES_MAX = 10;
-/** The first cluster version at which the server supports message id preconditions. */
+/**
+ * From this cluster version (the feature level of all nodes), the server can verify the id of the message that a
+ * command targets.
+ */
 const PRECONDITIONS_VERSION = 4;
 const MESSAGE_OPS = ["msg.edit", "msg.delete", "msg.react", "msg.pin", "msg.act", "msg.close", "msg.report"];
 
-/** Whether the server accepts a message's id as a precondition. */
+/** Whether the server can verify that the message at a command's `seq` has the expected `id`. */
 export const acceptsIds = ({ hello }) => hello.cluster_version >= PRECONDITIONS_VERSION;
 
-/** Returns [{conv, seq, id}], one entry per conversation, the newest first. */
+/** Returns the latest event of each recently active conversation as [{conv, seq, id}], newest first. */
 export function newestEntries(conversations) {
   return [...conversations.values()]
     .flatMap(({ conv, log, last }) => {
@@ -25,9 +31,9 @@ export function newestEntries(conversations) {
 }
 
 /**
- * Detects a rollback by checking that the server still has the newest readable entry in `entries`. One entry is enough:
- * a rollback that lost an older entry also lost the newest. Calls `onUnreadable(conv)` for each conversation that the
- * user can no longer read. Throws on a temporary error.
+ * Detects a rollback of the server's data by checking that the server still has the newest readable conversation event
+ * in `entries`. One event is enough: a rollback that lost an older event also lost the newest. Calls
+ * `onUnreadable(conv)` for each conversation that the user can no longer read. Throws on a temporary error.
  */
 export async function isRolledBack(connection, entries, onUnreadable) {
   for (const { conv, seq, id } of entries) {
@@ -48,27 +54,30 @@ function targetFieldsOf(op) {
   return op === "msg.send" ? ["reply_to", "reply_to_id"] : MESSAGE_OPS.includes(op) ? ["seq", "id"] : [];
 }
 
-/** Adds the target message's id to commands, so that a queued command cannot hit another message after a rollback. */
+/**
+ * Adds the target message's id to commands, so that a queued command cannot hit another message that got the same seq
+ * after the server's data was rolled back.
+ */
 export class Preconditions {
   #client;
   #socket;
   #isVerified;
 
-  /** `isVerified()`: whether the rollback check of this connection has finished. */
+  /** `isVerified()` returns whether the client has finished checking that the server's data was not rolled back. */
   constructor(client, socket, isVerified) {
     this.#client = client;
     this.#socket = socket;
     this.#isVerified = isVerified;
   }
 
-  /** Adds the id of the loaded message, unless `fields` has an id. */
+  /** Adds the target message's id to a command's `fields`, if that message is loaded and `fields` has no id. */
   add(op, fields) {
     const [seqField, idField] = targetFieldsOf(op);
     const id = idField && (fields[idField] ?? this.#loadedId(fields.conv, fields[seqField]));
     return id ? { ...fields, [idField]: id } : fields;
   }
 
-  /** Sends a command once. If the server does not support id preconditions, the client checks the id first. */
+  /** Sends a command once. If the server cannot verify the target message's id, the client does so first. */
   request(op, fields) {
     const [seqField, idField] = targetFieldsOf(op);
     if (!idField || !fields[idField] || acceptsIds(this.#client)) return this.#socket.request(op, fields);

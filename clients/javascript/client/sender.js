@@ -11,7 +11,7 @@ const FAULTS = ["internal", "no_answer"];
 const FAULTS_FOR_MS = 30_000;
 /** If `retry_after_ms` exceeds this, the message is marked as failed and the user decides whether to retry. */
 const WAIT_MAX_MS = 60_000;
-/** The server deduplicates by `cid` for 7 days. Retrying an older message could store it twice. */
+/** The server deduplicates by idempotency key (`cid`) for 7 days. Retrying an older message could store it twice. */
 const AGE_MAX_MS = 6 * 24 * 3600 * 1000;
 /** A message that was in flight during this many disconnects may be causing them, so others are sent first. */
 const LOSSES_MAX = 2;
@@ -25,8 +25,10 @@ export class Sender {
   #random;
   #handlers;
 
-  /** `onChange(conv, cid)`: the state of an entry has changed. `onAck(entry,
-   * ack)`: the node has stored the message. */
+  /**
+   * `onChange(conv, cid)`: the state of an outbox entry has changed. `onAck(entry, ack)`: the node has stored the
+   * message.
+   */
   constructor({ outbox, socket, preconditions, timers, random, onChange, onAck }) {
     this.#outbox = outbox;
     this.#socket = socket;

@@ -5,7 +5,10 @@ export class StaleGuard {
   /** One Set of recorded changes per request in flight. */
   #inFlight = new Set();
 
-  /** Records a change for all requests in flight: the key of a changed row, or an event to replay. */
+  /**
+   * Records a change for all requests in flight: the key of the changed item, such as a user id, or an event to replay
+   * after the response.
+   */
   record(change) {
     for (const changes of this.#inFlight) changes.add(change);
   }

@@ -29,7 +29,10 @@ export class Choice {
     this.say();
   }
 
-  /** Sends the pending value. Each retry uses the latest value, so it cannot overwrite a newer one sent in `hello`. */
+  /**
+   * Sends the pending value. Each retry uses the latest value, so it cannot overwrite a newer one sent in the `hello`
+   * handshake of a reconnect.
+   */
   async say() {
     if (this.#saying) return;
     this.#saying = true;

@@ -1,5 +1,5 @@
-// Maintains a conversation's `unreadReplies`: the unread `thread_only` replies in threads that the user participates
-// in.
+// Maintains a conversation's `unreadReplies`: the unread replies that appear only in their thread (`thread_only`), for
+// threads that the user participates in.
 
 import { isOpen } from "./entries.js";
 import { mentionsUser, messageSeqOf } from "./mentions.js";
@@ -33,7 +33,7 @@ export function takeListedReplies(conversation, { head, unread_replies: listed =
   dropMarkedReplies(conversation);
 }
 
-/** Updates `unreadReplies` for a newly appended entry or a refetched older message. */
+/** Updates `unreadReplies` for a newly appended conversation event or a refetched older message. */
 export function followReplies(conversation, entry, me) {
   const isAbout = reply => messageSeqOf(reply) === messageSeqOf(entry);
   if (entry.ev === "message.deleted" || entry.deleted !== undefined) return dropReplies(conversation, isAbout);
@@ -55,8 +55,8 @@ export function followReplies(conversation, entry, me) {
 }
 
 /**
- * Whether the client may have missed that a streamed reply in one of the user's threads has finished. History pages
- * omit `message.closed` entries, and the reply itself may not be loaded.
+ * Whether the client may have missed that a streamed reply in one of the user's threads has finished. Fetched history
+ * omits the `message.closed` event that ends a stream, and the reply itself may not be loaded.
  */
 export function mayHideClosedReply(conversation, entry, me) {
   return entry.ev === "message.closed"

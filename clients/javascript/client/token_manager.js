@@ -21,7 +21,7 @@ const RENEW_TIMEOUT_MS = 30_000;
 const REFUSALS_MAX = 3;
 
 export class TokenManager {
-  /** The token for the next `hello`. */
+  /** The token for the next `hello` handshake. */
   token;
   /** How far the node's clock is ahead of this device's, to about a second. */
   clockOffsetMs = 0;
@@ -42,7 +42,7 @@ export class TokenManager {
     this.#options = options;
   }
 
-  /** Returns the token for a `hello`. */
+  /** Returns the token for a `hello` handshake. */
   takeForHello() {
     this.#said = this.token;
     return this.token;

@@ -7,7 +7,7 @@ import { randomId } from "./timers.js";
 
 const PROGRESS_STEPS = 20;
 const PIECE_BYTES_MIN = 128 * 1024;
-/** The largest body that nginx accepts by default. */
+/** The maximum chunk size, which is the largest request body that nginx accepts by default. */
 const PIECE_BYTES_MAX = 1024 * 1024;
 /** After a request times out, the client queries the upload offset and resumes from there. */
 const REQUEST_TIMEOUT_MS = 60_000;
@@ -29,7 +29,7 @@ export class Upload {
   #id = null;
   #offset = null; // null if the offset must be queried from the server
   #furthest = 0;
-  #stall = null; // {since, tries}
+  #stall = null; // {since, tries} while requests fail without progress
 
   /**
    * `conv` is null for the user's own avatar. `options` has the options of `CaucusClient.upload`, plus:

@@ -11,9 +11,12 @@ const PAGE = 100;
 /** The offline cache stores the first page of this many of the most recently loaded lists. */
 const CACHED_MAX = 30;
 
-/** Emits `page` with the rows of each loaded page. */
+/** Emits `page` with the member records each time a page of a member list is loaded. */
 export class Members extends Emitter {
-  /** conv -> {rows: Map user -> {role, delivered, read, mutedUntil?}, next?: page cursor, receipts?: snapshot} */
+  /**
+   * The loaded member lists by conversation id: {rows: Map user -> {role, delivered, read, mutedUntil?}, next?: page
+   * cursor, receipts?: snapshot}
+   */
   lists = new Map();
   receiptWatches;
   #client;
@@ -63,7 +66,7 @@ export class Members extends Emitter {
     this.receiptWatches.reload(conv);
   }
 
-  /** Loads the first page, unless it is up to date or already loading. */
+  /** Loads the first page of a conversation's member list, unless it is up to date or already loading. */
   async load(conv) {
     if ((this.lists.has(conv) && !this.#stale.has(conv)) || this.#loading.has(conv)) return;
     this.#loading.add(conv);
@@ -118,16 +121,17 @@ export class Members extends Emitter {
     }
   }
 
-  /** The server pushes no receipts in large groups. */
+  /** Whether the server pushes this conversation's receipts. It does not in groups of over 100 members. */
   #hasReceipts(conv) {
     const conversation = this.#client.conversations.get(conv);
     return conversation && !conversation.unknown && !isLargeGroup(conversation);
   }
 
-  /** Applies a receipt event or a membership entry. */
+  /** Updates a member list for a read or delivery receipt, or for a membership change. */
   #apply(event) {
     const { conv, ev, members, role, seq, until } = event;
-    if (members && this.receiptWatches.isWatched(conv)) this.invalidate(conv); // a large group may have become small
+    // The group may have shrunk to 100 members or fewer, where receipts become available, so reload the list.
+    if (members && this.receiptWatches.isWatched(conv)) this.invalidate(conv);
     if (!this.lists.has(conv)) return;
     const { rows, next } = this.lists.get(conv);
     for (const user of members ?? [event.user]) {
@@ -137,7 +141,7 @@ export class Members extends Emitter {
       else if (row && members) Object.assign(row, role ? { role } : { mutedUntil: until });
       else if (row) Object.assign(row, latestReceipt(event, row));
     }
-    // The entry lacks the new member's presence, which a reloaded page includes.
+    // The join event lacks the new member's presence, so reload the member list, which includes it.
     if (ev === "conv.member_added" && next === undefined) this.invalidate(conv);
     this.#onChange();
   }

@@ -1,5 +1,5 @@
-// Caches the presence of users. The server pushes only changes, so the current status
-// must be requested, either by a watch or on demand with `want`.
+// Caches the presence of users. The server pushes only changes, so the current status must be requested, either by a
+// subscription or on demand with `want`.
 
 import { Loader } from "../client/loader.js";
 import { StaleGuard } from "../client/stale_guard.js";
@@ -7,9 +7,12 @@ import { nextSnapshot } from "./snapshots.js";
 
 /** The server's limit on users per `presence.get` or `presence.watch`. */
 const BATCH_MAX = 100;
-/** Thousands of clients may receive `heads` at once, so each delays its reload randomly by up to this time. */
+/**
+ * Maximum random delay before presence is reloaded after the server has skipped events (`heads`). Thousands of clients
+ * may be affected at once.
+ */
 const JITTER_MS = 10_000;
-/** Freshness levels: which fields of a row are up to date or already requested. */
+/** Freshness levels: which fields of a user's presence are up to date or already requested. */
 const [NOTHING, STATUS, LAST_SEEN] = [0, 1, 2];
 
 export class Presence {
@@ -18,7 +21,7 @@ export class Presence {
   #onChange;
   #rows = new Map();
   #freshness = new Map();
-  /** The watched users whose row was received during the current watch. */
+  /** The watched users whose presence was received since their current subscription began. */
   #confirmed = new Set();
   #guard = new StaleGuard();
   #loader;
@@ -39,11 +42,11 @@ export class Presence {
       this.#timer.unref?.(); // do not keep a Node.js process alive
     });
     client.on("state", ({ state }) => state === "connecting" && !client.knows("presence.get") && this.#rows.clear());
-    // The server starts pushing a peer's presence with the first direct message.
+    // The server starts pushing the other user's presence with the first direct message, so refresh it then.
     client.on("entries", ({ conversation: { peer }, entries }) => {
       if (peer && entries[0]?.seq === 1) this.invalidate([peer]);
     });
-    // With `unless`, the response omits users whose status has not changed.
+    // Send the cached status as `unless`, so that the response omits the users who still have that status.
     const unless = user => (this.#freshness.get(user) === STATUS ? this.get(user)?.status : undefined);
     const options = { client, timers, batch: BATCH_MAX };
     this.#loader = new Loader({
@@ -53,8 +56,9 @@ export class Presence {
     });
     this.watches = new Loader({
       ...options,
-      // The server rejects a watch beyond its limit or without the `find` permission. It then
-      // still pushes the presence of direct-message peers and of members of watched groups.
+      // The server rejects a presence subscription if there are too many, or if the user may not look up other users
+      // (the `find` permission). Then fetch the presence once. Changes are still pushed for direct-message peers and
+      // members of watched groups.
       load: users =>
         this.fetch(() =>
           client.watch(users).catch(error => (error.retry ? Promise.reject(error) : client.presence(users))),
@@ -71,7 +75,7 @@ export class Presence {
     return this.#rows.get(user);
   }
 
-  /** Returns null until the current watch has loaded the row, because an earlier row may be hours old. */
+  /** Returns a watched user's presence, or null until it has been refreshed: a cached value may be hours old. */
   getWatched(user) {
     return (this.#confirmed.has(user) && this.get(user)) || null;
   }
@@ -85,7 +89,7 @@ export class Presence {
     this.#loader.request(user);
   }
 
-  /** Runs a request, caches the presence rows in its response, and returns the response. */
+  /** Runs a request, caches the presence records in its response, and returns the response. */
   fetch(request, rowsOf = ({ presence }) => presence) {
     return this.#guard.run(request, (response, changed) => {
       for (const row of rowsOf(response)) if (!changed.has(row.user)) this.#store(row);
@@ -96,7 +100,8 @@ export class Presence {
   invalidate(users = [...this.#freshness.keys()]) {
     for (const user of users) {
       this.#freshness.set(user, NOTHING);
-      if (!this.watches.isWatched(user)) this.#guard.record(user); // nothing would repeat a watch's request
+      // Discard in-flight responses for this user, unless the user is watched: that request would not be repeated.
+      if (!this.watches.isWatched(user)) this.#guard.record(user);
     }
     this.#onChange();
   }

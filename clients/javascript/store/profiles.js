@@ -1,4 +1,4 @@
-// Caches user profiles, which are loaded in batches, either by a watch or on demand with `want`.
+// Caches user profiles, which are loaded in batches, either by a subscription or on demand with `want`.
 
 import { Emitter } from "../client/emitter.js";
 import { Loader } from "../client/loader.js";
@@ -37,11 +37,12 @@ export class Profiles extends Emitter {
       this.#guard.record(profile.user);
       this.#store([profile]);
     });
-    // In a large group, this entry is the only indication that a member's account was deleted.
+    // Expire the profile of a user who leaves. In a group of over 100 members, `conv.member_removed` is the only sign
+    // that a member's account was deleted.
     client.on("entries", ({ entries }) => {
       for (const { ev, from } of entries) if (ev === "conv.member_removed") this.expire(from);
     });
-    // Mobile clients resume too often to reload all profiles each time.
+    // Keep the profiles after an incremental sync: mobile clients reconnect too often to reload them each time.
     client.on("ready", ({ resumed }) => (resumed ? onChange() : this.invalidate()));
     client.on("heads", () => {
       this.loader.reloadAll();

@@ -9,12 +9,14 @@ import { Presence } from "./presence.js";
 import { Profiles } from "./profiles.js";
 import { EMPTY } from "./snapshots.js";
 
-/** Emits `change`, and `watching` {conv, isNew} when the server has acknowledged a group watch.
- * `isNew` is false if the watch was only renewed, for example after a reconnect. */
+/**
+ * Emits `change`, and `watching` {conv, isNew} when the server has acknowledged a subscription to a group's events.
+ * `isNew` is false if the subscription was only renewed, for example after a reconnect.
+ */
 export class Users extends Emitter {
   #client;
   #typing = new Map();
-  /** conv -> {isActive, isNew}, for each group watch sent to the server. */
+  /** The group subscriptions sent to the server: conversation id -> {isActive, isNew}. */
   #groups = new Map();
 
   constructor(client, timers) {
@@ -34,7 +36,7 @@ export class Users extends Emitter {
     client.cache.keep("caucus.members", this.members);
     this.profiles.on("added", () => client.cache.saveSoon());
 
-    // A view may watch a conversation before the user has joined it.
+    // A view may watch a conversation before the user has joined it, so load its data once the conversation appears.
     const seen = new WeakSet(client.conversations.values());
     client.on("conversation", conversation => {
       if (conversation.unknown || seen.has(conversation)) return;
@@ -42,7 +44,8 @@ export class Users extends Emitter {
       this.groupWatches.reload(conversation.conv);
       this.members.receiptWatches.reload(conversation.conv);
     });
-    // The client reports the server's `resync`, which ends all watches, as an empty `heads` event.
+    // A `resync` from the server ends all group subscriptions, so renew them. The client reports a `resync` as an empty
+    // `heads` event.
     client.on("heads", ({ heads }) => Object.keys(heads).length === 0 && this.groupWatches.reloadAll());
     client.on("typing", event => this.#setTyping(event));
     client.on("entries", ({ conversation: { conv }, entries }) => {
@@ -54,7 +57,7 @@ export class Users extends Emitter {
     return this.#typing.get(conv) ?? EMPTY;
   }
 
-  /** Whether the server has acknowledged the watch of this group. */
+  /** Whether the server has acknowledged the subscription to this group's typing and presence events. */
   isWatching(conv) {
     return this.#groups.get(conv)?.isActive === true;
   }

@@ -17,7 +17,7 @@ async def main(url, token, conv):
         lost = await client.send(conv, {"text": "lost"})
         await next_text(client)
         position = client.position
-        input("sent\n")  # blocks the client, so that it reconnects late
+        input("sent\n")  # blocks the event loop, so that the client cannot reconnect until the test continues
         for command in (client.delete_message(conv, lost["seq"]), client.wait_for_decision(lost)):
             try:
                 print(await command, flush=True)

@@ -14,7 +14,7 @@ from caucus_chat import CaucusClient, CaucusError
 
 
 class FakeNode:
-    """Accepts the tokens in `good`, and has one conversation, `g`."""
+    """A fake server that accepts the tokens in `self.good` and has one conversation, "g"."""
 
     def __init__(self) -> None:
         self.good = {"new"}

@@ -83,7 +83,7 @@ class Writing(unittest.IsolatedAsyncioTestCase):
 
 
 class Reading(unittest.IsolatedAsyncioTestCase):
-    """Message 1 is already streaming when the client starts at seq 2."""
+    """Tests receiving a streamed message (seq 1) that began before the client's start position (seq 2)."""
 
     async def asyncSetUp(self) -> None:
         self.message = {"conv": "g", "seq": 1, "stream": "open", "body": {"text": "éa"}}

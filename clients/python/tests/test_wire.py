@@ -280,7 +280,7 @@ class Order(unittest.IsolatedAsyncioTestCase):
         await self.inbox.next()
         self.inbox.start_at([{"conv": "h", "head": 7}], None)
         self.inbox.catch_up()
-        await self.inbox.next()  # `h` is gone
+        await self.inbox.next()  # skips the `conv.removed` event for conversation "h"
         self.assertEqual(await self.seqs(1), [4])
 
     async def test_passes_on_what_ended_the_events(self) -> None:

@@ -12,7 +12,7 @@ const FONT = "11px system-ui, sans-serif";
 /** Minimum span of the time axis, for a node that has only just started. */
 const SPAN_MIN_MS = 5 * 60_000;
 const TIME_STEPS_MS = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map(n => n * 60_000);
-/** How many points each key moves the cursor. */
+/** How many data points each keyboard key moves the chart's cursor. */
 const MOVES = {
   ArrowLeft: -1,
   ArrowDown: -1,
@@ -137,7 +137,7 @@ export class ChartView {
     this.#plot?.destroy();
   }
 
-  /** Without a cursor, shows the newest values. */
+  /** Shows the values at the chart's cursor, or the newest values if there is no cursor. */
   #showValues(cursor) {
     const { lines, format } = this.#chart;
     const [times, ...columns] = this.#plot.data;

@@ -16,7 +16,7 @@ function noteOf({ node, points }) {
     : t("Cluster-wide metrics, collected by node {node} since it started.", { node });
 }
 
-/** Polls until `signal` aborts. */
+/** Builds the Activity tab, which polls the metrics until `signal` aborts. */
 export function activityTab({ operate, signal }) {
   const views = listCharts().map(chart => new ChartView(chart));
   const charts = h(

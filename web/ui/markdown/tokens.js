@@ -50,18 +50,21 @@ const anyOf = (flags, ...patterns) => new RegExp(patterns.map(({ source }) => so
 const LITERAL = anyOf(
   "uy",
   /\\_\(ツ\)_/,
-  /\\[\\_`[]/, // \\nas\_old
-  /\\\*(?!\*)/, // C:\*.log
-  /_{2,}|\*{4,}|~{3,}/, // __init__, ****1234
-  /(?<=[\p{Cased}\d])\*(?=[\p{Cased}\d])/u, // 2*3*4
-  /(?<=\d)\*(?=\p{L})|(?<=\p{L})\*(?=\d)/u, // 3*単価*2
+  /\\[\\_`[]/, // a Windows path, as in \\nas\_old
+  /\\\*(?!\*)/, // a wildcard in a path, as in C:\*.log
+  /_{2,}|\*{4,}|~{3,}/, // repeated delimiters, as in __init__ or ****1234
+  /(?<=[\p{Cased}\d])\*(?=[\p{Cased}\d])/u, // multiplication, as in 2*3*4
+  /(?<=\d)\*(?=\p{L})|(?<=\p{L})\*(?=\d)/u, // multiplication by a word, as in 3*単価*2
   /(?<=\s)\*\//, // the end of a C block comment
-  /(?<=[a-zA-Z])`(?=(?:[stmd]|ll|re|ve)\b(?!`))/, // it`s
+  /(?<=[a-zA-Z])`(?=(?:[stmd]|ll|re|ve)\b(?!`))/, // a backtick typed as an apostrophe, as in it`s
   /(?<=\d)\*\*(?=\d)/,
 );
 /** Users type Windows paths and regexes, so a backslash is an escape only in \*a matching pair\*. */
 const TYPED_ESCAPE = /(?<!\S)((?:\\[*_~`]){1,2})[\p{L}\d][\p{L}\d ]*\1(?=[.,;:!?]?(?!\S))/uy;
-/** Converted text uses CommonMark's escapes, except in paths like \\nas: net/slack/mrkdwn.cpp never emits that. */
+/**
+ * Matches a CommonMark backslash escape in text from an incoming webhook or an importer. A path like \\nas is not an
+ * escape, because the converter (net/slack/mrkdwn.cpp) never emits that sequence.
+ */
 const TRANSLATED_ESCAPE = /\\(?!\\[\p{L}\d])[!-/:-@[-`{-~]/uy;
 
 /** A markdown-it rule that consumes escapes and literal punctuation. */
@@ -84,9 +87,9 @@ const UNSPACED = /[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{scx=Hang}\p{scx=Thai}]/
 /** Matches the characters before and after a delimiter that must not open emphasis. */
 const NO_OPENING = anyOf(
   "u",
-  /^[\p{Cased}\d/\\.=^$]/u, // f**k, .*a.*, and paths with wildcards
-  /[)\],;]$/, // count(*)
-  /^(["'-])\1$/, // '*', -_-
+  /^[\p{Cased}\d/\\.=^$]/u, // inside a word, regex or path, as in f**k or .*a.*
+  /[)\],;]$/, // before closing punctuation, as in count(*)
+  /^(["'-])\1$/, // between quotes or dashes, as in '*' or -_-
 );
 
 // Enables only a subset of Markdown. It omits syntax that users type by accident, such as indented code, and syntax
@@ -111,7 +114,7 @@ parser.inline.State = class extends parser.inline.State {
       run.can_close ||= /[^\s\p{Ps}]/u.test(before);
     } else if (!this.env.isTranslated) {
       run.can_open &&= !NO_OPENING.test(before + after);
-      run.can_close &&= !/^\.\w/.test(this.src.slice(end, end + 2)); // *test*.js
+      run.can_close &&= !/^\.\w/.test(this.src.slice(end, end + 2)); // a file pattern such as *test*.js is not emphasis
     }
     return run;
   }
@@ -132,13 +135,16 @@ parser.normalizeLinkText = url => url;
 /** Lines that only look like a quote, a heading or a list. */
 const PLAIN_LINE = anyOf(
   "gmu",
-  /^ *>(?:[\d=<>.:$€/&-]|_[<>])/, // >5, >_<, >> log.txt, >/dev/null
+  /^ *>(?:[\d=<>.:$€/&-]|_[<>])/, // comparisons, emoticons and redirections: >5, >_<, >> log.txt, >/dev/null
   /^(?<!^ *>.*\n) *>[ \t]*$|^ *>[ \t]*$(?!\n *> *\S)/, // a lone ">", unless it is inside a quote
   /^ *\* +\*[ /]/, // a crontab line
-  /^ *#(?: +[\p{Ll}\d]|.* #+ *$|#* *$)/u, // # of users
-  /^ *\d+\. \d+\./, // 3. 10. 2026
+  /^ *#(?: +[\p{Ll}\d]|.* #+ *$|#* *$)/u, // a number sign, as in "# of users"
+  /^ *\d+\. \d+\./, // a date, as in 3. 10. 2026
 );
-/** In typed text, a quote needs a space after ">", because of input like >out.txt. Slack's quotes do not. */
+/**
+ * In text that a user typed, ">" starts a blockquote only before a space, so that >out.txt stays literal. Text
+ * converted from Slack needs no space.
+ */
 const TYPED_PLAIN_LINE = anyOf("gmu", PLAIN_LINE, /^ *>\S/);
 /** Prefixed to lines that match PLAIN_LINE, so that the parser does not see their block marker. */
 const LINE_MARK = "\ufdd1";

@@ -4,7 +4,7 @@
 
 import { changed, isMessage, isOpen, bodyTextOf } from "../entries.js";
 
-/** The node's limit for `msg.get`. */
+/** The server's limit on messages per `msg.get` request. */
 const BATCH_MAX = 100;
 /** Maximum number of events to buffer during a fetch. The oldest are dropped, and the gap triggers another fetch. */
 const WAITING_MAX = 1000;
@@ -15,7 +15,7 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 /** Caches the UTF-8 length of each body's text, so that an append does not re-encode the whole text. */
 const lengths = new WeakMap();
 
-/** Returns the message after an append, or null if text before it is missing. */
+/** Returns the streamed message with a chunk of text appended, or null if an earlier chunk is missing. */
 function withAppend(message, { offset, text }) {
   const length = lengths.get(message.body) ?? encoder.encode(bodyTextOf(message)).length;
   if (offset > length) return null;
@@ -39,7 +39,7 @@ export class StreamReader {
     this.#onChange = onChange;
   }
 
-  /** Handles the `msg.appended` event. */
+  /** Handles the `msg.appended` event, which adds text to a streamed message. */
   takeAppend(conversation, event) {
     const { seq } = event;
     const message = conversation.unfinished.get(seq) ?? conversation.log.at(seq);
@@ -51,7 +51,7 @@ export class StreamReader {
     this.#keepForLoad(conversation, event);
   }
 
-  /** Updates the open streams from new log entries or fetched messages. */
+  /** Updates the messages that are still streaming, from new conversation events or fetched messages. */
   follow(conversation, entries) {
     for (const entry of entries) {
       const seq = entry.target ?? entry.seq;
@@ -62,13 +62,13 @@ export class StreamReader {
     }
   }
 
-  /** Picks up the open streams in a conversation summary from `conv.list`, `conv.info` or `sync`. */
+  /** Tracks the still-streaming messages listed in a conversation summary from `conv.list`, `conv.info` or `sync`. */
   takeRow(conversation, row) {
     const { head, last, messages = [], changed: older = [], unfinished = [] } = row;
     if (row.more_unfinished) this.load(conversation);
     const open = [last, ...messages, ...older, ...unfinished].filter(isOpen);
     if (head < conversation.log.seen)
-      // The summary is older than the local log, so its streams may have closed since.
+      // The conversation summary is older than the local log, so its streamed messages may have finished. Fetch them.
       this.load(
         conversation,
         open.map(({ seq }) => seq),
@@ -76,7 +76,7 @@ export class StreamReader {
     else this.follow(conversation, open);
   }
 
-  /** Fetches the current text of these messages, or by default of all open streams. */
+  /** Fetches the current text of these messages, or by default of all messages that are still streaming. */
   load(conversation, seqs = [...conversation.unfinished.keys()]) {
     const running = this.#loads.get(conversation);
     if (running) seqs.forEach(seq => running.seqs.add(seq));
@@ -127,7 +127,7 @@ export class StreamReader {
     } finally {
       load.isAsking = false;
     }
-    if (log !== conversation.log) return false; // the log was reset after a server restore
+    if (log !== conversation.log) return false; // the server was restored from a backup, which reset the log
     this.#takePage(conversation, load, seqs, page);
     return true;
   }

@@ -4,7 +4,7 @@
 // from the failed message's seq, so every backend instance finds the same replacement, whether it uses the JavaScript
 // or the Python SDK.
 
-/** No message has this seq. */
+/** A seq that no message has. A reply to it is never stored, so it can test whether an idempotency key is in use. */
 const UNUSED_SEQ = Number.MAX_SAFE_INTEGER;
 
 /**
@@ -31,18 +31,18 @@ export async function resumeMessage(message, cid, resume) {
 
 async function continueOrClose(message, seq, resume) {
   try {
-    // A duplicate send returns the original ack, so use an empty append to get the current length.
+    // Resending the message only returns the original ack, so append an empty string to learn the current length.
     const { length } = await message.append(seq, { offset: 0, text: "" });
     if (length === 0) return { text: "" };
     if (resume === "continue") return { text: await message.readText(seq) };
   } catch (error) {
     if (error.code !== "closed") throw error;
   }
-  // The first close wins, so this never undoes a reader's "Stop".
+  // The server keeps the status of the first close, so a stream that a reader has cancelled stays cancelled.
   return { end: await message.close(seq, "failed") };
 }
 
-/** Ignores a missing `delete` permission, so that the replacement message is still streamed. */
+/** Deletes a failed message. Ignores a missing `delete` permission, so that its replacement is still streamed. */
 async function deleteIfAllowed(message, seq) {
   try {
     await message.delete(seq);
@@ -52,8 +52,8 @@ async function deleteIfAllowed(message, seq) {
 }
 
 /**
- * Checks whether a `cid` has been used. There is no lookup command, so this sends a message with an invalid `reply_to`.
- * The server checks the `cid` first, so the error code gives the answer and nothing is stored.
+ * Checks whether an idempotency key (`cid`) has been used. There is no lookup command, so this sends a message with an
+ * invalid `reply_to`. The server checks the `cid` first, so the error code gives the answer and nothing is stored.
  */
 async function isCidUsed(message, cid) {
   try {

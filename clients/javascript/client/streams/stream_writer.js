@@ -7,8 +7,8 @@ import { randomId } from "../timers.js";
 import { resumeMessage } from "./stream_resume.js";
 
 /**
- * Maximum append length in UTF-16 code units. It fits the server's 16 KiB limit, and fits a frame even if JSON escapes
- * every character. Reading from the iterator pauses while this much text is buffered.
+ * Maximum append length in UTF-16 code units. It fits the server's 16 KiB limit, and fits a WebSocket frame even if
+ * JSON escapes every character. Reading from the iterator pauses while this much text is buffered.
  */
 const APPEND_LENGTH_MAX = 4096;
 /** Keep-alive interval while the iterator is idle. An empty append keeps the stream open and detects cancellation. */
@@ -145,7 +145,7 @@ function checkArguments(pieces, { body, cid, resume }) {
   if (body?.text !== undefined) throw new TypeError("body.text must not be set: the text comes from the iterator");
   if (resume === undefined) return;
   if (resume !== "continue" && resume !== "replace") throw new TypeError('resume must be "continue" or "replace"');
-  // A plain iterator would restart from the beginning and duplicate the text.
+  // Resuming needs a function that receives the text so far. A plain iterator would restart and duplicate the text.
   if (!cid || typeof pieces !== "function")
     throw new TypeError("resume needs a cid, and a function that returns the chunks");
 }
@@ -171,7 +171,10 @@ export async function writeStream({ persist, timers }, conv, pieces, options) {
   }
 }
 
-/** Returns {from} or {}. Throws on `from: undefined`, which would otherwise post as the service itself. */
+/**
+ * Returns the optional author field, as {from} or {}. Throws on `from: undefined`, which would otherwise post under the
+ * API key's own identity.
+ */
 function authorOf(options) {
   return "from" in options ? { from: checkedId(options.from, "from") } : {};
 }

@@ -126,7 +126,7 @@ async def end_login(url: Urls, token: str, id: str) -> None:
 
 
 async def second_factor(url: Urls, token: str) -> SecondFactor:
-    """Returns {enabled, available, required, recovery_codes_left}."""
+    """Returns the user's 2FA status: {enabled, available, required, recovery_codes_left}."""
     return cast(SecondFactor, await _ask(url, "GET", "second-factor", bearer(token)))
 
 

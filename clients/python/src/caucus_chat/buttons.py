@@ -16,7 +16,7 @@ class ButtonCommands(Commands):
     _reread_s = 1.0
     """The polling interval of `wait_for_decision`. An event ends the wait early."""
     _checks_ids = False
-    """Whether this class can enforce the `id` precondition even if the server does not support it."""
+    """Whether this class verifies a target message's `id` itself when the server cannot."""
 
     async def click(self, message: Mapping[str, Any], action: str, *, cid: str | None = None) -> Entered:
         """Clicks a button on this version of `message`.
@@ -53,7 +53,9 @@ class ButtonCommands(Commands):
                         await changed.wait()
 
     async def _read_decision(self, conv: str, seq: int, id_: str | None) -> Decision | None:
-        """Returns None if there is no decision yet, or if the server is temporarily unavailable."""
+        """Reads the click that decided an approval. Returns None if there is no decision yet, or if the server is
+        temporarily unavailable.
+        """
         try:
             page = await self._persist("msg.get", conv=conv, seqs=[seq], seen=seq)
         except CaucusError as error:
@@ -72,5 +74,5 @@ class ButtonCommands(Commands):
 
     @contextlib.contextmanager
     def _watch_message(self, conv: str, seq: int) -> Iterator[asyncio.Event]:
-        """Yields an event that is never set. `CaucusClient` overrides this to signal changes to the message."""
+        """Yields an asyncio.Event that is never set. `CaucusClient` overrides this to signal changes to the message."""
         yield asyncio.Event()

@@ -104,7 +104,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self._problem = CaucusError.disconnected()  # why the last connection ended
         self._token = token
         self._device = device
-        self._session: dict[str, bool] = {}  # the fields of `session.set`
+        self._session: dict[str, bool] = {}  # per-connection state, sent with the `session.set` command
         self._begins_now = since is None
         self._inbox = Inbox(self._ask_for_ever, {} if since is None else since)
         self._preconditions = Preconditions()
@@ -374,7 +374,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             raise CaucusError("no_token", f"the token callback failed: {error!r}", retry=True) from error
 
     async def _begin_now(self, connection: Connection) -> None:
-        """Lists all conversations, so that `since` starts at the latest seq of each."""
+        """Lists all conversations and starts each at its latest seq, so that only new events are delivered."""
         page = await connection.request("conv.list", {"order": "recent", "limit": 100})
         cursor = None if page.get("partial") else page.get("cursor")
         rows = page["conversations"]

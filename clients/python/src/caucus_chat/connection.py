@@ -15,7 +15,7 @@ from .encoding import to_json
 from .errors import CaucusError
 
 _FRAME_BYTES_MAX = 60 * 1024
-"""The node closes the connection after a frame above 64 KiB."""
+"""Stays below 64 KiB: the server closes the connection after a larger WebSocket frame."""
 _ANSWER_S = 20.0
 _PAGES_IN_FLIGHT_MAX = 4
 

@@ -74,7 +74,7 @@ class CaucusError(Exception):
 
     @classmethod
     def disconnected(cls) -> Self:
-        """The connection ended before the reply, so the outcome is unknown."""
+        """Creates the error for a connection that ended before the response. The command may or may not have run."""
         return cls("disconnected", "the connection was lost", retry=True)
 
 

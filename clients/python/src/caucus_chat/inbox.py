@@ -1,4 +1,4 @@
-"""Orders incoming events, so that each conversation's entries are delivered exactly once and without gaps."""
+"""Orders incoming events, so that each conversation's events are delivered exactly once and without gaps."""
 
 import asyncio
 import json
@@ -12,7 +12,7 @@ from .errors import CaucusError
 _READY_MAX = 1000
 """Maximum number of ordered events waiting for the application. When it is reached, ordering pauses."""
 _RAW_MAX = 10_000
-"""Maximum number of events waiting to be ordered. On overflow, all are dropped and `sync` refetches the entries."""
+"""Maximum number of events waiting to be ordered. On overflow, all are dropped and `sync` catches up."""
 _LEFT_MAX = 1000
 """Maximum number of former conversations whose last seq is remembered. The oldest is evicted first."""
 _SINCE_MAX = 1000
@@ -24,11 +24,15 @@ extra `sync` (a checkpoint), so that the next reconnect does not fetch those cha
 _CHECKPOINT_S = 30.0
 _SOON_S = 0.5
 _NEWEST_MAX = 10
-"""Maximum number of conversations to try. The rollback check gives up if the user has left all of them."""
+"""Maximum number of conversations to try when checking whether the server's data was rolled back. The check gives up if
+the user has left all of them.
+"""
 _CHECK_S = 5.0
-"""After this timeout the rollback check is postponed, so that one unavailable shard does not block the others."""
+"""Timeout for checking whether the server's data was rolled back. The check is then postponed, so that one unavailable
+shard does not block the others.
+"""
 _AFTER_ALL = "~"
-"""Sorts after every `conv`."""
+"""Sorts after every conversation id, so a `sync` that starts here only validates its cursor."""
 
 
 def _text_of(body: dict[str, Any]) -> str:
@@ -50,14 +54,15 @@ class Inbox:
         self.since: dict[str, int] = dict(saved["since"])  # conv -> latest seq returned by `next`
         self._seen = dict(self.since)  # like `since`, but includes the events queued in `_ready`
         self._left: dict[str, int] = {}  # like `_seen`, for conversations that the user has left
-        self._cursor: str | None = None  # without a cursor, `sync` sends all positions in `_seen`
-        # The saved cursor may be ahead of what the application processed, so it is used only to detect a restore.
+        self._cursor: str | None = None  # the sync cursor; without it, `sync` sends each conversation's seq
+        # The saved sync cursor may be ahead of what the application processed, so it is used only to detect that the
+        # server was restored from a backup.
         self._saved_cursor: str | None = saved.get("cursor")
-        self._touched: set[str] = set()  # conversations with entries since the cursor
-        self._newest_id = int(saved.get("id", 0))  # the highest entry id seen so far
-        # The `id` and `seq` of the newest entry in the most recently active conversations.
+        self._touched: set[str] = set()  # conversations with new events since the sync cursor was issued
+        self._newest_id = int(saved.get("id", 0))  # the highest conversation event id seen so far
+        # The (id, seq) of the newest event in each recently active conversation, to detect a server data rollback.
         self._newest: dict[str, tuple[int, int]] = {conv: (int(id_), seq) for conv, id_, seq in saved.get("newest", ())}
-        self._is_verified = True  # whether this connection has passed the rollback check
+        self._is_verified = True  # False until a rollback of the server's data is ruled out
         self._timer: asyncio.TimerHandle | None = None  # for the next `sync`
         # (conv, seq) -> the number of bytes delivered so far, for each streaming message.
         self._lengths: dict[tuple[str, int], int] = {}
@@ -102,18 +107,20 @@ class Inbox:
         elif event["ev"] == "heads":
             self._plan_sync(_SOON_S)
         elif event["ev"] == "resync":
-            # All of the node's clients receive `resync` at once, so add jitter.
+            # `resync` asks all of a node's clients to sync at the same moment, so add jitter.
             within: Any = event.get("within_ms", 0)
             asyncio.get_running_loop().call_later(random.random() * within / 1000, self.catch_up)
         else:
             self._raw.put_nowait(event)
 
     def plan_rollback_check(self) -> None:
-        """Schedules the rollback check. Call it before `hello`: only older entries can reveal a rollback."""
+        """Schedules a check that the server's data was not rolled back. Call it before the `hello` handshake: only
+        events from earlier connections can reveal a rollback.
+        """
         self._is_verified = not (self._newest and (self._cursor or self._saved_cursor))
 
     def catch_up(self) -> None:
-        """Schedules a `sync`. Unprocessed events are dropped, because the sync refetches their entries."""
+        """Schedules a `sync`. Unprocessed events are dropped, because the sync refetches the conversation events."""
         while not self._raw.empty():
             self._raw.get_nowait()
         self._raw.put_nowait(None)
@@ -219,7 +226,7 @@ class Inbox:
                 del self._newest[min(self._newest, key=self._newest.__getitem__)]
 
     async def _fill(self, conv: str, head: int) -> None:
-        """Fetches the missing entries up to seq `head`. The server skips any before `first_seq`."""
+        """Fetches the missing conversation events up to seq `head`. The server skips any before `first_seq`."""
         while self._seen[conv] < head:
             page = await self._ask_as_member(
                 "msg.history", {"conv": conv, "after": self._seen[conv], "seen": head, "limit": 100, "entries": True}
@@ -259,8 +266,9 @@ class Inbox:
         self._touched.clear()
 
     async def _verify(self) -> None:
-        """Raises `cursor_expired` if the server has lost our newest entry. See "Detecting a
-        rollback" in docs/reference/protocol/sync.md."""
+        """Raises `cursor_expired` if the server has lost the newest event that this client received. See "Detecting a
+        rollback" in docs/reference/protocol/sync.md.
+        """
         for conv, (id_, seq) in sorted(self._newest.items(), key=lambda item: item[1], reverse=True):
             try:
                 async with asyncio.timeout(_CHECK_S):
@@ -276,13 +284,13 @@ class Inbox:
         self._is_verified = True
 
     async def _has_entry(self, conv: str, seq: int, id_: int) -> bool | None:
-        """None: the entry has expired, or the user is not in the conversation."""
+        """Whether the server still has this conversation event. None if it has expired or the user is not a member."""
         for linearizable in (False, True):  # the second read rules out replica lag
             page = await self._ask_as_member(
                 "msg.history",
                 {"conv": conv, "after": seq - 1, "limit": 1, "entries": True, "linearizable": linearizable},
             )
-            if not page:  # the `gone` list of `sync` omits conversations whose creation was rolled back
+            if not page:  # `sync` does not report conversations that were lost in a server data rollback
                 await self._remove(conv)
             if not page or page["first_seq"] > seq:
                 return None
@@ -333,7 +341,9 @@ class Inbox:
         self._is_verified = True
 
     async def _last_old_seq(self, conv: str, seq: int) -> int | None:
-        """Returns the last seq up to `seq` that predates the restore, or None if the user is not a member."""
+        """Returns the last seq up to `seq` whose event survived the server's restore from backup, or None if the user
+        is not a member.
+        """
         while seq > 0:
             page = await self._ask_as_member(
                 "msg.history", {"conv": conv, "before": seq + 1, "limit": 20, "entries": True}

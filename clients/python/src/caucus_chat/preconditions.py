@@ -12,7 +12,9 @@ from .errors import CaucusError
 _IDS_MAX = 10_000
 """The size of the id cache. Commands on evicted messages are protected only if the caller passes `id`."""
 _VERSION = 4
-"""The first cluster version at which the server supports message id preconditions."""
+"""From this cluster version (the feature level of all nodes), the server can verify the id of the message that a
+command targets.
+"""
 _FIELDS = {"msg.send": ("reply_to", "reply_to_id")} | {
     f"msg.{verb}": ("seq", "id") for verb in ("edit", "delete", "react", "pin", "act", "close", "report")
 }
@@ -32,7 +34,7 @@ class Preconditions:
                 self._ids.popitem(last=False)
 
     def add(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
-        """Adds the remembered id, unless `fields` has one."""
+        """Adds the target message's remembered id to a command's `fields`, unless they already have an id."""
         seq_field, id_field = _FIELDS.get(op, ("", ""))
         id_ = seq_field in fields and self._ids.get((fields.get("conv"), fields[seq_field]))
         return {id_field: id_, **fields} if id_ else fields
@@ -40,7 +42,7 @@ class Preconditions:
     async def request(
         self, connection: Connection, hello: dict[str, Any], op: str, fields: dict[str, Any]
     ) -> dict[str, Any]:
-        """Sends a command once. If the server does not support id preconditions, checks the id first."""
+        """Sends a command once. If the server cannot verify the target message's id, the client does so first."""
         seq_field, id_field = _FIELDS.get(op, ("", ""))
         if fields.keys() >= {"conv", seq_field, id_field} and hello.get("cluster_version", 0) < _VERSION:
             fields = dict(fields)

@@ -30,7 +30,7 @@ from .types import CheckOptions, Event, ImportedMessage, Webhook
 
 _IMPORT_MESSAGES_MAX = 64
 _IMPORT_BYTES_MAX = 120 * 1024
-"""Below the server's limit of 128 KiB per request."""
+"""The size of an import batch, below the server's limit of 128 KiB per request."""
 
 
 class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
@@ -189,7 +189,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         op = (fields or {}).get("op")
         for tries in itertools.count(1):
             try:
-                # Disable NodeList's own retries for deletions, so that `tries` counts every attempt.
+                # For deletions, disable the automatic retry on other nodes, so that `tries` counts every attempt.
                 return await self._try(method, path, fields or {}, repeat=op not in REMOVALS)
             except CaucusError as error:
                 if is_removed_already(op, error, tries):

@@ -17,13 +17,13 @@ _JOIN_S = 0.05
 _KEEP_ALIVE_S = 2.0
 """Keep-alive interval while the source is idle. An empty append keeps the stream open and detects cancellation."""
 _APPEND_CHARACTERS_MAX = 2048
-"""Chosen so that an append fits in one frame even if JSON escapes every character."""
+"""Chosen so that an append fits in one WebSocket frame even if JSON escapes every character."""
 _PIECES_MAX = 1024
 """Maximum number of buffered chunks. Reading from the source pauses while the buffer is full."""
 _ABORT_S = 5.0
 """If a failed stream cannot be closed in this time, the node closes it later."""
 _UNUSED_SEQ = 2**53 - 1
-"""No message has this seq."""
+"""A seq that no message has. A reply to it is never stored, so it can test whether an idempotency key is in use."""
 _OTHER_WRITER = "another client is streaming to this message"
 
 Source = AsyncIterable[str] | AsyncIterable[bytes]
@@ -164,7 +164,8 @@ class StreamCommands(Commands):
             return await self._write_all(conv, seq, body["text"], source, author, is_shared=False)
         if resume not in ("continue", "replace"):
             raise TypeError('resume must be "continue" or "replace"')
-        # A plain iterator would restart from the beginning and duplicate the text.
+        # Resuming needs a function that receives the text so far. A plain iterator would restart and duplicate the
+        # text.
         if not cid or not callable(source) or body["text"]:
             raise TypeError("resume needs a cid, a function that returns the source, and a body without `text`")
         seq, found = await self._resume_message(conv, send, cid, resume, author)
@@ -200,7 +201,7 @@ class StreamCommands(Commands):
                 failed_seq = None
 
     async def _delete_if_allowed(self, conv: str, seq: int) -> None:
-        """Ignores a missing `delete` permission, so that the replacement message is still streamed."""
+        """Deletes a failed message. Ignores a missing `delete` permission, so that streaming continues."""
         try:
             await self.delete_message(conv, seq)
         except CaucusError as error:
@@ -209,7 +210,8 @@ class StreamCommands(Commands):
 
     async def _continue_or_close(self, conv: str, seq: int, resume: Resume, author: str | None) -> str | StreamClosed:
         try:
-            # A duplicate send returns the original ack, so use an empty append to get the current length.
+            # Resending the message only returns the original ack, so append an empty string to learn the current
+            # length.
             if (await self.append(conv, seq, 0, "", author=author))["length"] == 0:
                 return ""
             if resume == "continue":
@@ -218,7 +220,7 @@ class StreamCommands(Commands):
         except CaucusError as error:
             if error.code != "closed":
                 raise
-        # The first close wins, so this never undoes a reader's "Stop".
+        # The server keeps the status of the first close, so a stream that a reader has cancelled stays cancelled.
         return await self.close_message(conv, seq, "failed", author=author)
 
     async def _write_all(

@@ -14,7 +14,9 @@ from .errors import CaucusError
 _AGE_MAX_S = 300
 """Maximum difference between a request's timestamp and the current time. Limits replay attacks."""
 _SECRET = re.compile(r"(?:whsec_)?([A-Za-z0-9+/]{32,}={0,2})")
-"""Requires at least 24 bytes, as the standard does. An empty secret would let anyone forge signatures."""
+"""Matches a secret of at least 24 bytes, as Standard Webhooks requires. An empty secret would let anyone forge
+signatures.
+"""
 
 
 def _key_of(secret: str) -> bytes:
