@@ -40,8 +40,9 @@ public:
   }
 
   /// Takes snapshots on all nodes concurrently, to minimise skew between
-  /// shards. Fills `draft.horizon_ms` and `draft.behind`, and returns the
-  /// shards that no node has. Another call replaces the snapshots.
+  /// shards. Records the message id high-water mark and the possibly stale
+  /// shards in `draft`. Returns the shards that no node has. Calling this again
+  /// replaces the snapshots.
   std::set<shard_id> freeze(const cluster_map& map, backups::manifest& draft) {
     sources_.clear();
     draft.behind.clear();
@@ -64,7 +65,8 @@ public:
           copies.push_back(copy.groups);
           draft.horizon_ms = std::max(draft.horizon_ms, copy.horizon_ms);
         },
-        // The failed node's shards are read elsewhere, or listed in `behind`.
+        // If a node fails, its shards are read from other replicas, or listed
+        // as possibly stale in `draft.behind`.
         [&](const caf::error&) { copies.emplace_back(); });
     best_ = cluster::best_copies(copies);
     std::set<shard_id> absent;
@@ -182,7 +184,8 @@ private:
   void tick() {
     if (!deps_.target || services_.status.stopping)
       return;
-    // A quarantined node's stale backups would cause good ones to be pruned.
+    // A node is quarantined if its data directory was rolled back. It must not
+    // make backups: they would be stale, and cause good ones to be pruned.
     if (services_.status.rollback.is_quarantined())
       return;
     if (!started_)
@@ -197,7 +200,8 @@ private:
     self_->delayed_send(self_, wait, caf::tick_atom_v);
   }
 
-  /// Returns the milliseconds until the next check.
+  /// Runs a backup if one is due. Returns the milliseconds until this function
+  /// should run again.
   unix_ms run_if_due() {
     try {
       backups::repository target{deps_.target, deps_.cluster, deps_.key};
@@ -270,8 +274,8 @@ private:
     frozen_cluster frozen{self_->system(), services_.actors};
     const auto freeze = [&](backups::manifest& draft) {
       auto absent = freeze_with_leaders(frozen, draft);
-      // Read the format and the signing keys after taking the snapshots, so
-      // that both are at least as recent as the data.
+      // Read the cluster version and the signing keys after taking the
+      // snapshots, so that both are at least as recent as the data.
       draft.format = services_.settings.map.get()->format;
       auth::key_ring ring{read_whole_file(deps_.token_key)};
       (void)ring.merge(draft.token_key); // ignores missing or foreign keys
@@ -307,8 +311,9 @@ private:
         && is_on_same_disk(deps_.target->url(), deps_.token_key))
       throw std::runtime_error{
         "the backup would fill the disk that holds the data directory"};
-    // The claim file stops other nodes from starting a backup. Delay the first
-    // claim, so that a node that always fails immediately cannot block them.
+    // A lock file ("claim") in the backup destination stops other nodes from
+    // starting a backup. Write it only after a delay, so that a node that
+    // always fails immediately cannot block them.
     if (services_.now() - claimed_ms_ > deps_.rules.grace_ms({}) / 10) {
       claimed_ms_ = services_.now();
       target.write(backups::claim_path,

@@ -6,7 +6,8 @@
 
 namespace caucus {
 
-/// Lives as long as the node, on its own thread, because reads block.
+/// Spawns the actor that reads local shards for backups. It lives as long as
+/// the node, and has its own thread, because reads block.
 backup_source_actor spawn_backup_source(caf::actor_system& system,
                                         services_ptr services,
                                         storage::database* db);

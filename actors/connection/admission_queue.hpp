@@ -1,4 +1,4 @@
-// Limits how many users can have low-priority calls in flight at once.
+// Limits how many users can have low-priority requests in flight at once.
 #pragma once
 
 #include "model/limits/admission_queue.hpp"
@@ -31,8 +31,8 @@ public:
   /// queue.
   using grant = std::function<void(lease, mono_ms now)>;
 
-  /// Returns a lease, or nothing if all slots are taken. The caller may then
-  /// queue with `wait`.
+  /// Returns a time-limited slot (a lease) for the user's requests, or nothing
+  /// if all slots are taken. The caller may then queue with `wait`.
   [[nodiscard]] std::optional<lease> try_enter(user_key user, mono_ms now) {
     admit_waiting(now);
     if (is_full() && !slots_.contains(user))
@@ -47,7 +47,8 @@ public:
 
   void cancel(ticket waiter) { waiting_.erase(waiter); }
 
-  /// Releases a lease. Call this once per lease, even if it has expired.
+  /// Gives up a connection's slot. Call this once per lease, even if it has
+  /// expired.
   void leave(const lease& held, mono_ms now) {
     if (const auto i = slots_.find(held.user); i != slots_.end()
                                                && i->second.ends == held.ends

@@ -1,4 +1,5 @@
-// Decides when each call of a connection is sent to the router.
+// Decides when a client connection sends each of its internal requests (calls)
+// to the router.
 #pragma once
 
 #include "actors/connection/admission_queue.hpp"
@@ -14,7 +15,7 @@
 
 namespace caucus {
 
-/// The limits that apply to one call.
+/// The limits that apply to one internal request (call).
 struct call_needs {
   bool admission = false;   // needs a lease from the `admission_queue`
   bool keeps_lease = false; // holds that lease until the response arrives
@@ -23,10 +24,11 @@ struct call_needs {
   std::size_t response_bytes = 0; // memory to reserve for the response
 };
 
-/// The resources that a connection's calls compete for with other connections.
+/// Resources that a client connection shares with other connections, and that
+/// limit its internal requests.
 struct call_resources {
   admission_queue& admission;
-  std::size_t& thread_calls; // calls in the I/O thread's window
+  std::size_t& thread_calls; // the I/O thread's requests in flight
   net::buffer_charge& response_memory;
   overload_signal& overload;
   std::atomic<std::uint64_t>& delayed_calls; // a metric
@@ -34,9 +36,10 @@ struct call_resources {
   std::function<void(mono_ms delay)> wake_after;
 };
 
-/// Owns a connection's calls until they finish. A call is either in flight or
-/// queued at exactly one `stage`. Calls with the same key are retried in order.
-/// `Call` is the payload. README.md in this directory explains the stages.
+/// Owns a connection's internal requests (calls) until they finish. A call is
+/// either in flight or queued at exactly one `stage`. Calls with the same
+/// ordering key, such as a conversation id, are retried in order. `Call` is the
+/// payload. README.md in this directory explains the stages.
 template <class Call>
 class call_scheduler {
 public:
@@ -47,7 +50,8 @@ public:
 
   void set_user(admission_queue::user_key user) { user_ = user; }
 
-  /// Leaves the window and the admission queue. Required before destruction.
+  /// Releases this connection's share of the I/O thread's in-flight limit, and
+  /// leaves the admission queue. Required before destruction.
   void close(mono_ms now) {
     shared_.thread_calls -= std::exchange(in_window_, 0);
     shared_.admission.cancel(waiter_);
@@ -64,8 +68,8 @@ public:
     return id;
   }
 
-  /// Returns the calls to send now, in order. Each stays in flight until it is
-  /// passed to `finish`, `hold`, `resend` or a successful `retry`.
+  /// Returns the requests to send now, in order. Each stays in flight until it
+  /// is passed to `finish`, `hold`, `resend` or a successful `retry`.
   [[nodiscard]] std::vector<ticket> take_sendable(mono_ms now) {
     std::vector<ticket> sendable;
     for (auto* call : take_admitted(now)) {
@@ -92,13 +96,13 @@ public:
     return sendable;
   }
 
-  /// Removes a call that has its final result. `errc::none` means success.
+  /// Removes a request that has its final result. `errc::none` means success.
   Call finish(ticket id, errc result) {
     end_probe(end_attempt(id), !retryable(result));
     return remove(id);
   }
 
-  /// Fails a call with `conv_not_found` a fixed time after it was added, so
+  /// Fails a request with `conv_not_found` a fixed time after it was added, so
   /// that the response time does not reveal whether a private conversation
   /// exists.
   void hold(ticket id) {
@@ -107,7 +111,7 @@ public:
     enqueue(call, stage::held);
   }
 
-  /// Sends a call again without a backoff.
+  /// Sends a request again without a backoff.
   void resend(ticket id) { enqueue(end_attempt(id), stage::resumed); }
 
   /// Schedules a retry after the error `why`. If the retry policy allows none,
@@ -126,8 +130,9 @@ public:
     return true;
   }
 
-  /// Handles expired deadlines. Invokes `reject(Call, errc)` for held calls
-  /// (`conv_not_found`) and for calls that got no memory (`rate_limited`).
+  /// Handles expired deadlines. Invokes `reject(Call, errc)` for requests that
+  /// `hold` has delayed (`conv_not_found`) and for requests that could not
+  /// reserve memory for their response (`rate_limited`).
   void wake(mono_ms now, auto reject) {
     shared_.admission.admit_waiting(now);
     while (first(stage::held) && first(stage::held)->held_until() <= now)
@@ -161,8 +166,8 @@ public:
 
   [[nodiscard]] Call& at(ticket id) { return calls_.at(id).payload; }
 
-  /// The newest unfinished call before `id` that has the same key and satisfies
-  /// `matches`, or null.
+  /// The newest unfinished request before `id` that has the same ordering key
+  /// (conversation or user) and satisfies `matches`, or null.
   [[nodiscard]] const Call* find_earlier(ticket id, auto matches) const {
     const auto own = calls_.find(id);
     for (auto i = std::make_reverse_iterator(own); i != calls_.rend(); ++i)
@@ -177,16 +182,18 @@ public:
     return find_earlier(id, [](const Call&) { return true; }) != nullptr;
   }
 
-  /// Whether a call with this key has waited too long for the window.
+  /// Whether a request to the conversation `key` has waited too long because
+  /// the I/O thread has too many requests in flight.
   [[nodiscard]] bool is_behind(std::string_view key, mono_ms now) const {
     const auto* call = first(stage::window, key);
     return call && now - call->added_at > in_ms(limits::call_wait_max);
   }
 
-  /// True if no call is queued and `take_sendable` has nothing to do.
+  /// True if no request is queued and `take_sendable` has nothing to do.
   [[nodiscard]] bool is_idle() const { return queue_.empty() && !lease_; }
   [[nodiscard]] std::size_t in_flight() const { return in_flight_; }
-  /// The number of calls that are in the window or queued for it.
+  /// The number of this connection's requests that count towards the I/O
+  /// thread's in-flight limit (the window), or are waiting for it.
   [[nodiscard]] std::size_t window_demand() const { return wanting_window_; }
 
 private:
@@ -220,7 +227,7 @@ private:
     stage at = stage::added;
   };
 
-  /// The sort key of `queue_`. Calls with equal positions are served FIFO.
+  /// The sort key of `queue_`. Requests with equal positions are served FIFO.
   struct position {
     stage at;
     std::string_view key{};
@@ -228,8 +235,8 @@ private:
     auto operator<=>(const position&) const = default;
   };
 
-  /// A key whose calls are failing. Only its oldest call, the probe, is
-  /// retried.
+  /// The retry state of a conversation or user whose requests are failing. Only
+  /// the oldest request, the probe, is retried.
   struct stall {
     ticket probe = 0;                  // 0 during the backoff
     std::optional<mono_ms> retry_at{}; // set during the backoff
@@ -255,7 +262,8 @@ private:
                                            : queue_.lower_bound(wanted);
   }
 
-  /// The first call at a stage, or null. `window` and `retry` require a key.
+  /// Returns the first request queued at this stage, or null. The `window` and
+  /// `retry` stages have one queue per ordering key, so they require `key`.
   [[nodiscard]] entry* first(stage at, std::string_view key = {}) const {
     if (queue_.empty() || at < queue_.begin()->first.at)
       return nullptr;
@@ -301,8 +309,8 @@ private:
     return admitted;
   }
 
-  /// When a message bypasses the admission queue, queued token checks are
-  /// admitted too. Otherwise a client whose token was revoked could keep
+  /// When a chat message bypasses the admission queue, queued token validations
+  /// are admitted too. Otherwise a client whose token was revoked could keep
   /// sending messages.
   void admit_token_checks(std::vector<entry*>& admitted) {
     for (auto [i, end] = queue_.equal_range({stage::admission, {}, 0});
@@ -313,7 +321,7 @@ private:
       shared_.admission.cancel(waiter_);
   }
 
-  /// Afterwards, the connection either holds a lease or is queued for one.
+  /// Acquires a slot (lease) in the admission queue, or starts waiting for one.
   void request_lease(mono_ms now) {
     if (lease_ && now < lease_->ends)
       return;
@@ -321,7 +329,8 @@ private:
     lease_ = shared_.admission.try_enter(user_, now);
     if (lease_)
       return;
-    // The admission queue has no timer of its own to expire leases.
+    // Wake up when the other users' slots expire, because the admission queue
+    // has no timer of its own.
     shared_.wake_after(in_ms(limits::admission_lease));
     ++shared_.delayed_calls;
     waiter_ = shared_.admission.wait(
@@ -343,7 +352,8 @@ private:
     return shared_.response_memory.has_room(limits::page_buffer_share);
   }
 
-  /// Queues the call and returns false if the user's buffer quota is exhausted.
+  /// Reserves memory for the response. Queues the request and returns false if
+  /// the user's buffer quota is exhausted.
   bool reserve_memory(entry& call) {
     if (call.needs.response_bytes == 0)
       return true;
@@ -357,15 +367,17 @@ private:
     return true;
   }
 
-  /// A full window still allows each connection a few calls, one per key, so a
-  /// call never waits for another connection's responses.
+  /// Whether the I/O thread's in-flight limit (the window) allows this request.
+  /// Even at the limit, each connection may have a few requests, one per
+  /// conversation, so it never waits for another connection's responses.
   [[nodiscard]] bool fits_window(const entry& call) const {
     return shared_.thread_calls < limits::thread_calls_max
            || (in_window_ < limits::connection_calls_min
                && !has_earlier(call.id));
   }
 
-  /// Considers only the first queued call of each key.
+  /// Takes the oldest queued request that the in-flight limit allows. Considers
+  /// only the first request of each conversation, to preserve their order.
   entry* take_oldest_for_window() {
     const entry* oldest = nullptr;
     for (auto i = seek({stage::window});
@@ -385,7 +397,7 @@ private:
     return call.id;
   }
 
-  /// Releases everything that `take_sendable` acquired for the call.
+  /// Releases everything that `take_sendable` acquired for the request.
   entry& end_attempt(ticket id) {
     auto& call = calls_.at(id);
     check_invariant(call.at == stage::in_flight,
@@ -409,8 +421,10 @@ private:
     return {.probe = call->id};
   }
 
-  /// If the probe reached the leader, all calls with its key resume. Otherwise
-  /// the next call becomes the probe. Does nothing if `call` is not a probe.
+  /// A probe is the one request that is retried while later requests with the
+  /// same ordering key wait. If it reached the shard's leader, they all resume.
+  /// Otherwise the next becomes the probe. Does nothing if `call` is not a
+  /// probe.
   void end_probe(const entry& call, bool reached_leader) {
     const auto i = stalls_.find(call.key);
     if (i == stalls_.end() || i->second.probe != call.id)

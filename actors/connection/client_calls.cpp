@@ -1,4 +1,4 @@
-// Builds a connection's calls and handles their responses.
+// Builds a client connection's internal requests and handles their responses.
 #include "actors/connection/client_calls.hpp"
 
 #include "actors/runtime/actor_clock.hpp"
@@ -8,7 +8,7 @@ namespace caucus {
 
 namespace {
 
-/// Returns the call's payload if it is a `msg.send`, otherwise null.
+/// Returns the request's payload if it is a `msg.send`, otherwise null.
 const conv_call* as_send(const client_calls::call& call) {
   if (!call.message.match_elements<conv_call>())
     return nullptr;
@@ -17,7 +17,7 @@ const conv_call* as_send(const client_calls::call& call) {
 }
 
 /// Whether the command is a read or delivery receipt. The leader may delay
-/// receipts to batch them, so other calls must not queue behind a receipt.
+/// receipts to batch them, so other requests must not queue behind a receipt.
 bool is_mark(const frame::op& op) {
   return frame::declaration_of(op).overlap == overlaps::with_later_commands;
 }
@@ -29,9 +29,9 @@ std::size_t response_bytes_of(const frame::op& op) {
                                             : limits::page_bytes_max;
 }
 
-/// Only `msg.send`, `typing` and stream appends bypass the admission queue. A
-/// long poll of the event feed reserves no memory, because it would hold that
-/// memory while idle.
+/// Returns the limits that apply to a request. Only `msg.send`, `typing` and
+/// stream appends bypass the admission queue. A long poll of the event feed
+/// reserves no memory, because it would hold that memory while idle.
 call_needs needs_of(const caf::message& message) {
   if (message.match_elements<conv_call>()) {
     const auto& op = message.get_as<conv_call>(0).op;
@@ -97,8 +97,8 @@ void client_calls::call_conversation(command_ref ref, const acting_user& by,
   call.privileged = by.role == user_role::service || by.needs_role;
   if (ref.stats != nullptr && holds_alternative<frame::msg_send>(call.op))
     call.arrived_ms = client_.node().now() - in_ms(client_.now() - ref.since);
-  // A REST API request disconnects at once, which must not clear its typing
-  // indicator.
+  // Remember the typing indicator, to clear it on disconnect. REST API requests
+  // are exempt, because they always disconnect at once.
   if (holds_alternative<frame::typing_set>(call.op) && client_.out
       && client_.out->wants_events())
     typing_.note(call, mono_now(client_.self));
@@ -194,8 +194,8 @@ bool client_calls::is_behind(const conv_id& conv) {
 }
 
 void client_calls::answered(ticket id, const frame::reply& reply) {
-  // A stream append fails with `gap` if it overtakes an earlier append that is
-  // being retried. Retry the later append too.
+  // An append to a streamed message fails with `gap` if it overtakes an earlier
+  // append that is being retried. Retry the later append too.
   if (const auto* stream = get_if<frame::stream_reply>(&reply);
       stream != nullptr && stream->error == errc::gap
       && scheduler_.has_earlier(id))
@@ -242,9 +242,9 @@ const caf::message& client_calls::message_to_send(ticket id) {
   return own.message;
 }
 
-/// Resends an admin's rejected call with admin permissions, like `sudo`. Only
-/// this second attempt is audited, so an admin's ordinary chat activity stays
-/// out of the audit log. Returns true if the call will be resent.
+/// Resends an admin's rejected request with admin permissions, like `sudo`.
+/// Only this second attempt is audited, so an admin's ordinary chat activity
+/// stays out of the audit log. Returns true if the request will be resent.
 bool client_calls::escalate(ticket id, errc why) {
   auto& own = scheduler_.at(id);
   if ((why != errc::conv_not_found && without_reason(why) != errc::forbidden)

@@ -7,15 +7,17 @@
 
 namespace caucus {
 
-/// Creates calls, queues them in the `call_scheduler`, and passes their results
-/// to the client or to a continuation. The connection actor does the sending.
+/// Creates a connection's internal requests (calls), queues them in the
+/// `call_scheduler`, and passes their results to the client or to a
+/// continuation. The connection actor does the sending.
 ///
 /// Every call must be idempotent, because it is retried after a failover
 /// (docs/internals/decisions/0008-retries-and-ordering.md). For example, a
 /// message has an idempotency key, and a read position only moves forward.
 class client_calls {
 public:
-  /// Receives the result of a call: the response, or null and an error.
+  /// Receives the result of an internal request: the response, or null and an
+  /// error.
   using continuation
     = std::function<void(const frame::reply*, const caf::error&)>;
 
@@ -23,8 +25,8 @@ public:
     caf::message message; // shared with the actors that handle it
     command_ref ref;
     continuation then{}; // if null, the result goes to the client
-    /// Set for an admin's call to a group. If member permissions are not
-    /// enough, the call is resent with admin permissions.
+    /// Set for an admin's request to a chat group. If member permissions are
+    /// not enough, the request is resent with admin permissions.
     bool may_escalate = false;
     caf::error held_error{}; // see `call_scheduler::hold`
   };
@@ -36,11 +38,11 @@ public:
   client_calls& operator=(const client_calls&) = delete;
   ~client_calls();
 
-  /// Sets the user whose admission slot this connection shares. Required before
-  /// the first call.
+  /// Sets the user for admission control, in which all of a user's connections
+  /// share one slot. Required before the first request.
   void admit_as(const user_id& user);
 
-  /// Cancels the queued page reads of a client that has disconnected.
+  /// Cancels the queued paginated reads of a client that has disconnected.
   void cancel_reads() { cancel_token_.leave(); }
   /// Clears this connection's typing indicators without waiting for responses.
   void end_typing();
@@ -67,20 +69,22 @@ public:
   void call_log(command_ref ref, shard_id shard, const command& command,
                 continuation then = {});
 
-  /// Queues an arbitrary call. Calls with the same key are retried in order.
+  /// Queues an arbitrary internal request. Requests with the same `key`, such
+  /// as a conversation id, are retried in order.
   void begin(std::string key, call call);
 
-  /// The token that `cancel_reads` cancels. Attach it to every page read.
+  /// The cancellation token that `cancel_reads` triggers. Attach it to every
+  /// paginated read.
   [[nodiscard]] cancel_token cancellation();
 
-  /// Returns the calls to send to the router now, in order. Report each result
-  /// with `answered` or `failed`.
+  /// Returns the requests to send to the router now, in order. Report each
+  /// result with `answered` or `failed`.
   [[nodiscard]] std::vector<ticket> take_due();
   [[nodiscard]] const caf::message& message_to_send(ticket id);
   void answered(ticket id, const frame::reply& reply);
   void failed(ticket id, const caf::error& why);
 
-  /// Whether overload has delayed a call to `conv` beyond
+  /// Whether overload has delayed a request to `conv` beyond
   /// `limits::call_wait_max`.
   [[nodiscard]] bool is_behind(const conv_id& conv);
 

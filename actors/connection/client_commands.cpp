@@ -41,8 +41,8 @@ void client_commands::answer(command_ref ref, const frame::reply& reply) {
   if (const auto* stream = get_if<frame::stream_reply>(&reply);
       stream != nullptr && stream->error != errc::none)
     return fail(ref, {stream->error, {}, 0, stream->state});
-  // A page is charged by its encoded size, even if the client asked for no
-  // response.
+  // Encode a paginated result even if the client asked for no response, because
+  // its rate-limit cost depends on the encoded size.
   auto text = ref.rid || ref.is_page
                 ? net::encode_reply(ref.rid.value_or(0), reply)
                 : std::string{};

@@ -9,9 +9,9 @@
 
 namespace caucus {
 
-/// Identifies the client command that a call or response belongs to. The
-/// default value is for calls that the node makes on its own, such as token
-/// checks.
+/// Identifies the client command that an internal request or response belongs
+/// to. The default value is for requests that the node makes on its own, such
+/// as token validation.
 struct command_ref {
   /// The client's request id. Empty if the client expects no response.
   std::optional<std::uint64_t> rid{};
@@ -26,10 +26,12 @@ struct waiting_command {
   frame::command command;
   acting_user by;
   std::chrono::nanoseconds since{}; // as in `command_ref`
-  /// Set if a service cannot act on behalf of the user that the command names.
+  /// Set if a service account cannot act on behalf of the user that the command
+  /// names.
   frame::failure refusal{errc::none, {}};
-  /// If not 0, this entry is not a client command. It looks up the user on
-  /// whose behalf the command with this ticket runs.
+  /// If not 0, this is an internal user lookup rather than a client command.
+  /// The value identifies the queued command that will run on that user's
+  /// behalf.
   std::uint64_t looks_up_for = 0;
 };
 
@@ -79,8 +81,8 @@ private:
 
   client_context& client_;
   command_order<waiting_command> order_;
-  /// Audited commands in flight, by ticket. An empty `forward_list` takes only
-  /// one pointer, which keeps idle connections small.
+  /// Audited commands in flight, by their id in `command_order`. An empty
+  /// `forward_list` takes only one pointer, which keeps idle connections small.
   std::forward_list<std::pair<std::uint64_t, audited_request>> audited_;
   mono_ms throttled_until_ = 0;
   std::uint16_t in_flight_ = 0; // commands in `order_`, excluding lookups

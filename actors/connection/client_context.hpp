@@ -49,12 +49,14 @@ struct client_context {
     return bytes < limits::buffer_unit_bytes || command_bytes.has_room();
   }
 
-  /// Schedules a tick at `due`, unless an earlier tick is already scheduled.
-  /// Uses the relay's timer, which all connections of the I/O thread share.
+  /// Schedules a wake-up message (tick) at `due`, unless an earlier tick is
+  /// already scheduled. Uses the relay actor's timer, which all connections of
+  /// the I/O thread share.
   void arm_tick(mono_ms due);
 
-  /// Ensures that the connection dispatches queued work soon. Adding a call and
-  /// finishing a command do this, so handlers never have to.
+  /// Ensures that the connection dispatches queued work soon. Adding an
+  /// internal request and finishing a command do this, so handlers never have
+  /// to.
   void request_dispatch() {
     if (!std::exchange(will_dispatch, true))
       self->send(connection_actor{self}, caf::tick_atom_v);
@@ -65,7 +67,7 @@ struct client_context {
 
   void close(net::close_code code);
 
-  /// Adds `conv` to `recent`.
+  /// Records `conv` as a recently used conversation.
   void note_recent(const conv_id& conv);
 
   /// Charges a rate-limit cost in advance and returns 0. If the user is
@@ -85,8 +87,8 @@ struct client_context {
   unix_ms login_ms = 0;            // from `auth::claims`
   std::optional<unix_ms> key_id{}; // from `auth::claims`
   user_id token_created_by{};      // from `auth::claims`
-  /// The API keys that granted a service or an admin its access. Empty for
-  /// members.
+  /// The API keys that granted a service account or an admin its access. Empty
+  /// for ordinary users.
   key_list provenance{};
   rate_bucket bucket{};      // the per-connection rate limit
   user_quotas::pass quota{}; // the per-user limits; empty before hello
@@ -99,9 +101,9 @@ struct client_context {
   std::minstd_rand rng{fresh_seed()};
   std::optional<user_rights> rights{};
   /// Recently used conversations, tracked only for users without the `find`
-  /// permission. Such users may look up co-members only, and a new conversation
-  /// can reach the client before it appears in the user's stored conversation
-  /// list.
+  /// (user search) permission. Such users may look up only users who share a
+  /// conversation with them, and a new conversation can reach the client before
+  /// it appears in the user's stored conversation list.
   std::vector<conv_id> recent{};
   user_role role = user_role::member;
   presence_status status = presence_status::online; // as chosen by the user

@@ -95,8 +95,9 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
                   .quiet = hello.quiet,
                   .status = hello.status,
                   .is_active = hello.is_active});
-  // Subscribe before verifying the token, so that this node cannot miss a
-  // revocation or a new group membership that happens in between.
+  // Subscribe to the user's events before verifying the token, so that this
+  // node cannot miss a revocation or a new group membership that happens in
+  // between.
   if (wants_events() && client_.node().actors.broker)
     return subscribe({hello_->user}, &client_session::check_first_token);
   if (wants_events())
@@ -135,11 +136,12 @@ void client_session::check_first_token() {
   check_hello(make_token_check(hello_->user));
 }
 
-/// Sends a call to the user's shard that must succeed for `hello` to succeed.
+/// Sends a request to the user's shard that must succeed for `hello` to
+/// succeed.
 void client_session::check_hello(caf::message question) {
   auto then
     = [this, question](const frame::reply* reply, const caf::error& why) {
-        // Verify again if the 2FA setting has changed meanwhile. Only
+        // Verify the token again if the 2FA setting has changed meanwhile. Only
         // authenticated connections are notified of such a change.
         if (question.match_elements<check_token>()
             && question.get_as<check_token>(0).second_factor
@@ -181,9 +183,9 @@ void client_session::learn_user_row(const frame::reply& reply) {
   }
 }
 
-/// Counts this connection towards the user's limit and charges the cost of
-/// `hello`. Closes the connection and returns false if either limit is
-/// exceeded.
+/// Counts this connection towards the user's connection limit and charges the
+/// rate-limit cost of `hello`. Closes the connection and returns false if
+/// either limit is exceeded.
 bool client_session::admit_user() {
   if (std::exchange(hello_->is_admitted, true))
     return true;
@@ -195,7 +197,7 @@ bool client_session::admit_user() {
   frame::failure why{errc::rate_limited, "too many connections for this user",
                      admitted.wait_ms};
   // The implicit `hello` of a REST API request does not affect presence, so it
-  // is not charged.
+  // has no rate-limit cost.
   if (why.retry_after_ms == 0 && (!hello_->quiet || hello_->status))
     why = {errc::rate_limited, {}, client_.prepay(hello_->units)};
   if (why.retry_after_ms == 0)
@@ -239,8 +241,9 @@ void client_session::begin_session() {
                   "commands queued after `hello` are not lost");
   client_.user = hello->user;
   client_.session = client_.services->new_session();
-  // The relay runs on this thread, so it registers the connection before it
-  // handles any event that follows the `hello` response.
+  // The relay actor, which delivers events, runs on this thread, so it
+  // registers the connection before it handles any event that follows the
+  // `hello` response.
   client_.self->send(
     client_.services->relay,
     session_up{client_.user, client_.session, client_.node().actors.node, false,
@@ -285,8 +288,9 @@ frame::hello_ok client_session::make_welcome(const pending_hello& hello) {
   return welcome;
 }
 
-/// Rejects the `hello`, with two exceptions: an unknown user with a token from
-/// an external issuer is created, and a full disk is tolerated.
+/// Rejects a `hello` after an error from the user's shard, with two exceptions:
+/// an unknown user with a token from an external issuer is created, and a full
+/// disk is tolerated.
 void client_session::on_hello_check_failed(errc why, std::string text) {
   if (why == errc::user_not_found && client_.token.issuer != 0
       && !hello_->has_created_user)
@@ -297,7 +301,7 @@ void client_session::on_hello_check_failed(errc why, std::string text) {
     hello_->status.reset();
     hello_->quiet = true;
     begin_session();
-    // This also suppresses typing indicators.
+    // The invisible status also suppresses typing indicators.
     client_.status = presence_status::invisible;
     return;
   }
@@ -312,8 +316,9 @@ void client_session::on_hello_check_failed(errc why, std::string text) {
   released_ = std::move(hello->behind);
 }
 
-/// Creates a passwordless account for a token from an external issuer, or
-/// claims an unclaimed account with that name. The user's shard resolves races.
+/// Creates a passwordless account for a token from an external issuer, or links
+/// an existing, still unclaimed account of that name to the issuer. The user's
+/// shard resolves races.
 void client_session::create_external_user() {
   hello_->has_created_user = true;
   const auto& user = hello_->user;
@@ -387,7 +392,8 @@ void client_session::on_renew(command_ref ref,
     client_.token = *token;
     client_.login_ms = login_ms;
     client_.token_created_by = created_by;
-    // A different API key may have issued the new token.
+    // Update the list of API keys that granted this client its access, because
+    // a different key may have issued the new token.
     if (const auto* own = get_if<frame::user_reply>(reply);
         own != nullptr && client_.role != user_role::member)
       merge_keys(client_.provenance, keys_behind_rights(own->row.grants));
@@ -419,8 +425,8 @@ void client_session::follow_settings() {
   recheck_token();
 }
 
-/// Subscribes to the user's large groups again, in case this node missed a
-/// join.
+/// Subscribes again to the events of the user's large chat groups, in case this
+/// node missed that the user joined one.
 void client_session::follow_groups(const frame::reply* reply) {
   if (const auto* own = get_if<frame::user_reply>(reply);
       own != nullptr && !own->large_groups.empty())
@@ -438,8 +444,8 @@ void client_session::close_if_key_ended() {
 
 void client_session::recheck_token() {
   close_if_key_ended();
-  // For an API key, the call only refreshes group subscriptions. Key
-  // revocations arrive through the cluster map.
+  // A client with an API key needs this request only to refresh its chat group
+  // subscriptions. API key revocations arrive through the cluster map.
   if (client_.closing || (client_.has_key && !wants_events()))
     return;
   client_calls::call check{make_token_check(client_.user), {}};
@@ -460,7 +466,7 @@ void client_session::recheck_token() {
     } // after other errors, the next leader change repeats the check
   };
   // Use a separate ordering key, so that an API client's commands do not wait
-  // for this call's retries.
+  // for this request's retries.
   calls_.begin(client_.has_key ? ":groups" : "", std::move(check));
 }
 

@@ -31,7 +31,8 @@ public:
   /// after a leader change, because this node may have missed a revocation.
   void recheck_token();
 
-  /// Reloads the user's permissions if the `deny` setting has changed.
+  /// Reloads the user's permissions if the server setting `deny`, which
+  /// withholds permissions, has changed.
   void follow_settings();
 
   /// Whether permissions are being reloaded. No command may start meanwhile.

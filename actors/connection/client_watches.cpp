@@ -45,7 +45,8 @@ void client_watches::unwatch(command_ref ref,
   commands_.answer(ref, frame::done{});
 }
 
-/// Replaces the watched users. Returns the message for the relay.
+/// Replaces the users whose presence this client watches. Returns the message
+/// that passes the new list to the relay actor.
 watch_list client_watches::set_watched(std::vector<user_id> users) {
   watched_ = users.empty()
                ? nullptr
@@ -53,9 +54,9 @@ watch_list client_watches::set_watched(std::vector<user_id> users) {
   return {watched_};
 }
 
-/// Registers the subscription with the relay before checking membership. If the
-/// user is removed from the group during the check, the relay can then cancel
-/// the subscription.
+/// Registers the presence subscription with the relay actor before checking
+/// membership. If the user is removed from the group during the check, the
+/// relay can then cancel the subscription.
 void client_watches::watch_group(command_ref ref, const acting_user& by,
                                  frame::presence_watch request) {
   auto then = [this, ref, conv = request.conv](const frame::reply* reply,
@@ -79,7 +80,8 @@ void client_watches::watch_group(command_ref ref, const acting_user& by,
       });
 }
 
-/// Confirms or cancels a group subscription. An empty `conv` means all groups.
+/// Confirms or cancels a subscription to a chat group's presence events. An
+/// empty `conv` means all groups.
 void client_watches::watch_relay(const conv_id& conv, bool on) {
   using step = caucus::watch_group::step;
   client_.self->send(client_.services->relay,

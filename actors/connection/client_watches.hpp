@@ -5,8 +5,8 @@
 
 namespace caucus {
 
-/// Handles `presence.watch` and `presence.unwatch`. The relay delivers the
-/// events, so every change is forwarded to it.
+/// Handles `presence.watch` and `presence.unwatch`. The I/O thread's relay
+/// actor delivers the events, so every change is forwarded to it.
 class client_watches {
 public:
   client_watches(client_context& client, client_commands& commands,
@@ -17,7 +17,8 @@ public:
              frame::presence_watch request);
   void unwatch(command_ref ref, const frame::presence_unwatch& request);
 
-  /// Unsubscribes from all users if the client has lost the `find` permission.
+  /// Ends all subscriptions to individual users' presence if the client has
+  /// lost the `find` (user search) permission.
   void enforce_permissions();
 
 private:

@@ -18,14 +18,16 @@ namespace caucus {
 /// Starts commands with the same subject (a conversation or a user) in arrival
 /// order. A command waits for earlier commands to finish, unless their
 /// declarations allow them to overlap. The order therefore holds however many
-/// calls or retries a command needs. `Command` is the queued payload.
+/// internal requests or retries a command needs. `Command` is the queued
+/// payload.
 template <class Command>
 class command_order {
 public:
   using ticket = std::uint64_t; // never 0
 
   /// Queues a command. It holds its position, but cannot start before
-  /// `release`. Commands without a subject all run concurrently.
+  /// `release`. Commands without a subject (a conversation or user) all run
+  /// concurrently.
   ticket add(std::string subject, overlaps overlap, Command command,
              std::size_t bytes = 0) {
     if (subject.empty())
@@ -40,8 +42,8 @@ public:
   /// The total size of all unfinished commands.
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
 
-  /// Orders the newly added command against the commands of every subject. Use
-  /// this if the command's real subject is only known once it runs.
+  /// Orders the newly added command against the commands for every conversation
+  /// and user. Use this if the command's target is only known once it runs.
   void make_barrier(ticket id) { barriers_.insert(id); }
 
   /// Returns a command that has not started yet.

@@ -31,15 +31,15 @@ namespace {
 
 /// The state of one client connection. Keep it small: a node may hold 100,000
 /// connections, most of them idle. The actor runs on its socket's I/O thread
-/// until the socket has closed and its last calls have finished.
+/// until the socket has closed and its last internal requests have finished.
 ///
 /// While the socket is open, each command with a request id (`rid`) gets
 /// exactly one response. Commands for the same conversation or user take effect
 /// in arrival order.
 class connection_state {
-  /// Wraps a message handler so that `dispatch` runs directly after it. Work
-  /// that any other handler queues is dispatched one actor message later, by
-  /// `client_context::request_dispatch`.
+  /// Wraps a message handler so that `dispatch` starts queued work directly
+  /// after it. Work that any other handler queues is dispatched one actor
+  /// message later, by `client_context::request_dispatch`.
   template <class Message>
   auto handler(auto body) {
     return [this, body](const Message& message) {
@@ -111,8 +111,8 @@ private:
     calls_.wake();
   }
 
-  /// Applies back-pressure by limiting how many frames the socket may read
-  /// ahead of this actor.
+  /// Applies back-pressure by limiting how many WebSocket frames the socket may
+  /// read ahead of this actor.
   void limit_reading() {
     if (!client_.out)
       return;
@@ -155,8 +155,8 @@ private:
     client_.closing = true;
   }
 
-  /// Sends calls and starts commands until nothing more can run. The
-  /// connection's components only queue work, which avoids re-entrant calls
+  /// Sends internal requests and starts commands until nothing more can run.
+  /// The connection's components only queue work, which avoids re-entrant calls
   /// between them.
   void dispatch() {
     watches_.enforce_permissions();
@@ -166,8 +166,9 @@ private:
     client_.command_bytes.set(commands_.order().bytes()
                               + session_.held_bytes());
     limit_reading();
-    // Wait for a user's calls in flight: part of the rate-limit cost is charged
-    // with the response, and disconnecting must not avoid that charge.
+    // Before stopping, wait for a user's requests in flight: part of the
+    // rate-limit cost is charged with the response, and disconnecting must not
+    // avoid that charge.
     if (!client_.out
         && (calls_.scheduler().in_flight() == 0 || client_.is_api_client()
             || client_.user.value().empty()))
@@ -191,8 +192,9 @@ private:
     return !due.empty();
   }
 
-  /// Direct Raft proposals pass no actor that enforces a deadline, so they need
-  /// a timeout here. They are rare enough for one timer each.
+  /// Raft commands that the connection proposes directly bypass the actors that
+  /// enforce deadlines, so they need a timeout here. They are rare enough for
+  /// one timer each.
   void send_proposal(client_calls::ticket id, const propose& proposal) {
     client_.self
       ->request(client_.node().actors.router, limits::command_timeout, proposal)
@@ -251,7 +253,7 @@ private:
   // -- accepting commands -----------------------------------------------------
 
   /// Validates and queues a command. Returns false if it is rejected. `bytes`
-  /// is the command's portion of the frame size.
+  /// is the command's portion of the WebSocket frame's size.
   bool run(frame::command command, std::size_t bytes = 0) {
     const auto cost = frame::cost_of(command.op);
     bytes = std::max<std::size_t>(bytes, cost.bytes);
@@ -346,14 +348,16 @@ private:
     auto subject
       = visit([&](const auto& request) { return subject_of(request, user); },
               command.op);
-    // Queue the lookup of the `as` or `from` user behind earlier commands for
-    // that user, which may change the user's permissions.
+    // If the command runs on behalf of another user (`as` or `from`), look that
+    // user up only after earlier commands for them, which may change their
+    // permissions.
     const auto first
       = other.value().empty()
           ? ticket{0}
           : commands_.order().add(other.value(), overlaps::with_reads,
                                   {.command = {}, .by = {other}});
-    // The group of an invite is unknown until the invite has been read.
+    // Order `invite.accept` against the commands for all conversations, because
+    // its group is unknown until the invite has been read.
     const bool is_barrier = holds_alternative<frame::invite_accept>(command.op);
     const auto id = commands_.order().add(
       std::move(subject), declared.overlap,
@@ -389,8 +393,8 @@ private:
     return request.conv.value().empty() ? user.value() : request.conv.value();
   }
 
-  /// Lookups and searches must see the caller's earlier `profile.set` or
-  /// `conv.add`.
+  /// Lookups and searches are ordered under the caller's user id, because they
+  /// must see the caller's earlier `profile.set` or `conv.add`.
   static std::string subject_of(const frame::profile_get&,
                                 const user_id& user) {
     return user.value();
@@ -415,9 +419,9 @@ private:
     return id_of(request, user).value();
   }
 
-  /// Loads the role and permissions of the user on whose behalf a service acts.
-  /// The result is not cached, because this connection is not notified when
-  /// that user changes.
+  /// Loads the role and permissions of the user on whose behalf a service
+  /// account acts. The result is not cached, because this connection is not
+  /// notified when that user changes.
   void look_up(ticket own, ticket id, const user_id& user) {
     calls_.call_user(
       {}, user, frame::user_info{user},
@@ -494,8 +498,9 @@ private:
     return refusal_by_role(waiting.by.role, waiting.command.op);
   }
 
-  /// Routes a command according to its declaration. Overloads must also take a
-  /// mutable reference, or the compiler prefers this template.
+  /// Routes a command to where its protocol declaration says that it runs.
+  /// Overloads must also take a mutable reference, or the compiler prefers this
+  /// template.
   template <class Request>
   void on(command_ref ref, const acting_user& by, Request& request) {
     constexpr auto where = runs_at_of<Request>;
@@ -521,7 +526,7 @@ private:
   }
 
   void on(command_ref ref, const acting_user&, frame::hello&) {
-    // A valid `hello` is handled in `run` and is never queued.
+    // Only a repeated `hello` gets here: `run` handles a valid one directly.
     commands_.fail(ref, {errc::already_hello, {}});
   }
 

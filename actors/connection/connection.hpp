@@ -38,10 +38,11 @@ struct connection_services {
   /// API clients have no rate limit, but their commands in flight are limited.
   std::shared_ptr<user_quotas> programs
     = std::make_shared<user_quotas>(net::quota{});
-  /// Calls in flight that count towards `limits::thread_calls_max`. Use only on
-  /// the I/O thread.
-  std::shared_ptr<std::size_t> calls_sent = std::make_shared<std::size_t>();
+  /// Internal requests in flight that count towards `limits::thread_calls_max`.
   /// Use only on the I/O thread.
+  std::shared_ptr<std::size_t> calls_sent = std::make_shared<std::size_t>();
+  /// Limits how many users have low-priority requests in flight. Use only on
+  /// the I/O thread.
   std::shared_ptr<admission_queue> admission
     = std::make_shared<admission_queue>();
 };

@@ -14,7 +14,8 @@ namespace caucus {
 /// Keeps the most recent `limits::session_typing_max` typing indicators.
 class open_typing {
 public:
-  /// Records a `typing` command. A service may type on behalf of several users.
+  /// Records a `typing` command. A service account may type on behalf of
+  /// several users.
   void note(conv_call call, mono_ms now) {
     std::erase_if(open_, [&](const lease& known) {
       return known.until <= now
@@ -27,7 +28,8 @@ public:
     open_.push_back({std::move(call), now + in_ms(limits::typing_lease)});
   }
 
-  /// Returns the calls that clear all typing indicators that have not expired.
+  /// Returns the requests that clear all typing indicators that have not
+  /// expired.
   [[nodiscard]] std::vector<conv_call> take_ends(mono_ms now) {
     std::vector<conv_call> ends;
     for (auto& known : std::exchange(open_, {}))

@@ -13,7 +13,7 @@ namespace caucus {
 
 /// Rejecting a command costs about as much as executing it, so the node pauses
 /// reading from a client that ignores `retry_after_ms`. After the pause, the
-/// client may have one call in flight, plus one for each success, as in TCP
+/// client may have one request in flight, plus one for each success, as in TCP
 /// slow start (RFC 5681, section 3.1).
 class read_throttle {
 public:
@@ -45,8 +45,8 @@ public:
 
   [[nodiscard]] mono_ms pause_ends() const { return pause_ends_; }
 
-  /// Returns how many more frames the socket may read. `calls` is the number of
-  /// the client's unfinished calls to conversations.
+  /// Returns how many more WebSocket frames the socket may read. `calls` is the
+  /// number of the client's unfinished requests to conversations.
   [[nodiscard]] std::size_t credit(std::size_t calls, bool is_overloaded,
                                    mono_ms now) const {
     if (is_throttled(now))

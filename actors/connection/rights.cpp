@@ -8,8 +8,8 @@ namespace caucus {
 
 namespace {
 
-/// Returns the name of a service-only field that the command sets, or an empty
-/// string.
+/// If the command sets a field that only service accounts may use, returns its
+/// name. Otherwise returns an empty string.
 std::string_view field_for_services(const frame::op& op) {
   return visit(
     [](const auto& command) -> std::string_view {
@@ -20,8 +20,8 @@ std::string_view field_for_services(const frame::op& op) {
     op);
 }
 
-/// Returns the `from` field, with which a service writes on behalf of a user,
-/// or null if the command has none.
+/// Returns the `from` field, with which a service account writes on behalf of a
+/// user, or null if the command has none.
 const user_id* find_named_author(const frame::op& op) noexcept {
   if (const auto* send = get_if<frame::msg_send>(&op))
     return &send->from;
@@ -121,8 +121,8 @@ void write_details(const audit_fields& put, const frame::conv_roles& command) {
   put("new_role", to_string(command.role));
 }
 
-/// Identifies the message version by its edit time. Message text must never be
-/// logged.
+/// For a button click, logs the message's edit time to identify its version.
+/// Message text must never be logged.
 void write_details(const audit_fields& put, const frame::msg_act& command) {
   put("edited", std::to_string(command.edited_ms));
 }
@@ -212,7 +212,8 @@ frame::failure refusal_by_rights(const acting_user& by, const frame::op& op) {
 
 frame::failure refusal_by_version(version_number cluster_version,
                                   const frame::op& op) {
-  // `version_of` encodes the command, so call it only during an upgrade.
+  // `version_of` is costly, because it encodes the command. Call it only during
+  // an upgrade.
   const auto needed
     = cluster_version >= newest_version ? first_version : frame::version_of(op);
   if (needed <= cluster_version)
@@ -242,7 +243,8 @@ audit_step audit_of(user_role role, const frame::command& command) {
   const auto& declared = frame::declaration_of(command.op);
   if (declared.audit == audited::never)
     return audit_step::none;
-  // Deleting one's own account needs no privilege, but cannot be undone.
+  // Audit the deletion of one's own account: it needs no privilege, but cannot
+  // be undone.
   if (holds_alternative<frame::account_remove>(command.op))
     return audit_step::log;
   if (role != user_role::service)
@@ -251,13 +253,13 @@ audit_step audit_of(user_role role, const frame::command& command) {
   const bool is_own = command.as.value().empty()
                       && (declared.where == runs_at::own_user
                           || declared.where == runs_at::session);
-  // A service can already read everything, so a read with `as` is not audited
-  // as impersonation.
+  // A service account can already read everything, so a read on behalf of a
+  // user (`as`) is not audited as impersonation.
   const bool acts_for_user
     = (!command.as.value().empty() && declared.does != effect::reads)
       || !field_for_services(command.op).empty();
-  // Appends and typing indicators repeat many times per message, and the
-  // `msg.send` is already audited.
+  // Do not audit streaming appends and typing indicators. They repeat many
+  // times per message, and the `msg.send` is already audited.
   const bool is_repeated = holds_alternative<frame::msg_append>(command.op)
                            || holds_alternative<frame::typing_set>(command.op);
   const bool is_ordinary = declared.audit == audited::unless_service

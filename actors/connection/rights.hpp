@@ -11,13 +11,14 @@
 namespace caucus {
 
 /// The effective user of a command: the authenticated user, or the user on
-/// whose behalf a service acts.
+/// whose behalf a service account acts.
 struct acting_user {
   user_id user;
   user_role role = user_role::member; // the role that the command runs with
   bool hidden = false;                // hides typing indicators and receipts
-  /// Set if the command is only for admins and services, and so runs privileged
-  /// immediately. An admin's other commands first run with member permissions.
+  /// Set if the command is only for admins and service accounts, and so runs
+  /// with elevated permissions immediately. An admin's other commands first run
+  /// with member permissions.
   bool needs_role = false;
   std::optional<user_rights> rights{};
 
@@ -26,12 +27,13 @@ struct acting_user {
   }
 };
 
-/// Returns the user on whose behalf a service sends the command (`as` or
-/// `from`). Empty if the caller acts for itself.
+/// Returns the user on whose behalf a service account sends the command (`as`
+/// or `from`). Empty if the caller acts for itself.
 [[nodiscard]] const user_id& named_user(const frame::command& command) noexcept;
 
-/// Checks that a client with this role may use the command's `as` field. Like
-/// the checks below, returns `errc::none` if the command is allowed.
+/// Checks that a client with this role may act on behalf of another user (the
+/// command's `as` field). Like the checks below, returns `errc::none` if the
+/// command is allowed.
 [[nodiscard]] frame::failure refusal_of_as(user_role role,
                                            const frame::command& command);
 
@@ -40,7 +42,8 @@ struct acting_user {
 [[nodiscard]] frame::failure refusal_by_role(user_role role,
                                              const frame::op& op);
 
-/// Checks the user's individual permissions, such as `find`.
+/// Checks the user's individual permissions, such as searching for users
+/// (`find`).
 [[nodiscard]] frame::failure refusal_by_rights(const acting_user& by,
                                                const frame::op& op);
 

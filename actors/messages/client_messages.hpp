@@ -38,8 +38,8 @@ struct conv_call {
   cancel_token by{};
   /// The user is invisible, so others see no typing indicators or receipts.
   bool hidden = false;
-  /// The caller is a service or an admin, and has an owner's permissions even
-  /// without being a member.
+  /// The caller is a service account or an admin, and has an owner's
+  /// permissions even without being a member.
   bool privileged = false;
   std::optional<message_key> follows{}; // as in `append_message`
   std::optional<user_rights> rights{};
@@ -63,13 +63,15 @@ struct user_call {
   bool hides_strangers = false;
 };
 
-/// A connection of `user` on `node` opened or closed. Routed by `user`.
+/// Notifies the user's shard that a client connection on `node` has opened
+/// (`session_up`) or closed (`session_down`).
 struct session_up {
   user_id user;
   session_id session;
   node_id node;
-  /// Set when reporting to a new leader a connection that is older than
-  /// limits::presence_repeat_age_max. Its presence was already announced.
+  /// Set if this connection is being reported again to a new shard leader, and
+  /// is older than limits::presence_repeat_age_max. The user's presence was
+  /// already announced.
   bool again = false;
   /// Registers the connection only with the local relay actor, so the user does
   /// not appear online.
@@ -87,13 +89,14 @@ struct session_down {
 /// Asks the user's shard whether a token is still valid. Returns a user_reply
 /// with the user's status and role. Fails with bad_token (or a more specific
 /// code), forbidden or user_not_found. user_not_found is also returned if the
-/// token's issuer may claim the account.
+/// account exists, but has yet to be linked to the token's external issuer.
 struct check_token {
   user_id user;
   token_facts token;
   bool lists_groups = false; // fills `user_reply::large_groups`
   // The credential is an API key, which each node validates locally. The shard
-  // skips validation and only lists the large groups.
+  // skips validation and only lists the user's large chat groups, for event
+  // subscriptions.
   bool is_key = false;
   // The server's 2FA setting, as seen by the sending node.
   second_factor_rule second_factor{};
@@ -114,7 +117,7 @@ struct revoke_sessions {
 struct propose {
   shard_id shard;
   shared_bytes command; // see `encode_command`
-  /// Reject the command unless the replica is the leader in this term. 0
+  /// Reject the command unless the replica is the leader in this Raft term. 0
   /// accepts any term.
   log_term term{};
   /// Minimum cluster version. Below it, the proposal fails with
@@ -148,7 +151,8 @@ struct presence_query {
 
 // -- frames for clients -------------------------------------------------------
 
-/// One encoded frame for one connection. All receivers share its bytes.
+/// One encoded WebSocket frame for one client connection. All receivers share
+/// its bytes.
 struct delivery {
   net::outgoing outgoing;
   /// The presence status that the recipient has chosen. `offline` means that
@@ -156,8 +160,8 @@ struct delivery {
   presence_status own = presence_status::offline;
 };
 
-/// The shard and Raft term of the leader that sent a frame. Term 0 means that
-/// the frame is not from a leader and needs no ordering.
+/// The shard and Raft term of the leader that sent a client event. Term 0 means
+/// that the event is not from a leader and needs no ordering.
 struct frame_origin {
   shard_id shard;
   log_term term;
@@ -166,44 +170,50 @@ struct frame_origin {
 /// Routes a user's presence or profile update to the connections that watch the
 /// user.
 struct user_update {
-  // `row.user` is empty if the frame is not a user update.
+  // The user's presence. `row.user` is empty if the event is neither a presence
+  // nor a profile update.
   frame::presence_row row;
   std::vector<conv_id> groups; // the user's groups
-  /// Watchers who must not receive the update because of a block. Sorted.
+  /// Users who must not receive the update, because they block this user or are
+  /// blocked by them. Sorted.
   std::vector<user_id> hidden_from{};
-  /// Set instead of the fields above when a new block hides this user from the
-  /// frame's recipients. Also removes the user from their queued presence
+  /// Set instead of the fields above when a new user block hides this user from
+  /// the event's recipients. Also removes the user from their queued presence
   /// batches.
   user_id withdrawn{};
-  /// The frame is a profile update, and `row` only identifies the user.
+  /// The event is a profile update, and `row` only identifies the user.
   bool is_profile = false;
 };
 
-/// Broadcasts a frame to all connections of `users`. Each relay actor delivers
-/// it to the connections on its own I/O thread.
+/// Broadcasts an event (an encoded WebSocket frame) to all connections of
+/// `users`. Each relay actor delivers it to the connections on its own I/O
+/// thread.
 struct fan_out {
   std::shared_ptr<const std::vector<user_id>> users{};
   delivery content;
   /// If set, this user's connections are skipped. Used for typing indicators.
   user_id except{};
-  /// If set, these members of the frame's conversation also receive the frame,
-  /// and `users` must be sorted.
+  /// If set, selects members of a large chat group who receive the event in
+  /// addition to `users`. `users` must then be sorted.
   std::optional<group_audience> group{};
-  /// `users` have just joined the conversation's pub/sub channel.
+  /// Set if `users` have just joined the conversation's pub/sub channel.
   bool joins = false;
   frame_origin by = {};
-  /// If set, connections that watch this user also receive the frame, and
-  /// `users` must be sorted.
+  /// If set, connections that watch this user's presence also receive the
+  /// event, and `users` must be sorted.
   user_update about = {};
-  /// `users` have left the frame's conversation, so they stop watching it.
+  /// Set if `users` have left the event's conversation, which ends their
+  /// subscriptions to its presence and typing events.
   bool leaves = false;
-  /// See `conv_call::arrived_ms`. Set only for a new message.
+  /// When the `msg.send` arrived from the client, for latency metrics. Set only
+  /// for a new chat message.
   unix_ms arrived_ms = 0;
   bool is_typing = false;
-  /// Skips the connection that sent the receipt. 0 skips none.
+  /// For a read or delivery receipt: the connection that sent it, which is
+  /// skipped. 0 skips none.
   session_id except_session{};
-  /// The receipt is visible to all members, even if only some receive the
-  /// frame.
+  /// Set for a read or delivery receipt that all members may see, even if this
+  /// event goes to only some of them.
   bool is_public = false;
 
   static constexpr std::tuple added_fields{
@@ -211,15 +221,15 @@ struct fan_out {
     added_field{&fan_out::except_session, 3},
     added_field{&fan_out::is_public, 3}};
 
-  /// Whether a full queue may drop the frame. True for typing indicators and
+  /// Whether a full queue may drop the event. True for typing indicators and
   /// other users' presence, but not for a user's own status or an event caused
-  /// by a block.
+  /// by blocking a user.
   [[nodiscard]] bool is_expendable() const noexcept {
     return is_typing || (is_about_user() && !about.is_profile);
   }
 
-  /// Whether the frame goes to the connections that watch its group, instead of
-  /// to `users`.
+  /// Whether the event goes to the connections that have subscribed to its chat
+  /// group's typing indicators, instead of to `users`.
   [[nodiscard]] bool is_for_watchers() const noexcept {
     return is_typing && users->empty();
   }
@@ -238,7 +248,7 @@ struct fan_out {
 };
 
 /// Backpressure signal from a relay actor to a conversation that produces
-/// frames faster than they can be delivered.
+/// events faster than they can be delivered to clients.
 struct slow_down {
   conv_id conv;
   std::uint64_t interval_us = 0; // time between two delivered frames
@@ -255,11 +265,11 @@ struct unsubscribe_channels {
 };
 
 /// Sent by a connection before it validates a user's token. Once the response
-/// arrives, this node receives the user's frames and token revocations.
+/// arrives, this node receives the user's events and token revocations.
 struct expect_session {
   user_id user;
-  /// The user's large groups, from each `check_token` response. The node
-  /// subscribes to their frames too.
+  /// The user's large chat groups, from each `check_token` response. Each has
+  /// its own pub/sub channel, to which the node subscribes too.
   std::vector<conv_id> large_groups{};
 };
 
@@ -306,19 +316,21 @@ struct go_away {
 
 // -- the shard and its actors -------------------------------------------------
 
-/// A block between the two users of a direct conversation was committed or
-/// lifted. Returns `done` once the conversation actor has seen the change.
+/// One user of a direct conversation has blocked or unblocked the other.
+/// Returns `done` once the conversation actor has seen the change.
 struct block_changed {
   conv_id conv;
 };
 
-/// Broadcasts the user's stored profile to related users, and returns it.
+/// Broadcasts the user's stored profile to the users who receive their
+/// presence, and returns it.
 struct profile_changed {
   user_id user;
 };
 
 /// An idle conversation actor asks its shard for permission to stop. The shard
-/// agrees if it has forwarded exactly `handled` calls, so none is in flight.
+/// agrees if it has forwarded exactly `handled` requests to the actor, so none
+/// is in flight.
 struct retire {
   conv_id conv;
   std::uint64_t handled = 0;
@@ -328,17 +340,18 @@ struct retire {
 /// `gone`, the actor also asks for permission to stop, as with `retire`.
 struct presence_changed {
   frame::presence_row row;
-  /// The value of `user_row::status`, used to initialise a new presence actor.
+  /// The presence status to store on disk (`user_row::status`), used to
+  /// initialise a new presence actor.
   presence_status stored = presence_status::offline;
   bool gone = false;
   std::uint64_t handled = 0;
-  /// The broadcast was postponed because of overload. The shard must send the
-  /// actor a flush when the overload ends.
+  /// The presence broadcast was postponed because of overload. The shard must
+  /// send the actor a `flush_atom` when the overload ends.
   bool is_postponed = false;
 };
 
-/// The shard has new outbox rows, or new feed events that are not delivered to
-/// any client (`feed_only`).
+/// The shard has new work in its transactional outbox. With `feed_only`, it
+/// instead has new event feed entries that are not delivered to any client.
 struct outbox_ready {
   shard_id shard;
   std::uint32_t rows = 0; // number of new rows
@@ -413,8 +426,8 @@ struct refresh_token {
   net::caller from{};
 };
 
-/// Lists the user's sessions. `from` describes the caller's own session if it
-/// is not in the stored list.
+/// Lists the user's login sessions. `from` describes the caller's own session
+/// if it is not in the stored list.
 struct list_logins {
   std::string token;
   net::caller from{};

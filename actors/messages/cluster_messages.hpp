@@ -65,8 +65,8 @@ struct replica_status {
   log_index commit;
   log_index applied;
   std::vector<cluster::raft_group_member> members;
-  /// The replica is the leader, and has applied every entry that earlier
-  /// leaders acknowledged.
+  /// The replica is the leader, and has applied every Raft log entry that
+  /// earlier leaders acknowledged.
   bool serves = false;
 
   [[nodiscard]] bool leads() const noexcept {
@@ -92,7 +92,7 @@ struct close_replica {
 
 /// Asks the leader for a Raft membership change, and responds after the commit.
 /// Fails with errc::unavailable if the replica is not the leader, another
-/// change is in flight, or a standby is too far behind.
+/// change is in flight, or a non-voting replica is too far behind.
 struct change_members {
   shard_id shard;
   std::vector<replication::member> members;
@@ -113,8 +113,8 @@ struct cut_log {
 // -- leadership ---------------------------------------------------------------
 
 /// A replica's role changed, or it became ready to serve. `applied_all` means
-/// that it is the leader and has applied every entry that was in its log at the
-/// election.
+/// that it is the leader and has applied every entry that was in its Raft log
+/// at the election.
 struct leadership {
   shard_id shard;
   bool leading = false;
@@ -150,13 +150,14 @@ struct link_changed {
 
 /// Reports whether a node is fit to lead shards. The node's rebalancer forwards
 /// this to its peers on every change and when a cluster link comes up.
-/// Leadership is not transferred to a node with an `obstacle`.
+/// Leadership is not transferred to a node with an `obstacle`, such as a slow
+/// disk.
 struct node_fitness {
   node_id node;
   lead_obstacle obstacle = lead_obstacle::none;
 };
 
-/// Asks relay actors to report the connections of a shard's users to the
+/// Asks relay actors to report the client connections of a shard's users to the
 /// shard's new leader.
 struct announce_sessions {
   shard_id shard;
@@ -192,7 +193,8 @@ struct join_request {
   /// A random, non-zero idempotency key that the node reuses on every retry, so
   /// that a lost response does not consume another node id.
   std::uint64_t attempt = 0;
-  /// INTERNAL: another controller sent this, so it is not forwarded again.
+  /// INTERNAL: another node's controller forwarded this request, so it is not
+  /// forwarded again.
   bool forwarded = false;
   /// The versions that the node's binary supports. An incompatible node gets
   /// errc::incompatible and no node id.
@@ -200,7 +202,8 @@ struct join_request {
   std::string zone{};
   /// The cluster to join. Nodes of any other cluster reject the request.
   cluster_id cluster{};
-  /// The node has joined before, so it gets its old number or errc::node_taken.
+  /// The node has joined before, so it gets its old node id or
+  /// errc::node_taken.
   bool is_member = false;
 
   static constexpr std::tuple added_fields{added_field{&join_request::zone, 3}};
@@ -243,8 +246,9 @@ struct link_hello {
   /// epoch.
   std::uint64_t epoch = 0;
   cluster_format format{}; // from the sender's latest cluster map
-  /// The sender's `node_row::since_ms`, which distinguishes two nodes that have
-  /// held the same node id. 0 if unknown.
+  /// The timestamp of the sender's cluster map entry (`node_row::since_ms`),
+  /// which distinguishes two nodes that have held the same node id. 0 if
+  /// unknown.
   unix_ms since_ms = 0;
   /// The signing keys, from `key_ring::encode_if_rotated`. They are part of the
   /// handshake so that a returning node rejects a revoked key before it can
@@ -262,8 +266,9 @@ struct link_welcome {
   boot_id boot;
   program_format program;
   std::string token_keys{}; // as in link_hello
-  /// For rollback detection. If this conflicts with `link_hello::disks`, both
-  /// nodes reject the link.
+  /// The sender's record of synced disk writes, used to detect a rolled-back
+  /// data directory. If this conflicts with `link_hello::disks`, both nodes
+  /// reject the link.
   std::optional<cluster::disk_report> disks{};
 
   static constexpr std::tuple added_fields{
@@ -278,13 +283,15 @@ struct link_batch {
   std::uint64_t seq = 0; // 1, 2, 3, ...
   std::string items;
   /// The highest Raft log positions that `items` may reflect, for shards that
-  /// have advanced since the last batch. See actors/services/read_floor.hpp.
+  /// have advanced since the last batch. The receiver uses them to avoid stale
+  /// reads; see actors/services/read_floor.hpp.
   std::vector<log_position> seen{};
-  /// The sender's `disk_history::synced`, which covers all votes and
-  /// acknowledgements in `items`. 0: unchanged.
+  /// The sequence number of the sender's last synced disk write, for rollback
+  /// detection. It covers all Raft votes and acknowledgements in `items`. 0
+  /// means unchanged.
   std::uint64_t synced = 0;
-  /// The sender's full disk history. Sent once per epoch, with the first
-  /// non-zero `synced`.
+  /// The sender's full record of synced disk writes, for rollback detection.
+  /// Sent once per connection, with the first non-zero `synced`.
   std::optional<cluster::disk_history> disk{};
 
   static constexpr std::tuple added_fields{added_field{&link_batch::synced, 4},
@@ -325,22 +332,26 @@ struct link_answer {
 
 // -- background jobs and purges -----------------------------------------------
 
-/// Asks a maintenance actor for node_jobs.
+/// Asks a node's maintenance actor for its pending background work
+/// (`node_jobs`).
 struct read_jobs {};
 
-/// Sent by the purger to update `node_jobs::problem`. Local to the node.
+/// Reports the latest error in purging deleted text from disk
+/// (`node_jobs::problem`). Never sent to another node.
 struct purge_problem {
   std::string text;
 };
 
-/// The jobs and purges of one node's replicas.
+/// A node's pending background work: long-running jobs, and purges of deleted
+/// text from disk.
 struct node_jobs {
   std::vector<job_brief> jobs{};
   std::vector<storage::purge_state> purges{};
-  /// Human-readable error from the node's last purge. Empty if there was none.
+  /// Human-readable error from the node's last purge of deleted text. Empty if
+  /// there was none.
   std::string problem{};
   /// For each shard with files awaiting garbage collection: the Raft log index
-  /// at which the oldest file was released.
+  /// at which the oldest file was marked for deletion.
   std::vector<std::pair<shard_id, log_index>> released_files{};
   std::string file_problem{}; // why this node cannot delete those files
   /// The node may still hold partial data from uploads that ended up to this
@@ -348,7 +359,7 @@ struct node_jobs {
   mono_ms parts_unchecked_ms = 0;
   bool has_sweeps = false; // an account deletion is in progress
 
-  /// How many shards the node has yet to purge.
+  /// How many shards still have deleted text to purge from this node's disk.
   [[nodiscard]] std::uint16_t purging() const {
     return static_cast<std::uint16_t>(
       std::ranges::count(purges, true, &storage::purge_state::pending));
@@ -357,7 +368,7 @@ struct node_jobs {
 
 // -- controllers and rebalancers ----------------------------------------------
 
-/// A replica's status, as included in its node's report.
+/// A replica's status, as included in its node's periodic status report.
 struct replica_brief {
   shard_id shard;
   replica_id self;
@@ -373,9 +384,9 @@ struct replica_brief {
     added_field{&replica_brief::voters, 3}};
 };
 
-/// A node's status report to the controller on the control group's leader. Sent
-/// every limits::control_interval while connected, and more often after the
-/// cluster map changes.
+/// A node's status report to the leading controller, which manages the cluster.
+/// Sent every limits::control_interval while connected, and more often after
+/// the cluster map changes.
 struct node_report {
   node_id node;
   std::uint64_t version = 0; // of the node's latest cluster map
@@ -391,8 +402,8 @@ struct node_report {
   std::uint16_t purging = 0;     // number of shards still to be purged
   program_format program{};
   std::optional<store_report> files{};
-  /// Server settings given to the node as startup options. Empty before cluster
-  /// version 3.
+  /// Server settings given to the node as startup options. Empty below cluster
+  /// version 3, because older nodes cannot decode the field.
   std::optional<setting_rows> options{};
   std::string zone{};
   std::vector<node_id> overdue{}; // see cluster/healing/absence_tracker.hpp
@@ -430,7 +441,8 @@ struct store_token_keys {
   std::string file;
 };
 
-/// Asks a rebalancer for a replica_brief of each replica on its node.
+/// Asks a rebalancer for the status (`replica_brief`) of each replica on its
+/// node.
 struct read_replicas {};
 
 /// Asks the rebalancer of a stopping node to transfer all its leaderships.

@@ -49,7 +49,8 @@ struct receipt_page {
   entry_state state = entry_state::stored;
   user_id from{}; // `from` and `ts` are unset if the message has expired
   unix_ms ts = 0;
-  /// The pusher actor has not yet notified the members' shards of the message.
+  /// Push notifications for the message have not been queued in the members'
+  /// shards yet.
   bool is_unpushed = false;
   std::vector<member_row> members{};
   user_id next{}; // empty: the last page

@@ -29,25 +29,27 @@ struct conv_snapshot {
   std::vector<member_row> members; // in name order
 };
 
-/// Returns a conv_snapshot, with all members unless `uses_channel` is true.
+/// Reads a conversation's stored state (`conv_snapshot`). Includes all members,
+/// except for a large group with its own pub/sub channel (`uses_channel`).
 struct read_conversation {
   conv_id conv;
   bool only_few = false; // leaves out the members if the group is large
-  /// If `uses_channel` is true, return only the members in this sorted list, or
-  /// one page of members if the list is empty.
+  /// For a large group with its own pub/sub channel (`uses_channel`), return
+  /// only the members in this sorted list, or one page of members if the list
+  /// is empty.
   std::vector<user_id> users{};
   std::string after{};
   std::uint32_t limit = 0;
 };
 
 /// Returns a frame::history_page. Non-members get errc::conv_not_found unless
-/// the call is `privileged`. Fails with errc::unavailable if this replica is
-/// behind the position that the client has `seen`.
+/// `privileged` is set. Fails with errc::unavailable if this replica is behind
+/// the position that the client has `seen`.
 struct read_history {
   user_id user;
   std::variant<frame::msg_history, frame::conv_pins, frame::msg_get> request;
   cancel_token by{};
-  bool privileged = false; // as in conv_call
+  bool privileged = false; // the caller need not be a member
 };
 
 /// Returns a page of the user's conversation memberships.
@@ -55,8 +57,8 @@ struct read_memberships {
   user_id user;
   std::string after;
   std::size_t limit = 0;
-  /// If set, return the listed conversations that the user has left, instead of
-  /// a page.
+  /// If set, the query returns only those of these conversations that the user
+  /// has left, instead of a page of memberships.
   std::vector<conv_id> left_among{};
   /// If non-zero, also include conversations that the user left after this Raft
   /// log index. Some that were left earlier may be included too.
@@ -64,15 +66,16 @@ struct read_memberships {
 };
 
 /// Returns a frame::conv_summary for each membership whose conversation exists
-/// on this node, in order. Stops after the first row that exceeds
+/// on this node, in order. Stops after the first summary that exceeds
 /// limits::page_bytes_max. Omits conversations of which the user is not a
-/// member, unless the call is `privileged`.
+/// member, unless `privileged` is set.
 struct read_summaries {
   user_id user;
   std::vector<membership_row> memberships;
   cancel_token by{};
-  bool privileged = false; // as in conv_call
-  /// If set, return only conversations with something to notify about (`news`).
+  bool privileged = false; // the caller need not be a member
+  /// If set, return only conversations with a message that warrants a push
+  /// notification.
   std::optional<alert_filter> alerts{};
 
   static constexpr std::tuple added_fields{
@@ -80,7 +83,7 @@ struct read_summaries {
 };
 
 /// Returns a frame::sync_row for each conversation that has changed, up to the
-/// page limits.
+/// size limits of one response.
 struct read_sync {
   user_id user;
   std::vector<membership_row> memberships;
@@ -104,17 +107,18 @@ struct sync_rows {
   std::vector<frame::sync_row> rows;
   bool more = false;
   reading work{}; // read cost, including unchanged conversations
-  /// The shards that were read, each with its applied index before the read.
+  /// The shards that were read, each with its applied Raft log index before the
+  /// read.
   std::vector<std::pair<shard_id, log_index>> applied{};
   std::vector<conv_time> times{};
 };
 
-/// Returns the rows of the listed users, omitting unknown users.
+/// Returns the account records of the listed users, omitting unknown users.
 struct read_users {
   std::vector<user_id> users;
-  /// Fill only `user` in each row, because thousands of full rows would exceed
-  /// the size limit of a cluster link. Used by `find_users`, which also
-  /// documents `adder` and `kind`.
+  /// If set, only the user id is returned for each account, because thousands
+  /// of full records would exceed the size limit of a cluster link. Used by
+  /// `find_users`, which also documents `adder` and `kind`.
   bool only_ids = false;
   user_id adder{};
   conv_kind kind = conv_kind::group;
@@ -129,7 +133,7 @@ struct read_credentials {
   user_id user;
 };
 
-/// Returns the user's sessions. The list is empty for an unknown user.
+/// Returns the user's login sessions. The list is empty for an unknown user.
 struct read_user_logins {
   static constexpr version_number added_in = 3;
 
@@ -181,10 +185,12 @@ struct read_online {
   std::size_t limit = 0;
 };
 
-/// Returns the cluster_map from the local replica of the control group.
+/// Returns the cluster_map from the local replica of the metadata Raft group
+/// (the control group).
 struct read_cluster {};
 
-/// Returns a setting_value from the local replica of the control group.
+/// Returns a setting_value from the local replica of the metadata Raft group
+/// (the control group).
 struct read_setting {
   std::string name;
 };
@@ -229,7 +235,8 @@ struct feed_item {
 struct feed_progress {
   shard_id shard;
   feed_position begin = 0; // where the reader began
-  // Every earlier event is in `events`, or was filtered out by type.
+  // The feed position to continue from. Every earlier event is in `events`, or
+  // was filtered out by type.
   feed_position next = 0;
   feed_bounds bounds{};
 };
@@ -257,7 +264,7 @@ struct read_log {
 
 // -- writes to disk -----------------------------------------------------------
 
-/// Sent by the log writer once a job has been synced to disk.
+/// Sent by the log writer once a Raft log write has been synced to disk.
 struct log_written {
   std::uint64_t ticket = 0; // from `log_job::ticket`
 };
@@ -268,16 +275,18 @@ struct entries_applied {
 
 // -- snapshots for other nodes ------------------------------------------------
 
-/// Downloads and stages a snapshot that replica `from` has offered. Responds
-/// when the whole snapshot is staged. errc::unavailable means that the transfer
-/// was abandoned, and the caller should wait for the next offer.
+/// Downloads a Raft snapshot that replica `from` has offered into a staging
+/// area on disk. Responds when the whole snapshot is staged. errc::unavailable
+/// means that the transfer was abandoned, and the caller should wait for the
+/// next offer.
 struct fetch_snapshot {
   shard_id shard;
   replica_id from;
   snapshot_meta meta;
 };
 
-/// Asks for rows of the snapshot at `index`, with keys above `after`.
+/// Requests the next chunk of the Raft snapshot at `index`: the database rows
+/// whose keys sort after `after`.
 struct snapshot_chunk_request {
   shard_id shard;
   log_index index;

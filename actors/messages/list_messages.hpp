@@ -47,7 +47,8 @@ struct people_query {
 
   std::string text{};
   std::optional<std::vector<user_id>> among{}; // optional filter, sorted
-  // Include restricted users. Those listed in `among` are always included.
+  // Include restricted users, who by default may only send messages. Those
+  // listed in `among` are always included.
   bool with_restricted = false;
   bool with_disabled = false;
 };
@@ -70,7 +71,8 @@ struct groups_query {
   bool with_direct = false; // list all conversations, ordered by id
 };
 
-/// Invite links, by code. Each of the first three fields narrows the list.
+/// Invite links, ordered by invite code. Each of the first three fields narrows
+/// the list.
 struct invites_query {
   static constexpr unsigned wire_id = 5;
   using page = frame::invite_page;
@@ -79,7 +81,8 @@ struct invites_query {
   std::string code{};
   user_id creator{}; // ignored if `viewer` is an admin of `conv`
   conv_id conv{};
-  // Each row shows whether this user is a member or has reserved the invite.
+  // Each listed invite shows whether this user is a member of its group, or has
+  // reserved the invite.
   user_id viewer{};
   unix_ms now_ms = 0;
 };
@@ -90,7 +93,8 @@ struct hooks_query {
   using page = frame::hook_page;
 
   conv_id conv{};
-  // Tokens are included only for webhooks that this user created.
+  // Secret webhook tokens are included only for webhooks that this user
+  // created.
   user_id viewer{};
   std::string token{};
 };
@@ -135,17 +139,18 @@ struct mentions_query {
   std::vector<conv_id> convs{}; // skipped unless `viewer` is a member
 };
 
-/// The given files, ordered by id. Omits unknown files and files released for
+/// The given files, ordered by id. Omits unknown files and files marked for
 /// deletion.
 struct files_query {
   static constexpr unsigned wire_id = 8;
   using page = frame::file_page;
 
   std::vector<file_id> ids{}; // valid, and without duplicates
-  user_id viewer{};           // only for `readable_as`
+  user_id viewer{};           // whose download permission to report
 };
 
-/// The files that count towards a user's quota. Rows contain only the file id.
+/// The files that count towards a user's storage quota. Results contain only
+/// the file id.
 struct charged_files_query {
   static constexpr unsigned wire_id = 9;
   static constexpr version_number added_in = 3;
@@ -161,8 +166,8 @@ using list_query = large_variant<type_list<
 
 // -- reading a page -----------------------------------------------------------
 
-/// Reads one page. The router returns the query's `page` type, merged from the
-/// `list_part` that each node's reader returns.
+/// Reads one page of a list that spans shards. The router returns the query's
+/// `page` type, merged from the `list_part` that each node's reader returns.
 struct read_list {
   list_query query{};
   std::string after{};            // the previous page's `next`
@@ -172,11 +177,12 @@ struct read_list {
   cancel_token by{};
 };
 
-/// One node's contribution to a page: the first matching rows in its shards.
+/// One node's contribution to a page of query results: the first matching rows
+/// in its shards.
 struct list_part {
   frame::reply_content page{};          // without `next`
   std::vector<std::string> positions{}; // sort key of each row, ascending
-  /// The last position that the node scanned. Empty if it reached the end.
+  /// The last sort key that the node scanned. Empty if it reached the end.
   std::string stopped_at{};
   reading work{};
 };

@@ -26,7 +26,8 @@ struct job_brief {
 struct admin_call {
   admin_op op = admin_op::list;
   node_id node; // unused by `list`
-  /// Came from another controller: do not pass it on again.
+  /// Set if another node forwarded this request, so that it is not forwarded
+  /// again.
   bool forwarded = false;
   service_key key{}; // `remove_key` and `retire_key` need only its name
   /// The `change_*` operations are a compare-and-swap. These are the setting's
@@ -35,7 +36,8 @@ struct admin_call {
   std::string setting_after{};
 };
 
-/// Node-local findings that the cluster status must show on every node.
+/// Information that only one node has, such as a backup error, but that the
+/// cluster status must show on every node.
 struct node_notices {
   static constexpr version_number added_in = 3;
 
@@ -58,7 +60,8 @@ struct admin_node {
   std::uint16_t leaders = 0;
   std::uint16_t replicas = 0;
   std::uint16_t placed = 0; // Raft groups assigned to this node
-  /// Total of committed entries that the node's replicas have not yet applied.
+  /// Total of committed Raft log entries that the node's replicas have not yet
+  /// applied.
   std::uint64_t lag = 0;
   std::uint16_t purging = 0; // number of shards still to be purged
   program_format program{};  // zero until the node has reported
@@ -82,7 +85,7 @@ struct admin_answer {
   std::vector<job_brief> jobs{}; // by shard, as their leaders see them
   cluster_format format{};
   store_layout files{};
-  std::string settings{}; // the value of `setting_server`
+  std::string settings{}; // the encoded cluster-wide settings
 
   static constexpr std::tuple added_fields{
     added_field{&admin_answer::settings, 3}};
@@ -98,12 +101,13 @@ struct backup_report {
   std::string name{};
   bool is_complete = false;
   std::uint64_t sent_bytes = 0;
-  // Human-readable: what the backup is missing, or why pruning failed.
+  // Human-readable: what the backup is missing, or why pruning old backups
+  // failed.
   std::string problem{};
 };
 
-/// Asks the local purge coordinator for a cluster-wide purge. Never sent to
-/// another node.
+/// Asks the local purge coordinator to remove deleted text from every node's
+/// disk. Never sent to another node.
 struct purge_now {};
 
 enum class purge_outcome : std::uint8_t {
@@ -119,7 +123,7 @@ to_string(purge_outcome outcome) noexcept {
   return name_in({"done", "away", "working", "failed"}, outcome);
 }
 
-/// The outcome of a manual purge on one node.
+/// The outcome of a manual purge of deleted text on one node.
 struct node_purge {
   node_id node;
   purge_outcome outcome = purge_outcome::done;

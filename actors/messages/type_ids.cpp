@@ -69,7 +69,8 @@ bool load_for_caf(caf::binary_deserializer& source, void* message) {
 
 namespace {
 
-/// The encoder and decoder for one wire id. Both are null for an unused id.
+/// The encoder and decoder for one message type id. Both are null for an unused
+/// id.
 struct wire_codec {
   version_number (*encode)(const caf::message&, std::string&) = nullptr;
   std::optional<caf::message> (*decode)(std::string_view) = nullptr;
@@ -80,7 +81,8 @@ version_number encode_as(const caf::message& message, std::string& out) {
   const auto& content = message.get_as<T>(0);
   encoder to{out};
   to.put_last(content);
-  // `units` is not part of the reply variant, so it is encoded separately.
+  // The rate-limit cost (`units`) is not part of the reply variant, so it is
+  // encoded separately.
   if constexpr (std::is_same_v<T, frame::reply>)
     to.put(content.units);
   return is_carried_by_caf<T> ? first_version : to.version();
@@ -153,7 +155,7 @@ void register_type_id() {
 
 template <std::size_t... Offsets>
 void register_type_ids(std::index_sequence<Offsets...>) {
-  // Not a fold expression, which Clang limits to 256 operands.
+  // Use an array, because Clang limits fold expressions to 256 operands.
   void (*const steps[])() = {register_type_id<wire_ids_begin + Offsets>...};
   for (const auto step : steps)
     step();

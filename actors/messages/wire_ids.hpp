@@ -47,7 +47,7 @@ CAUCUS_WIRE_ID(209, caucus::link_bye)
 CAUCUS_WIRE_ID(210, caucus::link_forward)
 CAUCUS_WIRE_ID(376, caucus::cluster::greeting)
 
-// Payload messages; see link_actor.
+// Application messages that cluster links carry; see link_actor.
 CAUCUS_WIRE_ID(211, caucus::conv_call)
 CAUCUS_WIRE_ID(212, caucus::frame::reply)
 CAUCUS_WIRE_ID(213, caucus::user_call)

@@ -69,7 +69,7 @@ private:
           refresh_cost_ = presence_units(found.front().conversations.all);
           logic_.recall(found.front(), services_->now());
         },
-        // The shard starts a new actor.
+        // Stop on error. The shard then starts a new presence actor.
         [this](const caf::error& why) { self_->quit(why); });
   }
 
@@ -130,7 +130,7 @@ private:
     if (logic_.must_announce())
       refresh();
     else if (logic_.own().status == presence_status::offline)
-      tell_own_sessions({user_, status}); // there may be `quiet` connections
+      tell_own_sessions({user_, status}); // may be connected though offline
   }
 
   void on_up(const session_up& session) {
@@ -178,7 +178,7 @@ private:
     leave_if_done();
   }
 
-  /// Reports changes to the shard, which serves presence queries.
+  /// Reports presence changes to the shard, which serves presence queries.
   void report() {
     if (logic_.update_report())
       self_->send(shard_, presence_changed{logic_.reported(), logic_.stored()});
@@ -186,7 +186,9 @@ private:
 
   // -- publishing events ------------------------------------------------------
 
-  /// Under overload, other users are notified only at the shard's next flush.
+  /// Defers a presence broadcast under overload. Only the user's own
+  /// connections are notified now; other users wait until the shard sends a
+  /// `flush_atom`.
   void postpone() {
     announce_own();
     if (logic_.postpone())
@@ -287,9 +289,9 @@ private:
 
   // -- loading the recipients -------------------------------------------------
 
-  /// Loads the recipients from the user's own shard and notifies them. The list
-  /// is reloaded each time to include new conversations, which is affordable
-  /// because a status seldom changes.
+  /// Loads the recipients of a presence update from the user's own shard and
+  /// notifies them. The list is reloaded each time to include new
+  /// conversations, which is affordable because a status seldom changes.
   void refresh() {
     if (!logic_.begin_announcement())
       return; // the announcement in flight will send the latest status
@@ -304,8 +306,8 @@ private:
     const auto memberships = AWAIT(read_conversations());
     auto users = AWAIT(ask(self_, reader, read_watchers{user_}));
     audience receivers;
-    // Read blocks last, so that a block added during the other reads is
-    // respected.
+    // Read the list of blocked and blocking users last, so that a block added
+    // during the other reads is respected.
     receivers.hidden = AWAIT(ask(self_, reader, read_hidden_users{user_}));
     for (const auto& membership : memberships)
       if (membership.kind == conv_kind::group)
@@ -319,9 +321,10 @@ private:
     leave_if_done();
   }
 
-  /// Reads the user's conversations, which are sorted by id prefix: `a:`, `d:`,
-  /// `g:`. After a full page, skips to the next prefix, so that one kind of
-  /// conversation cannot crowd out the others.
+  /// Reads the user's conversations, which are sorted by id, and so by the
+  /// prefix for their kind (`a:`, `d:`, `g:`). After a full page of results,
+  /// skips to the next prefix, so that one kind of conversation cannot crowd
+  /// out the others.
   task<std::vector<membership_row>> read_conversations() {
     static constexpr std::array<const char*, 3> starts{"", "d:", "g:"};
     read_memberships query{user_, {}, limits::presence_peers_max};
@@ -361,7 +364,7 @@ private:
   caf::disposable away_timer_;
   caf::disposable save_timer_;
   std::uint32_t refresh_cost_ = 0; // the estimated rate-limit cost of `refresh`
-  std::uint64_t handled_ = 0;      // see `presence_table::release`
+  std::uint64_t handled_ = 0;      // messages received from the shard
 };
 
 } // namespace

@@ -22,7 +22,7 @@ namespace caucus {
 class presence_logic {
 public:
   /// Resumes from the state left by the previous leader or a crashed actor.
-  /// `before.status` is the last value of `stored`.
+  /// `before.status` is the status that `stored()` last returned there.
   explicit presence_logic(const frame::presence_row& before)
     : user_(before.user), online_(before.status != presence_status::offline),
       seen_ms_(before.last_seen_ms) {
@@ -38,7 +38,8 @@ public:
   /// old connection that is reported again to a new leader.
   void up(session_id session, unix_ms now, std::optional<bool> is_active = {},
           bool is_repeat = false) {
-    // The previous leader may have announced `offline` and failed to store it.
+    // Broadcast the status again: the shard's previous leader may have
+    // announced `offline` and failed to store it.
     if (!is_repeat && !had_session_
         && shown().status != presence_status::offline)
       announced_.reset();
@@ -50,7 +51,8 @@ public:
     if (visible() && (is_new || stored() != before))
       seen_ms_ = now;
     is_expired_ = false;
-    // Another device may have changed the status since this client's `hello`.
+    // Send the status to the user's own connections again: another device may
+    // have changed it since this client's `hello`.
     if (!is_repeat && chosen_ != presence_status::online)
       announced_own_.reset();
   }
@@ -81,7 +83,7 @@ public:
       seen_ms_ = now; // became invisible, or visible again
   }
 
-  /// Loads the stored user row. Call this first, because the user may be
+  /// Loads the stored account record. Call this first, because the user may be
   /// invisible.
   void recall(const user_row& row, unix_ms now) {
     seen_ms_ = std::max(seen_ms_, row.last_seen_ms);
@@ -97,8 +99,8 @@ public:
   bool expire(unix_ms now) {
     if (has_sessions())
       return false;
-    // The user was online under the previous leader, so the real disconnect
-    // time is unknown.
+    // Use the current time as the last-seen time. The user was online under the
+    // shard's previous leader, so the real disconnect time is unknown.
     if (!had_session_ && visible())
       seen_ms_ = now;
     is_active_ = false;
@@ -129,8 +131,9 @@ public:
              : chosen_;
   }
 
-  /// Whether `shown` may be published again. Repeating an old `offline` event
-  /// would reveal an invisible user's activity.
+  /// Whether the presence that other users see may be published again.
+  /// Repeating an old `offline` event would reveal an invisible user's
+  /// activity.
   [[nodiscard]] bool may_repeat(unix_ms now) const noexcept {
     return visible()
            || now - seen_ms_ <= in_ms(limits::presence_repeat_age_max);
@@ -155,7 +158,8 @@ public:
     return true;
   }
 
-  /// Returns true if the stored status may be outdated: call `begin_save`.
+  /// Applies a status that the user chose, once it is committed. Returns true
+  /// if the stored status may be outdated; then call `begin_save`.
   bool commit_choice(presence_status status, unix_ms chosen_at) {
     --choices_;
     choose(status, chosen_at);
@@ -173,7 +177,8 @@ public:
   }
 
   /// Returns the state to store, if it has changed. Then call `end_save`.
-  /// `with_activity` is false until the cluster version supports that field.
+  /// `with_activity` is false until the cluster version supports storing
+  /// `is_active`.
   std::optional<frame::presence_row> begin_save(bool with_activity) {
     frame::presence_row row{user_, stored(), seen_ms_};
     row.is_active = is_active_ && with_activity;
@@ -193,7 +198,8 @@ public:
 
   // -- notifications ----------------------------------------------------------
 
-  /// Updates `reported`. Returns true if the shard must be notified.
+  /// Updates the presence that the shard returns to queries. Returns true if it
+  /// changed, so that the shard must be notified.
   bool update_report() {
     check_invariant(choices_ >= 0 && saves_ >= 0,
                     "each status write finishes once");
@@ -205,8 +211,8 @@ public:
         && row.is_active == reported_.is_active
         && row.last_seen_ms == reported_.last_seen_ms)
       return false;
-    // A query may return this status, so an announcement is needed even if the
-    // status changes back first.
+    // Force the next broadcast, even if the status changes back before then: a
+    // presence query may already have returned this status.
     if (row.status != reported_.status)
       announced_.reset();
     reported_ = std::move(row);
@@ -227,11 +233,12 @@ public:
     return must_notify_others() || announced_own_ != own().status;
   }
 
-  /// Returns true if the caller must load the recipients and then call
-  /// `end_announcement`. Returns false if they are already being loaded.
+  /// Starts a presence broadcast. Returns true if the caller must load the
+  /// recipients and then call `end_announcement`. Returns false if they are
+  /// already being loaded.
   bool begin_announcement() { return !std::exchange(is_announcing_, true); }
 
-  /// Returns true if `shown` must be sent to the recipients.
+  /// Returns true if the user's visible presence (`shown()`) must be broadcast.
   bool end_announcement() {
     const auto status = shown().status;
     check_invariant(is_announcing_, "one presence announcement is in flight");
@@ -242,15 +249,16 @@ public:
     return std::exchange(announced_, status) != status;
   }
 
-  /// Returns true if `own` must be sent to the user's own connections.
+  /// Returns true if the status (`own()`) has changed, and must be sent to the
+  /// user's own connections.
   bool take_own_change() {
     const auto status = own().status;
     return std::exchange(announced_own_, status) != status;
   }
 
-  /// Defers storing and announcing until `flush`. The old status stays on disk,
-  /// so a new leader would still announce the change. Returns false if a flush
-  /// is already pending.
+  /// Defers storing and announcing a status change until `flush`. The old
+  /// status stays on disk, so a new leader would still announce the change.
+  /// Returns false if a flush is already pending.
   bool postpone() {
     saved_.reset();
     return !std::exchange(is_postponed_, true);
@@ -294,14 +302,15 @@ private:
   /// would reveal activity.
   unix_ms seen_ms_ = 0;
 
-  // The last status that each destination received. Empty means unknown.
+  // The last status that was sent to each of the destinations below. Empty
+  // means unknown.
   frame::presence_row reported_; // the shard
   presence_status reported_stored_ = presence_status::offline;
   std::optional<presence_status> announced_;     // other users
   std::optional<presence_status> announced_own_; // the user's connections
   std::optional<presence_status> saved_;         // `user_row::status`
-  /// The last value proposed for `user_row::chosen`. Empty after a failed
-  /// write.
+  /// The user's chosen status (`user_row::chosen`) as last proposed to Raft.
+  /// Empty after a failed write.
   std::optional<presence_status> proposed_ = presence_status::online;
   bool saved_active_ = false;
   bool is_announcing_ = false;

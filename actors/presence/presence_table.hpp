@@ -50,7 +50,8 @@ public:
     return i == entries_.end() ? nullptr : &i->second;
   }
 
-  /// Adds or updates a connection. `again` is ignored for a known connection.
+  /// Adds or updates a connection. `again` marks an old connection that is
+  /// reported to a new leader, and is ignored for a known connection.
   entry& up(const user_id& user, session_id id, node_id node, bool again,
             std::optional<bool> is_active = {}) {
     auto& x = entries_[user];
@@ -81,15 +82,15 @@ public:
   }
 
   /// Call this after each message to the user's presence actor. If the user has
-  /// no connections, restarts the grace period for `each_due`, or removes the
-  /// entry if there is no actor either.
+  /// no connections, restarts the grace period before the user goes offline, or
+  /// removes the user from the table if there is no actor either.
   void settle(const user_id& user, mono_ms now) {
     const auto i = entries_.find(user);
     if (i == entries_.end() || !i->second.sessions.empty())
       return;
     if (!i->second.alive()) {
-      // If the user still appears online, keep the entry until `each_orphan` or
-      // `each_gone` handles it.
+      // A user who still appears online stays in the table until crash recovery
+      // (`each_orphan`) or failover recovery (`each_gone`) handles them.
       if (i->second.stored == presence_status::offline)
         entries_.erase(i);
       return;
@@ -99,7 +100,8 @@ public:
   }
 
   /// Calls `f(handle)` once for each presence actor whose user has no
-  /// connections and whose last `settle` was at least `span` milliseconds ago.
+  /// connections and whose grace period (see `settle`) began at least `span`
+  /// milliseconds ago.
   template <class F>
   void each_due(mono_ms now, mono_ms span, F f) {
     while (!quiet_.empty() && now - quiet_.front().first >= span) {
@@ -112,7 +114,8 @@ public:
     }
   }
 
-  /// Stores an actor's report. Returns false if the actor has been replaced.
+  /// Stores the status that a presence actor has reported. Returns false if the
+  /// actor has been replaced.
   bool changed(child_id id, const frame::presence_row& row,
                presence_status stored) {
     const auto i = by_id_.find(id);
@@ -177,8 +180,8 @@ public:
   }
 
   /// Call this once all nodes have reported their connections. Calls `f(user)`
-  /// for up to `limit` users from `remember` who have none. Returns whether
-  /// more may remain.
+  /// for up to `limit` users who were online under the previous leader, but
+  /// have no connection now. Returns whether more may remain.
   template <class F>
   bool each_gone(std::size_t limit, F f) {
     while (!remembered_.empty() && limit > 0) {

@@ -21,16 +21,16 @@ namespace caucus {
 /// ranges.
 class catch_up_cache {
 public:
-  /// One read from disk.
+  /// A range of Raft log entries to read from disk.
   struct job {
     log_index from;
     log_index to; // inclusive
     std::uint64_t number = 0;
   };
 
-  /// Returns the cached entries in [from, to]. If `from` is not cached, queues
-  /// a read and returns nothing. `disk_end` is the last index that is only on
-  /// disk.
+  /// Returns the cached Raft log entries in [from, to]. If `from` is not
+  /// cached, queues a read and returns nothing. `disk_end` is the last index
+  /// that is only on disk.
   [[nodiscard]] std::vector<log_entry> range(log_index from, log_index to,
                                              log_index disk_end, mono_ms now) {
     auto* here = find(from);

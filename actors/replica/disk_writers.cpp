@@ -36,7 +36,8 @@ private:
   void queue(const log_job& job) {
     if (failed_)
       return;
-    // The flush runs after all jobs that are in the mailbox now.
+    // Schedule one flush, which runs after all writes that are in the mailbox
+    // now, so that they share a batch.
     if (queue_.empty())
       self_->send(self_, caf::flush_atom_v);
     queue_.push_back(job);
@@ -206,8 +207,9 @@ private:
   lead_obstacle told_ = lead_obstacle::none;
 };
 
-/// Reports a stall that has blocked the disk guard too: measuring free space
-/// needs the file system, and a mutex that RocksDB holds during some writes.
+/// Reports a disk stall even if the regular monitor (the disk guard) is itself
+/// blocked. That can happen because measuring free space needs the file system,
+/// and a mutex that RocksDB holds during some writes.
 disk_guard_actor::behavior_type
 watch_for_stalls(disk_guard_actor::pointer self,
                  std::shared_ptr<disk_monitor> monitor) {

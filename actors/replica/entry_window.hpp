@@ -1,4 +1,4 @@
-// The newest entries of a shard's log, in memory.
+// The newest entries of a shard's Raft log, in memory.
 #pragma once
 
 #include "cluster/raft/invariant.hpp"
@@ -16,7 +16,8 @@ namespace caucus {
 /// applier is slow, committed entries may be evicted before they are applied.
 class entry_window {
 public:
-  /// Appends the next consecutive entry. An empty window accepts any index.
+  /// Appends the next consecutive Raft log entry. An empty cache accepts any
+  /// index.
   void append(const log_entry& entry) {
     replication::require(entries_.empty()
                            || entry.index.value()
@@ -26,7 +27,7 @@ public:
     bytes_ += memory_of(entry);
   }
 
-  /// Removes the entries from `index` on: they are no longer valid.
+  /// Removes the Raft log entries from `index` on: they are no longer valid.
   void truncate_from(log_index index) {
     while (!entries_.empty() && entries_.back().index >= index) {
       bytes_ -= memory_of(entries_.back());
@@ -34,8 +35,8 @@ public:
     }
   }
 
-  /// Evicts the oldest entries, up to and including `index`, until the window
-  /// has shrunk to about `keep_bytes`.
+  /// Evicts the oldest Raft log entries, up to and including `index`, until the
+  /// cache has shrunk to about `keep_bytes`.
   void drop_to(log_index index, std::size_t keep_bytes = 0) {
     while (!entries_.empty() && entries_.front().index <= index
            && (keep_bytes == 0 || bytes_ > keep_bytes)) {
@@ -49,13 +50,13 @@ public:
            && index <= entries_.back().index;
   }
 
-  /// Returns the lowest cached index, or 0 if the window is empty.
+  /// Returns the lowest cached Raft log index, or 0 if the cache is empty.
   [[nodiscard]] log_index first() const noexcept {
     return entries_.empty() ? log_index{} : entries_.front().index;
   }
 
-  /// Returns the cached entries in [from, to], up to about `bytes_max` bytes
-  /// but at least one entry. `from` must be cached.
+  /// Returns the cached Raft log entries in [from, to], up to about `bytes_max`
+  /// bytes but at least one entry. `from` must be cached.
   [[nodiscard]] std::vector<log_entry> range(log_index from, log_index to,
                                              std::size_t bytes_max) const {
     replication::require(holds(from),

@@ -31,10 +31,10 @@ public:
     return {};
   }
 
-  /// Returns `unavailable` at first, so that the caller retries while
-  /// leadership moves to a node with free space. If no transfer happens in
-  /// time, or none is possible, returns `overloaded`, which goes straight to
-  /// the client.
+  /// Rejects a command for lack of disk space. Returns `unavailable` at first,
+  /// so that the caller retries while leadership moves to a node with free
+  /// space. If no transfer happens in time, or none is possible, returns
+  /// `overloaded`, which goes straight to the client.
   [[nodiscard]] caf::error refuse(bool alone, mono_ms now) {
     if (!refuses_since_)
       refuses_since_ = now;

@@ -18,7 +18,7 @@ using std::chrono::milliseconds;
 namespace {
 
 /// Strips the idempotency key (`cid`) from a command that removes a reaction or
-/// a vote, so that the command needs no space on a full disk. The key only
+/// a poll vote, so that the command needs no space on a full disk. The key only
 /// stops a late retry from removing a newer reaction or vote, and a full disk
 /// accepts no new ones.
 shared_bytes drop_retry_cid(const shared_bytes& encoded) {
@@ -83,7 +83,7 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
 
 /// Returns `enough` only if both this node and a quorum have enough free space.
 /// The leader must enforce this for the whole Raft group. Followers cannot
-/// reject individual entries, because that would also block all later
+/// reject individual Raft log entries, because that would also block all later
 /// deletions.
 disk_space_level live_replica::raft_group_space_level() const {
   const auto own
@@ -133,7 +133,8 @@ void live_replica::stop() {
   services_->status.reads.gone(shard_);
 }
 
-/// Whether this replica is the only member of its group: it has no followers.
+/// Whether this replica is the only member of its Raft group: it has no
+/// followers.
 bool live_replica::alone() const {
   const auto& who = raft_.members();
   return who.size() == 1 && who.front().voter && who.front().id == id_;
@@ -141,8 +142,8 @@ bool live_replica::alone() const {
 
 /// Whether this follower has stopped taking part in Raft. On a full disk it
 /// pauses to leave the remaining space for data already in memory: a paused
-/// follower can resume, but a failed write terminates the node. On a
-/// quarantined node the pause is permanent.
+/// follower can resume, but a failed write terminates the node. On a node whose
+/// data directory was rolled back (a quarantined node), the pause is permanent.
 bool live_replica::is_paused() const {
   return !leads_
          && (services_->status.space_level == disk_space_level::exhausted
@@ -179,8 +180,8 @@ void live_replica::carry_out(replication::output output) {
   }
   if (tables_.committed(output.commit)) {
     apply_committed();
-    // A follower's applier exerts no backpressure on replication, so cap the
-    // unapplied entries held in memory.
+    // A follower may receive Raft log entries faster than it applies them, so
+    // cap the unapplied entries held in memory.
     if (!leads_)
       window_.drop_to(tables_.commit(), limits::unapplied_bytes_max);
   }
@@ -222,7 +223,8 @@ void live_replica::announce(bool applied_all) {
   notify_outbox_workers(message);
 }
 
-/// Notifies the two actors that consume a leader's outbox.
+/// Notifies the outbox worker and the push notification actor, which both
+/// process queued work on the shard's leader.
 template <class Message>
 void live_replica::notify_outbox_workers(const Message& message) {
   self_->send(services_->actors.outbox_worker, message);
@@ -254,8 +256,9 @@ void live_replica::tick() {
   arm_timer();
 }
 
-/// Suspects the leader as soon as its connection closes. The kernel closes a
-/// killed process's sockets immediately, long before an election timeout.
+/// Treats the leader as possibly failed as soon as its connection closes. The
+/// kernel closes a killed process's sockets immediately, long before an
+/// election timeout.
 void live_replica::on_link_closed(node_id peer) {
   if (node_of(raft_.leader()) != peer)
     return;
@@ -302,7 +305,8 @@ void live_replica::write_log(const replication::output& output) {
     state_ticket_ = last_ticket_;
 }
 
-/// Calls `then` when the job is on disk, unless this replica has stopped.
+/// Queues a Raft log write. Calls `then` when the write is on disk, unless this
+/// replica has stopped.
 void live_replica::submit_write(log_write write, std::function<void()> then) {
   write.shard = shard_;
   write_in_flight flight{++last_ticket_, {}, std::move(then)};
@@ -348,8 +352,8 @@ std::vector<log_entry> live_replica::entries_for_followers(log_index from,
                                                            log_index to) {
   if (window_.holds(from))
     return window_.range(from, to, limits::log_read_bytes_max);
-  // Entries before the in-memory window are on disk: they are either committed
-  // or were loaded at startup.
+  // Raft log entries older than those in memory are on disk: they are either
+  // committed or were loaded at startup.
   const auto memory = window_.first();
   const auto disk_end
     = memory.value() == 0 ? raft_.last_index() : log_index{memory.value() - 1};
@@ -416,7 +420,8 @@ void live_replica::read_from_disk(log_index from) {
           here->replay(found);
       },
       [current](const caf::error&) {
-        // Readers fail only when the node goes down; a tick tries again.
+        // Disk readers fail only while the node shuts down. The next timer tick
+        // retries the read.
         if (auto here = current())
           here->reading_ = false;
       });
@@ -452,14 +457,15 @@ void live_replica::applied(entries_applied& done) {
   flush_batch();
 }
 
-/// Makes applied entries readable. Call before sending their results.
+/// Lets local reads see the applied Raft log entries. Call before sending the
+/// results of those entries.
 void live_replica::open_reads() {
   if (met_leader_ && !stopped_)
     services_->status.reads.applied(shard_, tables_.applied());
 }
 
-/// Responds to the proposers of an applied entry. Results are moved, not
-/// copied, because they contain whole chat messages.
+/// Responds to the proposers of an applied Raft log entry. Results are moved,
+/// not copied, because they contain whole chat messages.
 void live_replica::finish(storage::applied_entry& entry) {
   const auto flight = tables_.finish(entry.index);
   open_reads();
@@ -490,7 +496,8 @@ replica_status live_replica::status() const {
   out.term = raft_.current_term();
   out.leader = raft_.leader();
   out.last = raft_.last_index();
-  // After a restart, the engine's commit index lags behind the applied index.
+  // After a restart, the Raft engine's commit index lags behind the applied
+  // index.
   out.commit = std::max(raft_.commit_index(), tables_.applied());
   out.applied = tables_.applied();
   out.serves = leads_ && ready_;
@@ -514,8 +521,8 @@ caf::result<void> live_replica::change(const change_members& request) {
   return answer;
 }
 
-/// A leader must commit an entry in its own term before it changes the
-/// membership (G7 in docs/internals/raft_engine.md). If it has not, this
+/// A leader must commit a Raft log entry in its own term before it changes the
+/// membership (rule G7 in docs/internals/raft_engine.md). If it has not, this
 /// submits a barrier entry, and is called again once the barrier is applied.
 void live_replica::submit_change() {
   const bool fenced = tables_.applied_term() == term_;
@@ -590,8 +597,8 @@ void live_replica::take_snapshot() {
   const snapshot_meta meta{tables_.applied(), raft_.term_at(tables_.applied()),
                            members.bytes, members.index};
   tables_.take();
-  // The applied state was written before this job, unsynced, to the same
-  // write-ahead log: this job's sync makes both durable.
+  // Syncing the snapshot metadata also makes the applied state durable, because
+  // that state was written earlier, unsynced, to the same write-ahead log.
   submit_write({.snapshot = meta}, [this, meta] { snapshot_written(meta); });
 }
 
@@ -603,19 +610,20 @@ void live_replica::snapshot_written(const snapshot_meta& meta) {
   carry_out(raft_.snapshot_taken(meta, trailing, now));
   if (meta.index.value() <= trailing)
     return;
-  // Compact only now: Raft could request these entries until `snapshot_taken`.
+  // Delete the old log entries only now: the Raft engine could still request
+  // them before the call to `snapshot_taken`.
   submit_write({.compact_to = log_index{meta.index.value() - trailing}});
 }
 
-/// Takes at most one step towards compacting the log for a purge; the purger
-/// retries until it is done. Entries are deleted only once a durable snapshot
-/// covers them.
+/// Takes at most one step towards compacting the Raft log to purge deleted
+/// text; the purger retries until it is done. Entries are deleted only once a
+/// durable snapshot covers them.
 void live_replica::cut(const cut_log& request) {
   if (stopped_)
     return;
   const auto through = request.through;
-  // The last entry cannot be compacted, and an idle shard may never write
-  // another, so append an empty entry.
+  // The last Raft log entry cannot be compacted, and an idle shard may never
+  // write another, so append an empty entry.
   if (leads_ && through == raft_.last_index()
       && services_->status.space_level != disk_space_level::exhausted)
     return carry_out(raft_.submit(entry_kind::barrier,
@@ -634,7 +642,8 @@ void live_replica::cut(const cut_log& request) {
   submit_write({.compact_to = through});
 }
 
-/// Whether compacting now would force another replica to fetch a full snapshot.
+/// Whether compacting the Raft log now would force another replica to fetch a
+/// full snapshot.
 bool live_replica::is_needed_by_others(log_index through) {
   if (snapshots_.held(shard_).value_or(through) < through)
     return true;
@@ -649,8 +658,8 @@ bool live_replica::is_needed_by_others(log_index through) {
          && std::ranges::any_of(raft_.members(), lacks_entries);
 }
 
-/// Handles a snapshot offer. An offer that cannot be used now is ignored,
-/// because the leader repeats it until it is accepted.
+/// Handles the leader's offer of a Raft snapshot. An offer that cannot be used
+/// now is ignored, because the leader repeats it until it is accepted.
 void live_replica::consider_offer(const raft_mail& message,
                                   const snapshot_meta& offered) {
   if (raft_.has(offered.index, offered.term) || tables_.has_fetched(offered))
@@ -667,8 +676,8 @@ void live_replica::consider_offer(const raft_mail& message,
         if (!here)
           return;
         here->tables_.fetched(offered);
-        // If this offer is stale by now, a repeated offer reuses the staged
-        // data.
+        // Process the leader's snapshot offer now that the download is done. If
+        // the offer is stale, a repeated offer reuses the downloaded data.
         here->receive(message);
       },
       [weak = weak_from_this()](const caf::error& why) {
@@ -684,7 +693,8 @@ void live_replica::consider_offer(const raft_mail& message,
       });
 }
 
-/// Installs the snapshot once the applier has finished with the old tables.
+/// Installs the snapshot once no more Raft log entries are being applied to the
+/// old tables.
 void live_replica::install_when_idle() {
   const auto* meta = tables_.install();
   if (meta == nullptr)

@@ -37,13 +37,14 @@ namespace caucus {
 /// error.
 class live_replica : public std::enable_shared_from_this<live_replica> {
 public:
-  /// `ticket` is the sequence number of the shard's last log writer job.
+  /// `ticket` is the sequence number of the shard's last Raft log write.
   live_replica(replica_actor::pointer self, const replica_deps& deps,
                std::uint64_t ticket);
 
   void start(const shard_log& found);
   caf::result<apply_result> accept(const propose& proposal);
-  /// See read_barrier.
+  /// Responds once local reads see all previously acknowledged writes; see
+  /// `read_barrier`.
   caf::result<apply_result> barrier();
   void receive(const raft_mail& message);
   [[nodiscard]] replica_status status() const;
@@ -59,7 +60,8 @@ public:
   [[nodiscard]] log_term term() const noexcept { return raft_.current_term(); }
   /// Whether this replica can safely be deleted, based on its local state.
   [[nodiscard]] bool may_close() const;
-  /// Stops all work. Wait for `idle` to be sure that the applier has finished.
+  /// Stops all work. Wait for `idle` to be sure that no Raft log entry is still
+  /// being applied.
   void stop();
   [[nodiscard]] bool idle() const noexcept { return tables_.idle(); }
   [[nodiscard]] std::uint64_t last_ticket() const noexcept {
@@ -69,13 +71,13 @@ public:
 private:
   using promise = caf::typed_response_promise<apply_result>;
 
-  /// A job that the log writer has not finished yet.
+  /// A Raft log write that is not durable yet.
   struct write_in_flight {
     std::uint64_t ticket = 0;
     std::optional<std::pair<log_index, log_term>> end; // of the last entry
     std::function<void()> then;                        // may be empty
   };
-  /// Messages that wait for a term or a vote to be durable.
+  /// Outgoing Raft messages that are held until the term or vote is durable.
   struct held_messages {
     std::uint64_t ticket = 0;
     std::vector<replication::outgoing_message> messages;
@@ -84,7 +86,8 @@ private:
   struct change_in_flight {
     caf::typed_response_promise<void> whom;
     shared_bytes configuration;
-    // 0 until an entry of the current term is committed; see `submit_change`.
+    // The change's Raft log index. 0 until an entry of the current term is
+    // committed; see `submit_change`.
     log_index index;
   };
 
@@ -110,7 +113,7 @@ private:
   std::vector<log_entry> entries_for_followers(log_index from, log_index to);
   void read_for_followers();
 
-  // Applying committed entries.
+  // Applying committed Raft log entries.
   void apply_committed(); // gives committed entries to the applier
   void apply(std::vector<log_entry> entries);
   void read_from_disk(log_index from);

@@ -1,4 +1,4 @@
-// Decides how much of a shard's log is kept.
+// Decides how much of a shard's Raft log is kept.
 #pragma once
 
 #include "model/limits.hpp"
@@ -15,7 +15,7 @@
 
 namespace caucus {
 
-/// How large the log may become. Tests use smaller values.
+/// How large the Raft log may become. Tests use smaller values.
 struct log_bounds {
   std::uint64_t trailing_entries = limits::log_trailing_entries;
   std::uint64_t trailing_entries_alone = limits::log_trailing_entries_alone;
@@ -50,7 +50,7 @@ public:
       marks_.pop_back();
   }
 
-  /// A snapshot has replaced the whole log.
+  /// Call this when a snapshot has replaced the whole Raft log.
   void restarted() { marks_.clear(); }
 
   /// Records a follower's match index. Called about once per heartbeat.
@@ -74,8 +74,8 @@ public:
                || bytes_above(snapshot.value()) >= bounds_.every_bytes);
   }
 
-  /// Returns how many entries to retain, counting back from the snapshot index.
-  /// `alone` means that the Raft group has no followers.
+  /// Returns how many Raft log entries to retain, counting back from the
+  /// snapshot index. `alone` means that the Raft group has no followers.
   [[nodiscard]] std::uint64_t trailing(log_index snapshot, bool alone,
                                        mono_ms now) {
     const auto count
@@ -110,11 +110,12 @@ private:
     std::optional<mono_ms> behind_since;
   };
 
-  /// Bytes between size samples: a 64 MiB log has 512 samples.
+  /// The Raft log's size is sampled once per this many bytes, so a 64 MiB log
+  /// has 512 samples.
   static constexpr std::uint64_t mark_bytes = 128 * 1024;
 
-  /// Estimates the log size after `index`, starting from the last sample at or
-  /// below it, or otherwise from the first sample.
+  /// Estimates the Raft log's size after `index`, starting from the last size
+  /// sample at or below it, or otherwise from the first sample.
   [[nodiscard]] std::uint64_t bytes_above(std::uint64_t index) const {
     if (marks_.empty())
       return 0;
@@ -123,13 +124,14 @@ private:
     return bytes_ - (after == marks_.begin() ? after : std::prev(after))->bytes;
   }
 
-  /// Returns the oldest index that can be retained within the byte limit.
+  /// Returns the oldest Raft log index that can be retained within the byte
+  /// limit.
   [[nodiscard]] std::uint64_t first_by_bytes() const {
     const auto fits = std::ranges::find_if(marks_, [this](const mark& m) {
       return bytes_ - m.bytes <= bounds_.trailing_bytes;
     });
-    // Entries before the first sample were loaded at startup; their size is
-    // unknown.
+    // Raft log entries before the first size sample were loaded at startup;
+    // their size is unknown.
     return fits == marks_.begin() ? 0 : std::prev(fits)->index + 1;
   }
 

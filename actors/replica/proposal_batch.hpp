@@ -41,8 +41,9 @@ public:
     ++size_;
   }
 
-  /// Queues a read barrier. It completes with the next entry, which may be
-  /// empty, at the position `no_command`. Requires `!full()`.
+  /// Queues a read barrier. It completes with the next Raft log entry, which
+  /// may be empty. Its position in that batch is reported as `no_command`.
+  /// Requires `!full()`.
   void add_barrier(Promise promise) {
     replication::require(!full(), "no barrier is added to a full batch");
     barriers_.push_back(std::move(promise));
@@ -50,8 +51,9 @@ public:
   }
   static constexpr auto no_command = static_cast<std::size_t>(-1);
 
-  /// The payload of the next entry, if one can be sent now. Call `submitted` or
-  /// `refused` afterwards. `version`: the cluster version.
+  /// Returns the payload of the next Raft log entry, if one can be sent now.
+  /// Call `submitted` or `refused` afterwards. `version` is the cluster
+  /// version.
   [[nodiscard]] std::optional<shared_bytes> take(version_number version) {
     replication::require(taken_.empty(), "one entry is submitted at a time");
     if ((waiting_.empty() && barriers_.empty()) || !may_leave())
@@ -74,20 +76,21 @@ public:
     return std::make_shared<const std::string>(encode_batch(commands, version));
   }
 
-  /// The payload from `take` is now entry `index` of the log.
+  /// Records that Raft appended the payload from `take` to its log at `index`.
   void submitted(log_index index) {
     flights_.push_back({index, std::exchange(taken_, {}), taken_commands_});
   }
 
-  /// Raft rejected the payload from `take`. Returns the promises to fail.
+  /// Call when Raft has rejected the payload from `take`. Returns the promises
+  /// to fail.
   [[nodiscard]] promises refused() {
     size_ -= taken_.size();
     return std::exchange(taken_, {});
   }
 
-  /// Call when entry `index` is applied. Calls `answer(promise, position in the
-  /// batch)` for each of its commands and barriers. Ignores entries that were
-  /// not submitted through this object.
+  /// Call when Raft log entry `index` is applied. Calls `answer(promise,
+  /// position in the batch)` for each of its commands and read barriers.
+  /// Ignores entries that were not submitted through this object.
   template <class Answer>
   void applied(log_index index, Answer answer) {
     if (flights_.empty() || flights_.front().index != index)
@@ -117,7 +120,7 @@ public:
     return out;
   }
 
-  /// Number of commands and barriers that await a response.
+  /// Number of commands and read barriers that await a response.
   [[nodiscard]] std::size_t size() const noexcept { return size_; }
 
 private:
@@ -131,8 +134,8 @@ private:
     std::size_t commands = 0;
   };
 
-  /// Raft's limit on uncommitted entries, less one slot for a new term's
-  /// barrier.
+  /// Raft's limit on uncommitted entries, less one slot for the no-op entry
+  /// that starts a new term.
   static constexpr std::size_t flights_max = limits::raft_uncommitted_max - 1;
 
   [[nodiscard]] bool may_leave() const noexcept {

@@ -110,7 +110,7 @@ private:
     return answer;
   }
 
-  /// Sends the job that opens or closes the replica to the log writer.
+  /// Asks the log writer to create or delete the replica on disk.
   void submit(log_write job) {
     job.shard = deps_.shard;
     self_->send(deps_.services->actors.log_writer,
@@ -139,7 +139,8 @@ private:
     return answer;
   }
 
-  /// Deletes the shard's tables once the applier has none of its entries left.
+  /// Deletes the shard's tables once none of its Raft log entries is still
+  /// being applied.
   void drop_when_idle() {
     if (closing_.empty() || !live_ || !live_->idle())
       return;
@@ -176,7 +177,7 @@ private:
   std::minstd_rand random_;
   std::shared_ptr<live_replica> live_;
   bool ticked_ = false;
-  /// Sequence number of the shard's last log writer job.
+  /// Sequence number of the shard's last Raft log write.
   std::uint64_t last_ticket_ = 0;
 
   /// Requests waiting for the replica to be created or deleted on disk.

@@ -16,10 +16,11 @@ struct replica_deps {
   /// Holds the snapshots that this replica offers to other replicas.
   storage::snapshot_store* snapshots = nullptr;
   shard_id shard;
-  /// The result of log_store::load. Its replica id is 0 if this node does not
-  /// host the shard.
+  /// The Raft state found on disk at startup (log_store::load). Its replica id
+  /// is 0 if this node does not host the shard.
   shard_log found;
-  /// `id` is taken from `found`, or created when the replica is opened.
+  /// Raft options. The replica id in them is ignored: it is loaded from disk,
+  /// or generated when the replica is created.
   replication::peer_options options;
   /// The shard's actor. Gets `leadership` when the replica's role changes.
   shard_actor owner;

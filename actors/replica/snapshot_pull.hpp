@@ -38,8 +38,8 @@ private:
 };
 
 /// Tracks the download of one shard's snapshot. Each request resumes after the
-/// last good row, so a lost or corrupt chunk, or a broken link, repeats only
-/// one chunk.
+/// last database row received intact, so a lost or corrupt chunk, or a broken
+/// connection, repeats only one chunk.
 class snapshot_pull {
 public:
   snapshot_pull(fetch_snapshot request, mono_ms now)
@@ -51,9 +51,9 @@ public:
   }
 
   enum class verdict {
-    /// Stage the chunk, then send the next `request()`.
+    /// Write the snapshot chunk to disk, then send the next `request()`.
     good,
-    /// Stage the chunk, which completes the snapshot.
+    /// Write the chunk to disk. It completes the snapshot.
     last,
     /// Discard the chunk, and request it again.
     damaged,
@@ -66,7 +66,8 @@ public:
       return verdict::give_up;
     if (storage::crc32c(chunk.rows) != chunk.crc)
       return verdict::damaged;
-    // Without progress, the same rows could be requested for ever.
+    // Give up if the chunk does not advance the cursor. Otherwise the same
+    // chunk could be requested for ever.
     if (!chunk.complete && chunk.last <= after_)
       return verdict::give_up;
     after_ = chunk.last;
@@ -74,7 +75,8 @@ public:
     return chunk.complete ? verdict::last : verdict::good;
   }
 
-  /// Whether no good chunk has come for limits::snapshot_stall_max.
+  /// Whether no valid snapshot chunk has arrived for
+  /// limits::snapshot_stall_max.
   [[nodiscard]] bool stalled(mono_ms now) const noexcept {
     return now - progress_ > in_ms(limits::snapshot_stall_max);
   }

@@ -1,5 +1,6 @@
 // Copies a shard's tables from one node to another, for a replica that is new
-// or too far behind. Both actors block, so each has a thread of its own.
+// or too far behind. The sending and receiving actors both block, so each has a
+// thread of its own.
 #pragma once
 
 #include "actors/messages/interfaces/replica.hpp"

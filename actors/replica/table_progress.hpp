@@ -11,14 +11,15 @@
 
 namespace caucus {
 
-/// Each entry is first committed, then sent to the applier, then applied.
+/// Each Raft log entry is first committed, then sent to the applier (the state
+/// machine's thread), then applied.
 ///
 /// Taking a snapshot writes only metadata to the log, because the tables
-/// already hold the state. A snapshot from the leader is downloaded before the
-/// offer is passed to Raft. It replaces the tables once the applier is idle.
+/// already hold the state. A snapshot from the leader is downloaded before Raft
+/// is notified of it. It replaces the tables once the applier is idle.
 class table_progress {
 public:
-  /// An entry that the applier has not finished yet.
+  /// A Raft log entry that is being applied to the state machine.
   struct flight {
     log_index index;
     log_term term;
@@ -50,7 +51,7 @@ public:
     return true;
   }
 
-  /// Whether a committed entry can be sent to the applier now.
+  /// Whether a committed Raft log entry can be sent to the state machine now.
   [[nodiscard]] bool entry_due() const noexcept {
     return sent_ < commit_ && !replaced()
            && flight_bytes_ < limits::applier_bytes_max;
@@ -67,7 +68,7 @@ public:
     flight_bytes_ += flights_.back().bytes;
   }
 
-  /// The applier has finished the entry.
+  /// Records that the Raft log entry at `index` has been applied.
   flight finish(log_index index) {
     replication::require(!flights_.empty() && flights_.front().index == index,
                          "state machine results arrive in log order");
@@ -79,7 +80,7 @@ public:
     return done;
   }
 
-  /// Whether the applier has finished all entries that were sent.
+  /// Whether the state machine has applied all Raft log entries sent to it.
   [[nodiscard]] bool idle() const noexcept { return flights_.empty(); }
 
   // -- taking a local snapshot ------------------------------------------------
@@ -122,18 +123,21 @@ public:
     return stage_ == stage::fetched && next_ == meta;
   }
 
-  /// Raft has accepted the snapshot, so no more entries go to the applier.
+  /// Records that Raft has accepted the leader's snapshot. No more log entries
+  /// are applied until it is installed.
   void accept(snapshot_meta meta) {
     stage_ = stage::accepted;
     next_ = std::move(meta);
   }
-  /// Whether the tables will be replaced, or are being replaced now.
+  /// Whether a snapshot from the leader is about to replace the shard's tables,
+  /// or is replacing them now.
   [[nodiscard]] bool replaced() const noexcept {
     return stage_ >= stage::accepted;
   }
 
   /// Returns the accepted snapshot, exactly once, when it can be installed.
-  /// Returns null if there is none, or while the applier is busy.
+  /// Returns null if there is none, or while Raft log entries are still being
+  /// applied.
   [[nodiscard]] const snapshot_meta* install() noexcept {
     if (stage_ != stage::accepted || !idle())
       return nullptr;

@@ -13,7 +13,8 @@ namespace caucus {
 /// the heartbeats of all its Raft groups in one batch.
 inline constexpr mono_ms raft_beat = in_ms(limits::raft_heartbeat) / 2;
 
-/// Rounds `due` up to a multiple of `raft_beat`.
+/// Rounds `due` up to a multiple of the heartbeat alignment interval,
+/// `raft_beat`.
 [[nodiscard]] constexpr mono_ms next_beat(mono_ms due) {
   return (due + raft_beat - 1) / raft_beat * raft_beat;
 }
@@ -28,10 +29,10 @@ inline constexpr mono_ms raft_beat = in_ms(limits::raft_heartbeat) / 2;
   return shared > now ? shared : due;
 }
 
-/// Tracks scheduled ticks. CAF cannot cancel a delayed message, and a replica's
-/// deadline moves with each Raft message, so a tick is scheduled only if no
-/// pending tick fires in time. An idle follower then ticks once per election
-/// timeout, not once per message.
+/// Tracks scheduled timer messages (ticks). CAF cannot cancel a delayed
+/// message, and a replica's deadline moves with each Raft message, so a tick is
+/// scheduled only if no pending tick fires in time. An idle follower then ticks
+/// once per election timeout, not once per message.
 class tick_times {
 public:
   /// Returns whether the caller must schedule a tick for `due`, and records it.
@@ -44,7 +45,8 @@ public:
 
   /// Call this when a tick arrives.
   void fired(mono_ms now) {
-    // A timer never fires early, so each tick that has come is due by now.
+    // Forget the ticks that are due. A timer never fires early, so these
+    // include every tick that has arrived.
     const auto due = [now](mono_ms at) { return at <= now; };
     std::erase_if(sent_, due);
   }

@@ -40,7 +40,8 @@ tasks::state_ptr expect_answer(caf::scheduled_actor* self, caf::message_id id,
                                caf::timespan timeout, tasks::unpacker unpack) {
   const auto handler = caf::make_counted<answer_handler>(
     unpack, self->request_response_timeout(timeout, id));
-  // An open request would keep an actor alive after its `quit`.
+  // Register no response handler after `quit`: a pending request would keep the
+  // actor alive.
   if (!self->getf(caf::abstract_actor::is_shutting_down_flag))
     self->add_multiplexed_response_handler(
       id.response_id(), caf::behavior{caf::behavior::impl_ptr{handler}});

@@ -22,7 +22,8 @@ std::string format_audit_event(const audit_event& event) {
 }
 
 std::string format_audit_outcome(errc outcome) {
-  // These failures keep the `outcome=` values that 1.0.0 logged for them.
+  // Log these two errors under their general codes, so that the `outcome=`
+  // values stay the same as in release 1.0.0.
   if (outcome == errc::muted || outcome == errc::bad_new_otp)
     outcome = without_reason(outcome);
   return outcome == errc::none ? "ok" : to_string(outcome);

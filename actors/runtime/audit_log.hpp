@@ -15,8 +15,8 @@
 
 namespace caucus {
 
-/// The fields of one line. Empty ones are left out. The caller quotes any value
-/// that a client can choose freely.
+/// The fields of one audit log line. Empty ones are left out. The caller quotes
+/// any value that a client can choose freely.
 struct audit_event {
   std::string by{}; // a user or an API key
   std::string_view role{};
@@ -28,8 +28,8 @@ struct audit_event {
 /// Names a credential without revealing it: `key`, `login:ID` or `token`.
 [[nodiscard]] std::string name_credential(const token_facts& token);
 
-/// Unlike `event_log`, this never merges or delays lines. Thread safe once
-/// `sink` is set.
+/// Writes the audit log. Unlike `event_log`, it never merges or delays lines.
+/// Thread safe once `sink` is set.
 class audit_log {
 public:
   /// Writes one line.
@@ -53,8 +53,9 @@ private:
   mutable std::array<rate_bucket, limits::audit_buckets> buckets_{};
 };
 
-/// Writes one line before a request runs, so that a crash cannot hide it, and
-/// one with its outcome. Without a call of `finish`, the outcome is `unknown`.
+/// Writes one audit log line before a request runs, so that a crash cannot hide
+/// it, and one with its outcome. Without a call of `finish`, the outcome is
+/// `unknown`.
 class audited_request {
 public:
   audited_request(const audit_log& log, const audit_event& event);

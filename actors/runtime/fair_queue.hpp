@@ -1,4 +1,4 @@
-// A bounded queue that serves its keys round-robin.
+// A bounded queue that groups jobs by key, and serves the keys round-robin.
 #pragma once
 
 #include <algorithm>
@@ -27,7 +27,8 @@ public:
     found->second->jobs.push_back(std::move(job));
     if (++size_ <= jobs_max_)
       return std::nullopt;
-    // On a tie, evict from the last flow, which favours old keys over new ones.
+    // Find the key with the most jobs. On a tie, take the last in round-robin
+    // order, which favours old keys over new ones.
     const auto longest
       = std::prev(std::max_element(flows_.rbegin(), flows_.rend(),
                                    [](const flow& a, const flow& b) {

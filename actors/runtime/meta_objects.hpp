@@ -11,7 +11,8 @@ namespace caucus {
 
 using meta_object = caf::detail::meta_object;
 
-/// For a type that CAF can serialise, such as an actor handle.
+/// Builds CAF's type information for a type that CAF can serialise, such as an
+/// actor handle.
 template <class T>
 meta_object make_default_meta_object() {
   return caf::detail::make_meta_object<T>(caf::type_name_v<T>);
@@ -23,8 +24,8 @@ bool reject_serialisation(Inspector& inspector, Void*) {
   return false;
 }
 
-/// For a type that CAF only copies and destroys. Serialisation fails, and CAF's
-/// log shows only the type name.
+/// Builds CAF's type information for a type that CAF only copies and destroys.
+/// Serialisation fails, and CAF's log shows only the type name.
 template <class T>
 meta_object make_opaque_meta_object() {
   namespace defaults = caf::detail::default_function;

@@ -4,7 +4,7 @@
 // CAF 0.18.7 cannot bind an actor to a thread: `enqueue` gives a ready actor to
 // the sender's execution unit. A pinned actor passes its own unit instead, as
 // CAF's I/O brokers do (libcaf_io, abstract_broker.cpp). Its subtype `io_actor`
-// tells a unit that it is not an actor of the pool.
+// distinguishes it from actors that run in CAF's thread pool.
 #pragma once
 
 #include "model/limits.hpp"
@@ -32,7 +32,8 @@ public:
     : caf::execution_unit(&sys), post_(std::move(post)) {}
 
   /// Called on any thread when a pinned actor gets a message, and when a pinned
-  /// actor sends one. `job` is the receiver, which may be in the pool.
+  /// actor sends one. `job` is the receiver, which may be an ordinary actor in
+  /// CAF's thread pool.
   void exec_later(caf::resumable* job) override {
     if (job->subtype() == caf::resumable::io_actor)
       add(job);
@@ -41,7 +42,8 @@ public:
   }
 
   /// Calls `f` on the I/O thread, after the actors that are ready now. A
-  /// message that an actor sends to itself may come before them.
+  /// message that an actor sends to itself may be handled before those actors
+  /// run.
   void after_ready_actors(std::function<void()> f) {
     add(new function_job{std::move(f)}); // the queue owns the initial reference
   }
@@ -113,8 +115,8 @@ private:
   std::size_t next_ = 0;                 // index into running_
 };
 
-/// Pins an actor class to the `io_unit` that it was spawned with. The actor
-/// handles up to `MessagesPerTurn` messages before it yields.
+/// Pins an actor class to the I/O thread (`io_unit`) that it was spawned with.
+/// The actor handles up to `MessagesPerTurn` messages before it yields.
 template <class Base,
           std::size_t MessagesPerTurn = limits::actor_messages_per_turn>
 class pinned : public Base {
@@ -147,7 +149,8 @@ private:
   io_unit* unit_;
 };
 
-/// Spawns a class derived from `pinned` on `unit`. Any thread.
+/// Spawns an actor derived from `pinned` on the I/O thread of `unit`. May be
+/// called from any thread.
 template <class Impl, class... Ts>
 auto spawn_pinned(caf::actor_system& sys, io_unit& unit, Ts&&... xs) {
   caf::actor_config cfg{&unit};

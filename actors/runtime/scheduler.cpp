@@ -32,8 +32,8 @@ public:
     return action.as_disposable();
   }
 
-  /// Returns after `stop`. Actions run and are destroyed without the lock,
-  /// because both may set new timers.
+  /// Runs due timers until `stop` is called. Actions run and are destroyed
+  /// without the lock, because both may set new timers.
   void run_timers() {
     for (entries taken; wait_and_take(taken); taken.clear())
       for (auto& [due, action, period] : taken)

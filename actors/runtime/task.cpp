@@ -16,7 +16,8 @@ void wake_waiter(state& done, state& waiter_state) {
   waiter.destroy();
 }
 
-/// Runs the consumer, and then the consumer of each task that ends as a result.
+/// Runs the callback or coroutine that waits for a finished task, and repeats
+/// this for each task that finishes as a result.
 void run_consumers(state_ptr current) {
   while (current && current->progress == state::phase::done) {
     if (const auto callback = std::exchange(current->callback, {}))
@@ -64,8 +65,8 @@ void producer::finish(std::any value, caf::error why) const {
   run_consumers(shared);
 }
 
-/// The consumer rethrows the exception, so it reaches the actor like one from
-/// any other handler.
+/// Stores the exception. The code that waits for the task rethrows it, so it
+/// reaches the actor like one from any other handler.
 void promise_base::unhandled_exception() {
   shared->progress = state::phase::done;
   shared->exception = std::current_exception();

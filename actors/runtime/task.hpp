@@ -43,7 +43,8 @@ struct state {
 
   void succeed(std::any result);
   void fail(caf::error why);
-  /// No result will come. Destroys all coroutines that wait for it.
+  /// Marks the task as never completing, and destroys all coroutines that wait
+  /// for it.
   void abandon();
 
   template <class T>
@@ -70,11 +71,13 @@ struct state {
   std::any value;
   caf::error error;
   std::exception_ptr exception;
-  // The consumer is a callback, or a coroutine that this state owns.
+  // The task's result goes to a callback, or to a coroutine that this state
+  // owns.
   std::function<void(state&)> callback;
   std::coroutine_handle<> waiter;
   std::shared_ptr<state> waiter_state;
-  // Propagate an error to `waiter_state` without resuming `waiter`.
+  // If set, an error fails the waiting task directly, without resuming its
+  // coroutine.
   bool passes_error = false;
 };
 
@@ -86,7 +89,8 @@ struct producer {
   producer(const producer&) = delete;
   ~producer();
 
-  /// Sets the result and runs the consumer. Only the first call counts.
+  /// Sets the result and runs the waiting callback or coroutine. Only the first
+  /// call counts.
   void finish(std::any value, caf::error why) const;
 
   state_ptr shared;
@@ -96,8 +100,8 @@ void suspend(state& awaited, std::coroutine_handle<> waiter,
              const state_ptr& waiter_state, bool passes_error);
 void set_callback(state& awaited, std::function<void(state&)> callback);
 
-/// Succeeds without a value once all parts succeed, or fails on the first
-/// error.
+/// Returns a task that succeeds without a value once all tasks in `parts`
+/// succeed, or fails on the first error.
 state_ptr join(const std::vector<state_ptr>& parts);
 
 } // namespace tasks

@@ -42,9 +42,10 @@ private:
   std::shared_ptr<disk_stats> stats_;
 };
 
-/// Leases ids immediately while they are below the durable high-water mark.
-/// After an idle period, a lease waits for one disk sync. After a restart,
-/// leases wait until the clock has passed the previous run's high-water mark.
+/// Allocates (leases) message ids immediately while their timestamps are below
+/// a limit stored on disk, the high-water mark. After an idle period, a lease
+/// waits for one disk sync. After a restart, leases wait until the clock has
+/// passed the previous run's high-water mark.
 class sequencer_state {
 public:
   static inline const char* name = "sequencer";
@@ -96,9 +97,9 @@ private:
     arm_timer();
   }
 
-  /// Warns if the clock is behind the ids. Ids never decrease, so they stay
-  /// ahead after a fast clock is corrected. Message timestamps follow the
-  /// clock.
+  /// Warns if the clock is behind the timestamps in message ids. Ids never
+  /// decrease, so they stay ahead after a fast clock is corrected. Message
+  /// timestamps follow the clock.
   void check_clock(message_id given) {
     const auto ahead = snowflake::time_of(given) - deps_.now();
     const auto now = mono_now(self_);
@@ -137,9 +138,10 @@ private:
           check_invariant(extending_, "one high-water mark write is in flight");
           extending_ = false;
           logic_.high_water_mark_persisted(horizon_ms);
-          // If the clock overtook the high-water mark during a slow sync, it
-          // would overtake the next one too. To avoid starvation, give the
-          // waiting requests slightly older ids.
+          // Id timestamps must stay below the stored high-water mark. If the
+          // clock passed that mark during a slow disk sync, it would pass the
+          // next one too. To avoid starvation, give the waiting requests
+          // slightly older ids.
           retry(std::min(deps_.now(), horizon_ms - 1));
         },
         [this](const caf::error&) {
@@ -154,7 +156,8 @@ private:
   sequencer_logic logic_;
   bool extending_ = false;
   bool timer_armed_ = false;
-  /// When the operator was last warned that the clock is behind the ids.
+  /// When the operator was last warned that the clock is behind the timestamps
+  /// in message ids.
   std::optional<mono_ms> warned_at_;
   std::vector<waiting> waiting_;
 };

@@ -14,17 +14,18 @@ namespace caucus {
 /// HIGH-WATER MARK WRITER: persists the upper bound on message id timestamps.
 /// It has a dedicated thread, so that the sequencer never blocks on the disk.
 using high_water_mark_writer_actor = caf::typed_actor<
-  // Persists a high-water mark (Unix ms), and returns it once it is durable.
+  // Persists an upper bound on message id timestamps (Unix ms), and returns it
+  // once it is durable.
   caf::result<std::int64_t>(std::int64_t)>;
 
-/// Returns the previous run's high-water mark, or 0 if there is none. Returns
-/// nullopt if it is corrupt; the node must then not start, because it could
-/// reuse ids.
+/// Returns the previous run's upper bound on message id timestamps, or 0 if
+/// there is none. Returns nullopt if it is corrupt; the node must then not
+/// start, because it could reuse ids.
 [[nodiscard]] std::optional<unix_ms>
 load_high_water_mark(storage::node_store& store);
 
 /// After an idle period, a new message waits for this actor's write before it
-/// reaches the Raft log. The disk guard must therefore monitor `stats` too.
+/// reaches the Raft log. Slow-disk detection must therefore cover `stats` too.
 high_water_mark_writer_actor spawn_high_water_mark_writer(
   caf::actor_system& system, storage::node_store* store, fatal_handler fatal,
   std::shared_ptr<disk_stats> stats = std::make_shared<disk_stats>());
@@ -32,7 +33,7 @@ high_water_mark_writer_actor spawn_high_water_mark_writer(
 struct sequencer_deps {
   node_id node;
   wall_clock now;
-  unix_ms horizon_ms = 0; // what load_high_water_mark found
+  unix_ms horizon_ms = 0; // stored upper bound on id timestamps
   high_water_mark_writer_actor mark_writer;
   event_log* events = nullptr; // outlives the sequencer
 };

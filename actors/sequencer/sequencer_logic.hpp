@@ -23,7 +23,8 @@ namespace caucus {
 /// was set back, and ids then start at the high-water mark immediately.
 class sequencer_logic {
 public:
-  /// `horizon_ms` is the stored high-water mark, or 0 on the node's first run.
+  /// `horizon_ms` is the stored upper bound on id timestamps (the high-water
+  /// mark), or 0 on the node's first run.
   sequencer_logic(node_id node, unix_ms horizon_ms) noexcept
     : node_(node), ms_(std::max(horizon_ms, snowflake::epoch_ms)),
       high_water_mark_ms_(horizon_ms) {}
@@ -46,8 +47,8 @@ public:
       next = 0;
     }
     if (snowflake::make(ms, node_, next) <= floor) {
-      // `floor` may come from a higher-numbered node, so use the next
-      // millisecond.
+      // Use the next millisecond. Within one millisecond, ids sort by node id,
+      // and `floor` may come from a higher-numbered node.
       ms = snowflake::time_of(floor) + 1;
       next = 0;
     }
@@ -71,15 +72,16 @@ public:
     return id_lease{first, count};
   }
 
-  /// Returns the milliseconds until the clock passes the previous run's
-  /// high-water mark, or 0 if no wait is needed.
+  /// Returns the milliseconds until the clock passes the previous run's upper
+  /// bound on id timestamps, or 0 if no wait is needed.
   [[nodiscard]] unix_ms hold(unix_ms now_ms) const noexcept {
     const auto left = ms_ - now_ms;
     return fresh_ && left > 0 && left <= ahead_of_clock_ms ? left : 0;
   }
 
-  /// Returns the next high-water mark to persist, if due. It is due early
-  /// enough that a steady stream of leases never waits for the write.
+  /// Returns the next upper bound on id timestamps to persist, if due. It is
+  /// due early enough that a steady stream of id requests never waits for the
+  /// write.
   [[nodiscard]] std::optional<unix_ms>
   high_water_mark_due(unix_ms now_ms) const noexcept {
     now_ms = believable(now_ms);
@@ -93,7 +95,8 @@ public:
     return std::max(now_ms + ahead_of_clock_ms, logic_ms + ahead_of_logic_ms);
   }
 
-  /// Call this when `horizon_ms` is durable.
+  /// Call this when the new upper bound on id timestamps, `horizon_ms`, is
+  /// durable.
   void high_water_mark_persisted(unix_ms horizon_ms) noexcept {
     high_water_mark_ms_ = std::max(high_water_mark_ms_, horizon_ms);
   }
@@ -111,14 +114,16 @@ private:
   }
 
   node_id node_;
-  /// Ids below (ms_, next_) are used up.
+  /// The timestamp and counter of the next free id. All lower ids are used up.
   unix_ms ms_;
   std::uint64_t next_ = 0;
-  /// True until the first lease, while `ms_` is the previous high-water mark.
+  /// True until the first id is allocated. Until then, `ms_` is the previous
+  /// run's upper bound on id timestamps.
   bool fresh_ = true;
   /// The durable high-water mark. Every leased id has an earlier timestamp.
   unix_ms high_water_mark_ms_;
-  /// The highest timestamp needed by a lease that hit the high-water mark.
+  /// The highest timestamp needed by a request for ids that had to wait for the
+  /// high-water mark to be raised.
   unix_ms wanted_ms_ = 0;
 };
 

@@ -45,12 +45,13 @@ struct actor_handles {
   purger_actor purger;
   purge_coordinator_actor purge_coordinator;
   std::vector<reader_actor> readers;
-  /// Reads for recovery and for work that no client waits for.
+  /// The disk reader for recovery and for work that no client waits for.
   reader_actor background_reader;
   /// A separate reader for searches, so that they do not delay history reads.
   reader_actor searcher;
   std::vector<relay_actor> relays;
-  /// By shard id; the control group is the last one.
+  /// Indexed by shard id. The last element is for the metadata Raft group (the
+  /// control group).
   std::vector<shard_actor> shards;
   std::vector<replica_actor> replicas;
 };
@@ -60,7 +61,7 @@ struct actor_registry : actor_handles, actor_scoped {
   node_id node;     // this node
   link_table links; // changes at runtime
 
-  /// The next reader, round robin.
+  /// Returns the next disk reader actor, round-robin.
   [[nodiscard]] const reader_actor& reader() const noexcept {
     auto n = next_reader_.fetch_add(1, std::memory_order_relaxed);
     return readers[n % readers.size()];
@@ -70,8 +71,9 @@ struct actor_registry : actor_handles, actor_scoped {
     return holds_alternative<messages_query>(list.query) ? searcher : reader();
   }
 
-  /// Limit checks for adding users to groups all go to the first reader,
-  /// because one actor must count the additions in flight.
+  /// Queries that enforce the limit on adding a user to chat groups all go to
+  /// the first disk reader, because one actor must count the additions in
+  /// flight.
   [[nodiscard]] const reader_actor& reader_for(const read_users& query) const {
     return query.kind == conv_kind::group && !query.adder.value().empty()
              ? readers.front()

@@ -9,19 +9,21 @@
 
 namespace caucus {
 
-/// Caches conversation entries, so each is read only once for all members.
-/// Blocks on disk reads.
+/// Caches a conversation's messages and changes, so each is read only once for
+/// all members. Blocks on disk reads.
 class alert_finder {
 public:
-  /// Ignores the entries up to `after`. The arguments must outlive the finder.
+  /// Ignores the messages and changes up to seq `after`. The arguments must
+  /// outlive the finder.
   alert_finder(storage::state_store& store, const conversation_row& conv,
                const alert_filter& filter, message_seq after = {})
     : store_(store), conv_(conv), filter_(filter), after_(after) {}
 
   [[nodiscard]] std::optional<alert> find(const member_row& member);
 
-  /// Returns the message at `cause`, or its target if the entry is a change
-  /// such as an edit. Returns null if the message has expired.
+  /// Returns the message with seq `cause`. If that seq is a change such as an
+  /// edit, returns the changed message. Returns null if the message has
+  /// expired.
   [[nodiscard]] const conv_entry* find_message(message_seq cause);
 
 private:

@@ -6,8 +6,8 @@
 namespace caucus {
 
 /// Builds a request for the presence of `users` as visible to `viewer`. Only
-/// the viewer's shard has the blocks needed to filter it. The response is a
-/// frame::presence_list.
+/// the viewer's shard has the list of blocked users needed to filter it. The
+/// response is a frame::presence_list.
 [[nodiscard]] inline user_call presence_seen_by(user_id viewer,
                                                 std::vector<user_id> users) {
   return {std::move(viewer), {}, frame::presence_watch{std::move(users)}};
@@ -20,9 +20,9 @@ presence_in(const frame::reply& reply) {
   return list != nullptr ? list->rows : std::vector<frame::presence_row>{};
 }
 
-/// Commits a block change to the shards of the direct conversation and the
-/// blocked user, then notifies the conversation actor. Safe to repeat, even
-/// after a newer change.
+/// Commits the blocking or unblocking of a user to the shards of the direct
+/// conversation and the blocked user, then notifies the conversation actor.
+/// Safe to repeat, even after a newer change.
 inline task<> copy_block(caf::scheduled_actor* self, router_actor router,
                          note_block note) {
   const auto conv = direct_conv_id(note.user, note.blocked);

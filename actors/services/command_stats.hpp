@@ -16,12 +16,12 @@ namespace caucus {
          || code == errc::unavailable;
 }
 
-/// Has a fixed row per command, so clients cannot increase label cardinality.
-/// Thread safe and lock-free.
+/// Keeps one fixed set of metrics (a row) per command type, so clients cannot
+/// increase label cardinality. Thread safe and lock-free.
 class command_stats {
 public:
   struct row {
-    /// `code`: errc::none for a success.
+    /// Records one finished command. `code` is errc::none on success.
     void add(std::chrono::nanoseconds duration, errc code) noexcept;
 
     std::string_view name;
@@ -35,10 +35,11 @@ public:
     return *by_index_[op.index()];
   }
 
-  /// The row `invalid`, for commands that could not be decoded.
+  /// The metrics labelled `invalid`, for commands that could not be decoded.
   [[nodiscard]] row& invalid() noexcept { return rows_.back(); }
 
-  /// If two commands share a name, both are counted in the first row.
+  /// Returns the metrics of each command type. If two types share a name, both
+  /// are counted under the first.
   [[nodiscard]] const std::vector<row>& rows() const noexcept { return rows_; }
 
   /// Sums over all commands.

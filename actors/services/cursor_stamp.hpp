@@ -8,9 +8,10 @@
 
 namespace caucus {
 
-/// Call after reading the data that the cursor covers. Returns no stamp in a
-/// multi-node cluster, where peers detect rollbacks, or while a 1.0.0 node
-/// could still receive the cursor.
+/// Returns the disk write position to embed in a cursor, for rollback
+/// detection. Call after reading the data that the cursor covers. Returns no
+/// stamp in a multi-node cluster, where peers detect rollbacks, or while a
+/// 1.0.0 node could still receive the cursor.
 [[nodiscard]] inline std::string cursor_stamp(const node_services& services) {
   const auto map = services.settings.map.get();
   if (!map || map->nodes.size() != 1

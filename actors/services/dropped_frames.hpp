@@ -1,6 +1,6 @@
-// Tracks frames that an overloaded cluster link or relay actor has dropped.
-// They are never resent. Clients instead receive the conversation's latest seq
-// in a `heads` event, and fetch what they missed.
+// Tracks client events that an overloaded cluster link or relay actor has
+// dropped. They are never resent. Clients instead receive the conversation's
+// latest seq in a `heads` event, and fetch what they missed.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -17,16 +17,17 @@
 
 namespace caucus {
 
-/// Stores, per conversation, the latest seq and the users who missed a frame.
+/// Stores, per conversation, the latest seq and the users who missed an event.
 class dropped_frames {
 public:
-  /// Records a dropped frame. Returns false if clients need a full resync,
-  /// because a `heads` event cannot replace the frame or too many conversations
-  /// are tracked already.
+  /// Records a dropped client event. Returns false if clients need a full
+  /// resync, because sending the conversation's latest seq cannot make up for
+  /// the event, or too many conversations are tracked already.
   [[nodiscard]] bool dropped(const fan_out& broadcast) {
     const auto& frame = broadcast.content.outgoing;
     // Dropped receipts and preference changes are tracked too. They do not
-    // advance the seq, but the `heads` event still prompts the client to sync.
+    // advance the seq, but a `heads` event with the unchanged seq still prompts
+    // the client to sync.
     if (frame.kind == net::traffic::ephemeral
         && (frame.conv.value().empty() || broadcast.is_expendable()))
       return true; // allowed to be lost
@@ -46,7 +47,8 @@ public:
 
   [[nodiscard]] bool empty() const noexcept { return heads_.empty(); }
 
-  /// Returns one `heads` event per affected conversation, and resets the state.
+  /// Returns a `heads` event, which carries the latest seq, for each affected
+  /// conversation. Resets the state.
   [[nodiscard]] std::vector<fan_out> take_all() {
     std::vector<fan_out> result;
     for (auto& [conv, head] : heads_) {

@@ -27,7 +27,8 @@ ordered_frame(const frame::event& event, const conv_id& conv, message_seq seq) {
           is_membership_event(event) ? net::membership_topic : 0};
 }
 
-/// A slow client receives only the latest presence event for each user.
+/// Encodes a presence event. A slow client receives only the latest presence
+/// event for each user.
 [[nodiscard]] inline net::outgoing
 presence_frame(const frame::presence_row& row) {
   return {std::make_shared<const std::string>(
@@ -38,7 +39,8 @@ presence_frame(const frame::presence_row& row) {
           net::topic_of("presence", {}, row.user.value())};
 }
 
-/// A slow client receives only the latest block event for each user.
+/// Encodes the event that a user was blocked or unblocked. A slow client
+/// receives only the latest such event for each user.
 [[nodiscard]] inline net::outgoing
 block_frame(const frame::block_event& event) {
   return {std::make_shared<const std::string>(net::encode_event(event)),
@@ -48,7 +50,8 @@ block_frame(const frame::block_event& event) {
           net::topic_of("block", {}, event.user.value())};
 }
 
-/// A slow client receives only the latest profile of each user.
+/// Encodes a profile update. A slow client receives only the latest profile of
+/// each user.
 [[nodiscard]] inline net::outgoing
 profile_frame(const frame::profile& profile) {
   return {std::make_shared<const std::string>(
@@ -59,8 +62,8 @@ profile_frame(const frame::profile& profile) {
           net::topic_of("profile", {}, profile.user.value())};
 }
 
-/// Addresses a frame to all members. `members` may be empty for a group that
-/// has its own pub/sub channel.
+/// Addresses an event to all members of a conversation. `members` may be empty
+/// for a large group that has its own pub/sub channel.
 [[nodiscard]] inline fan_out
 frame_for_members(const conversation_row& conv,
                   const std::vector<member_row>& members,
@@ -74,7 +77,7 @@ frame_for_members(const conversation_row& conv,
   return frame;
 }
 
-/// An empty frame without recipients, which only wakes long-polling event feed
+/// An empty event without recipients, which only wakes long-polling event feed
 /// consumers. The dummy conversation id lets a congested cluster link drop it.
 [[nodiscard]] inline fan_out feed_wake_up() {
   return {std::make_shared<const std::vector<user_id>>(),

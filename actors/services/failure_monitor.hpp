@@ -72,7 +72,8 @@ private:
   node_problems& problems_;
   event_log& events_;
   wording words_;
-  /// Unique, because an actor may end after its replacement has started.
+  /// Distinguishes this monitor's warnings from those of other monitors,
+  /// because an actor may end after its replacement has started.
   std::uint64_t id_;
   std::map<std::string, streak> streaks_; // by service
 };

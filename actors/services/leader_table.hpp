@@ -60,7 +60,7 @@ public:
     return out;
   }
 
-  /// Counts the shards with a known serving leader, excluding the control
+  /// Counts the shards with a known serving leader, excluding the metadata Raft
   /// group.
   [[nodiscard]] std::uint32_t served() const {
     return static_cast<std::uint32_t>(

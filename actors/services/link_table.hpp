@@ -36,7 +36,7 @@ public:
     links_.erase(peer);
   }
 
-  /// Every link is listed here while it exists, even when it is down.
+  /// Registers a cluster link, which stays listed even while it is down.
   void add_link(node_id peer, link_actor link) {
     std::unique_lock lock{mutex_};
     all_[peer] = std::move(link);

@@ -20,7 +20,7 @@ public:
     return map_;
   }
 
-  /// The map's format, without a lock.
+  /// Returns the cluster version and shard count, without taking the lock.
   [[nodiscard]] cluster_format format() const noexcept { return format_; }
 
   void put(cluster_map map) {
@@ -49,8 +49,9 @@ struct live_settings : synchronized<server_settings> {
   /// has had no contact with the leading controller since startup.
   std::atomic<mono_ms> map_lease_end{INT64_MAX};
 
-  /// The highest format version that may be stored or sent. A cluster without a
-  /// version consists of only this node, so the local version applies.
+  /// The highest format version that may be stored or sent. During bootstrap, a
+  /// cluster has no version yet and consists of only this node, so the local
+  /// version applies.
   [[nodiscard]] version_number cluster_version() const noexcept {
     const auto known = map.format().version;
     return known != 0 ? known : std::min(folder_version, program.highest);
@@ -61,8 +62,8 @@ struct live_settings : synchronized<server_settings> {
     return time < map_lease_end;
   }
 
-  /// 2FA stays optional below cluster version 3, because users cannot enrol
-  /// yet.
+  /// Returns the effective 2FA requirement. 2FA stays optional below cluster
+  /// version 3 (release 1.0.0), because users cannot enrol until that upgrade.
   [[nodiscard]] second_factor_rule second_factor() const noexcept {
     return cluster_version() < version_1_0 ? second_factor_rule::optional
                                            : get().second_factor;

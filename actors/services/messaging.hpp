@@ -78,7 +78,8 @@ void resync_all_clients(Self* self, const actor_registry& actors) {
   });
 }
 
-/// Closes the user's connections whose tokens `row` no longer accepts.
+/// Closes the user's connections whose tokens are revoked according to the
+/// stored credentials in `row`.
 template <class Self>
 void end_sessions(Self* self, const actor_registry& actors,
                   const storage::credentials_row& row) {
@@ -86,7 +87,7 @@ void end_sessions(Self* self, const actor_registry& actors,
           caf::make_message(revoke_sessions{row.user, row.tokens}));
 }
 
-/// Sends a frame to every connection of `broadcast.users` on all reachable
+/// Sends an event to every connection of `broadcast.users` on all reachable
 /// nodes.
 template <class Self>
 void send_to_users(Self* self, const actor_registry& actors,

@@ -10,7 +10,8 @@
 
 namespace caucus {
 
-/// Webhook deliveries made by this node while it led the control group.
+/// Webhook deliveries made by this node while it led the metadata Raft group,
+/// whose leader delivers all webhooks.
 struct webhook_counts {
   std::atomic<std::uint64_t> events{0}; // accepted by endpoints
   /// Failed requests: the endpoint rejected them, or did not respond.
@@ -39,7 +40,7 @@ struct hook_post_counts {
 
 /// Fan-out and backpressure metrics.
 struct frame_counts {
-  // Frames and token revocations received from other nodes.
+  // Client events and token revocations received from other nodes.
   std::atomic<std::uint64_t> from_links{0};
   power_histogram delay_ms; // time in the fan-out queue
   /// Latency from the arrival of a `msg.send` to each local recipient
@@ -76,7 +77,7 @@ struct maintenance_counts {
 /// Only atomics, so that /metrics never waits for an actor.
 struct node_metrics {
   read_counts histories;
-  std::atomic<std::uint64_t> units_paid{0}; // see `quota_cost`
+  std::atomic<std::uint64_t> units_paid{0}; // total rate-limit cost charged
   std::atomic<std::uint64_t> wrong_password_count{0};
   frame_counts frames;
   command_stats commands;

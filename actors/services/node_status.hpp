@@ -44,8 +44,9 @@ private:
   std::atomic<bool> is_empty_{true};
 };
 
-/// The current problems of this node, at most one per subject. Callers must
-/// bound the number of their subjects. Thread safe.
+/// The current problems of this node, at most one per `subject`, a key that the
+/// caller chooses. Callers must bound the number of their subjects. Thread
+/// safe.
 class node_problems {
 public:
   /// Returns whether the problem is new or has changed, so that the caller can
@@ -55,7 +56,8 @@ public:
     return std::exchange(by_subject_[subject], problem) != problem;
   }
 
-  /// Returns whether the subject had a problem.
+  /// Clears the problem recorded under `subject`. Returns whether there was
+  /// one.
   bool clear(const std::string& subject) {
     std::lock_guard lock{mutex_};
     return by_subject_.erase(subject) > 0;
@@ -76,8 +78,8 @@ private:
 
 /// Other threads read these values instead of asking an actor. Thread safe.
 struct node_status {
-  /// Number of shards with a known serving leader, excluding the control group.
-  /// Updated by the router.
+  /// Number of shards with a known serving leader, excluding the metadata Raft
+  /// group. Updated by the router.
   std::atomic<std::uint32_t> shards_ready{0};
 
   /// Set by the health monitor once the local replicas have caught up after
@@ -99,8 +101,8 @@ struct node_status {
   /// closes its cluster links and pauses its replicas.
   cluster::rollback_detector rollback;
 
-  /// Until this time, a link counts as relayed through a third node. Both ends
-  /// of such a link and the node in between keep extending it.
+  /// Until this time, a cluster link counts as relayed through a third node.
+  /// Both ends of such a link and the node in between keep extending it.
   std::atomic<mono_ms> relayed_until{0};
 
   /// The address of a node in another cluster with the same name, or empty.
@@ -110,10 +112,11 @@ struct node_status {
   std::atomic<disk_space_level> space_level{disk_space_level::enough};
   std::atomic<bool> has_space_for_uploads{true};
   low_disk_nodes low_disks;
-  /// Age of the oldest unfinished disk write. The disk guard updates it.
+  /// Age of the oldest unfinished disk write. Updated by the disk monitor (disk
+  /// guard).
   std::atomic<mono_ms> pending_write_ms{0};
-  /// Why this node or any reachable peer is unfit to lead. Updated by the
-  /// rebalancer.
+  /// Why this node or any reachable peer is unfit to lead shards, such as a
+  /// slow disk. Updated by the rebalancer.
   synchronized<lead_obstacles> obstacles;
 
   synchronized<backup_status> backups;

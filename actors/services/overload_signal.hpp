@@ -25,7 +25,8 @@ public:
     return has_lasted(in_ms(limits::overload_onset_time), now);
   }
 
-  /// Second stage, if the overload persists: receipts are deferred too.
+  /// Second stage of load shedding, if the overload persists: read and delivery
+  /// receipts are deferred too.
   [[nodiscard]] bool is_lasting(mono_ms now) const noexcept {
     return has_lasted(in_ms(limits::overload_lasting_time), now);
   }

@@ -21,14 +21,15 @@ public:
   /// A generation number that changes when the local replica is deleted.
   using life = std::uint32_t;
 
-  /// Records that a peer's messages may reveal entries up to `position` to
-  /// local clients. Call before delivering those messages.
+  /// Records that a peer's messages may reveal Raft log entries up to
+  /// `position` to local clients. Call before delivering those messages.
   void heard(log_position position) noexcept {
     if (auto* shard = find(position.shard))
       raise(shard->heard, position.index.value());
   }
 
-  /// Records that entries up to `index` are about to become visible locally.
+  /// Records that Raft log entries up to `index` are about to become visible
+  /// locally.
   void showing(shard_id id, log_index index) noexcept {
     if (auto* shard = find(id)) {
       raise(shard->committed, index.value());
@@ -67,7 +68,8 @@ public:
     raise(shard->heard, shard->shown.load());
   }
 
-  /// The highest index that this node may have revealed to a client or peer.
+  /// The highest Raft log index whose effects this node may have revealed to a
+  /// client or peer.
   [[nodiscard]] log_index known(shard_id id) const noexcept {
     const auto* shard = find(id);
     return shard == nullptr
@@ -94,8 +96,8 @@ public:
     return now;
   }
 
-  /// Whether the replica still has the generation that `admit` returned. If
-  /// not, discard the result of the read.
+  /// Returns false if the local replica was deleted after `admit` returned
+  /// `since`. In that case, discard the result of the read.
   [[nodiscard]] bool intact(shard_id id, life since) const noexcept {
     const auto* shard = find(id);
     return shard != nullptr && shard->lives.load() == since;
@@ -114,11 +116,12 @@ private:
   static void raise(number& floor, std::uint64_t value) noexcept {
     auto now = floor.load();
     while (now < value && !floor.compare_exchange_weak(now, value)) {
-      // The exchange has failed, and has put the new value into `now`.
+      // Retry. The failed compare-exchange has loaded the current value into
+      // `now`.
     }
   }
 
-  // Returns null for the control group, which has no message history.
+  // Returns null for the metadata Raft group, which has no message history.
   row* find(shard_id id) noexcept {
     return id.value() < limits::shard_count ? &rows_[id.value()] : nullptr;
   }
@@ -132,7 +135,7 @@ private:
 /// The Raft log positions that a cluster link has already sent to its peer.
 class sent_positions {
 public:
-  /// The positions that have changed since the last call.
+  /// Returns the Raft log positions that have changed since the last call.
   [[nodiscard]] std::vector<log_position> take(const read_floor& from) {
     std::vector<log_position> changed;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
@@ -141,7 +144,8 @@ public:
     return changed;
   }
 
-  /// Call when the link breaks. The next `take` returns all positions again.
+  /// Call when the cluster link breaks. The next `take` returns all Raft log
+  /// positions again.
   void clear() noexcept { told_.fill({}); }
 
 private:

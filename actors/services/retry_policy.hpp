@@ -12,10 +12,11 @@ namespace caucus {
 
 /// Whether it is safe to repeat a command that may already have succeeded.
 enum class retry_kind : std::uint8_t {
-  /// Safe: the command has an idempotency key or an id, only advances a value,
-  /// or is read-only.
+  /// Safe to repeat: the command has an idempotency key or an id, only advances
+  /// a value, or is read-only.
   idempotent,
-  /// Unsafe: retry only if the earlier attempt certainly had no effect.
+  /// Unsafe to repeat: retry only if the earlier attempt certainly had no
+  /// effect.
   once,
 };
 

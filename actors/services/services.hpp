@@ -13,8 +13,8 @@
 
 namespace caucus {
 
-/// Owns the shared parts, and outlives all actors. A function or an actor that
-/// needs only one part takes that part.
+/// Owns the state that a node's actors share, and outlives them all. A function
+/// or an actor that needs only one part takes that part.
 struct node_services {
   actor_registry actors;
   live_settings settings;

@@ -1,4 +1,5 @@
-// Distributes the cluster map, collects node reports and places shards.
+// Distributes the cluster map, collects node status reports and assigns shards
+// to nodes.
 #include "actors/cluster/control/controller.hpp"
 
 #include "actors/cluster/control/node_addresses.hpp"
@@ -22,7 +23,8 @@ namespace {
 
 constexpr auto interval = in_ms(limits::control_interval);
 
-/// How long a drained client waits before it reconnects to another node.
+/// How long a client of a draining node waits before it reconnects to another
+/// node.
 constexpr std::uint32_t come_elsewhere_ms = 200;
 
 class controller_state : public controller_core {
@@ -45,7 +47,8 @@ public:
       },
       [this](const store_token_keys& keys) -> caf::result<void> {
         const auto why = token_keys_.take(keys.file);
-        // In CAF, an error response to a one-way message terminates the sender.
+        // Return the error only if the sender expects a response. In CAF, an
+        // error response to a one-way message terminates the sender.
         if (why && self_->current_message_id().is_request())
           return why;
         return caf::unit;
@@ -113,8 +116,8 @@ private:
       return;
     }
     share_map_here();
-    // Report again: the last report may show Raft groups as correctly placed
-    // that the new map moves.
+    // Send a new status report: the last one may show replicas as correctly
+    // placed although the new cluster map moves them.
     if (!ended_)
       report();
     start_quick_reports();
@@ -157,7 +160,8 @@ private:
       deps_.on_removed();
   }
 
-  /// Sends the map to all nodes. Repeated every limits::control_interval.
+  /// Sends the cluster map to all nodes. Repeated every
+  /// limits::control_interval.
   void publish() {
     deps_.services->actors.links.each(
       [this](node_id, const link_actor& link) { self_->send(link, map_); });
@@ -176,8 +180,8 @@ private:
       self_->send(link, map_);
   }
 
-  /// Reports on every tick for a while, because leaders or replicas are about
-  /// to move.
+  /// Sends this node's status report on every timer tick for a while, because
+  /// leaders or replicas are about to move.
   void start_quick_reports() {
     quick_reports_until_ = mono_now(self_) + in_ms(limits::quick_reports_time);
   }
@@ -250,12 +254,14 @@ private:
             self_->send(link, mine);
         },
         [](const caf::error&) {
-          // The rebalancer fails only when the node is shutting down.
+          // The error can be ignored: a request to the rebalancer fails only
+          // when the node is shutting down.
         });
   }
 
-  /// Includes only the fields that the cluster version allows. A link to an
-  /// older node would drop the whole report if it had a newer field.
+  /// Clears the status report's fields that the cluster version does not
+  /// support. A cluster link to an older node would drop the whole report if it
+  /// had a newer field.
   void fit_to_version(node_report& report) const {
     if (deps_.services->settings.cluster_version() < version_1_0) {
       for (auto& replica : report.replicas)
@@ -280,8 +286,8 @@ private:
     lags_.heard(report, mono_now(self_));
   }
 
-  /// Broadcasts an activity sample, so that the admin charts survive the loss
-  /// of any node.
+  /// Broadcasts a sample of this node's usage statistics, so that the admin
+  /// charts survive the loss of any node.
   void share_activity() {
     if (!deps_.activity_totals)
       return;
@@ -347,7 +353,8 @@ private:
 
   // -- leader tasks -----------------------------------------------------------
 
-  /// Asks whether this node leads the control group.
+  /// Asks the local replica whether this node leads the control group, the Raft
+  /// group that stores the cluster's metadata.
   void ask_who_leads() {
     if (std::exchange(asked_, true))
       return;
@@ -364,11 +371,12 @@ private:
           term_ = seen.term;
           do_next_duty();
         },
-        // The replica fails only when the node is shutting down.
+        // Ignore the error, which occurs only while the node shuts down.
         [this](const caf::error&) { asked_ = false; });
   }
 
-  /// Commits the next required control group command, one at a time.
+  /// Commits the next required change to the cluster metadata, such as a shard
+  /// placement. Only one change is in flight at a time.
   void do_next_duty() {
     if (!leads_ || busy_ || ended_)
       return;
@@ -383,8 +391,8 @@ private:
       do_duty(*next).detach();
   }
 
-  /// Writes the cluster id again as a barrier at the start of a term. Once this
-  /// command is applied, so are all earlier commits.
+  /// Commits a no-op (the unchanged cluster id) at the start of a Raft term.
+  /// Once it is applied, so is everything that earlier leaders committed.
   task<> catch_up(log_term term) {
     busy_ = true;
     const auto id = std::to_string(deps_.cluster.value());
@@ -410,7 +418,8 @@ private:
     if (result.error != errc::none)
       co_return;
     plan_soon(); // more commands may be due
-    // Continue immediately, because joining nodes wait for the first placement.
+    // Continue immediately, because joining nodes wait for the first assignment
+    // of shards to nodes.
     if (map_.placement.empty())
       do_next_duty();
   }
@@ -424,7 +433,8 @@ private:
       result = *answer;
     else
       result.error = to_errc(answer.error());
-    // `unavailable` may mean that our map is out of date.
+    // Reload the cluster map after a write. Also do so after `unavailable`,
+    // which may mean that this node's copy is out of date.
     if (result.error == errc::none || result.error == errc::unavailable) {
       const auto found
         = AWAIT_RESULT(ask(self_, actors.background_reader, read_cluster{}));
@@ -498,7 +508,8 @@ private:
       addresses_.claim_address(*request.wanted, request.cluster_address);
     if (!ready())
       return pass_on<join_answer>(request);
-    // The upgrade would invalidate the compatibility check above.
+    // Admit no node while the cluster version is being raised: the node's
+    // compatibility was checked against the old version.
     if (operators_.raises_version())
       return error_with(errc::unavailable,
                         "a cluster version upgrade is in progress; try again");

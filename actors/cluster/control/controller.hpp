@@ -16,15 +16,16 @@ struct controller_deps {
   std::string cluster_name;
   /// Returns this node's current addresses.
   std::function<cluster::node_address()> address;
-  /// The join_request::attempt stored in the data directory, which proves this
-  /// node's identity.
+  /// The random id with which this node joined (`join_request::attempt`). It is
+  /// stored in the data directory, and proves the node's identity.
   std::uint64_t attempt = 0;
   /// The cluster map persisted by the previous run. Version 0 if there is none.
   cluster_map kept;
   /// Persists a cluster map. Blocks. Returns an error message, or "" on
   /// success.
   std::function<std::string(const cluster_map&)> keep;
-  /// Like `keep`, for the signing keys in `token.key`.
+  /// Writes the token signing keys to `token.key`. Blocks. Returns an error
+  /// message, or "" on success.
   std::function<std::string(const std::string&)> keep_token_keys;
   /// The number of client connections now. Thread safe.
   std::function<std::uint32_t()> connections;
@@ -35,13 +36,13 @@ struct controller_deps {
   dialer_actor dialer;             // null without a cluster port
   /// Runs peer discovery, to find nodes whose address has changed. May be null.
   std::function<std::vector<std::string>()> addresses;
-  /// Called when the disk failed, or holds another cluster's control group.
+  /// Called when the disk failed, or holds another cluster's metadata.
   fatal_handler fatal;
   /// Called once when this node was removed from the cluster: the node must
   /// stop. Thread safe.
   std::function<void()> on_removed;
-  /// Like `on_removed`, for when this binary is no longer compatible with the
-  /// cluster.
+  /// Called once when this binary is no longer compatible with the cluster: the
+  /// node must stop. Thread safe.
   std::function<void(const std::string& reason)> on_incompatible;
   /// Updated with the API keys from each new cluster map.
   std::shared_ptr<auth::key_registry> keys
@@ -54,19 +55,21 @@ struct controller_deps {
   std::function<void(const cluster_map&)> on_map = [](const cluster_map&) {};
   /// Returns the server settings given to this node as startup options.
   std::function<setting_rows()> options = [] { return setting_rows{}; };
-  /// Computes `duty_facts::settings` from the startup options of all nodes.
+  /// Computes the cluster-wide settings to store (`duty_facts::settings`) from
+  /// the startup options of all nodes.
   std::function<std::string(const std::map<node_id, setting_rows>&)>
     find_settings = [](const auto&) { return std::string{}; };
   /// Returns this node's activity counters since startup. Null disables
   /// sampling.
   std::function<cluster::activity_sample()> activity_totals;
-  /// Called with the activity samples of all nodes, including this one.
+  /// Called with the usage statistics of all nodes, including this one.
   std::function<void(const cluster::activity_sample&)> on_activity
     = [](const cluster::activity_sample&) {};
 };
 
-/// The controller on the control group's leader commits the commands chosen by
-/// cluster/control_duty, admits nodes, runs admin requests and publishes the
+/// Spawns this node's controller. The leading controller runs on the leader of
+/// the metadata Raft group (the control group). It commits the changes chosen
+/// by cluster/control_duty, admits nodes, runs admin requests and publishes the
 /// cluster map. The other controllers store the latest map, and send their
 /// requests and status reports to the leader. Every controller disconnects
 /// clients while its node is draining.

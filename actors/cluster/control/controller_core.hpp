@@ -25,7 +25,7 @@ public:
   bool is_up(node_id node) const { return services().actors.reaches(node); }
   virtual cluster::node_formats reported_formats() const = 0;
 
-  /// Commits a command to the control group, then refreshes `map()`. The task
+  /// Commits a change to the cluster metadata, then refreshes `map()`. The task
   /// never fails; errors are returned in the result.
   virtual task<apply_result> write(command change) = 0;
 
@@ -35,7 +35,8 @@ public:
   /// Stops this node, because it was removed from the cluster.
   virtual void leave_cluster() = 0;
 
-  /// Runs the planner on the next tick, without waiting for the usual interval.
+  /// Plans shard placement on the next tick, without waiting for the usual
+  /// interval.
   void plan_soon() { plan_at_ = 0; }
 
 protected:

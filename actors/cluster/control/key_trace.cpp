@@ -10,8 +10,9 @@ namespace caucus {
 
 namespace {
 
-/// The context of one trace. Its requests have no timeout, because connections
-/// must be closed after a revocation however late it commits.
+/// The state of one search for what an API key has created. Its requests have
+/// no timeout, because connections must be closed after a revocation however
+/// late it commits.
 struct key_tracer : key_trace_request {
   caf::scheduled_actor* self;
   services_ptr services;
@@ -52,8 +53,9 @@ task<> check_key_name(key_tracer job) {
                                  "no API key has ever been named " + job.key)));
 }
 
-/// Removes the API key, then makes every shard reject commands derived from it.
-/// The removal comes first, because it works even while a shard has no leader.
+/// Removes the API key, then makes every shard reject commands whose authority
+/// came from that key. The removal comes first, because it works even while a
+/// shard has no leader.
 task<> remove_and_fence_key(key_tracer job) {
   const auto created_ms = AWAIT(remove_traced_key(job));
   AWAIT(check_key_name(job));

@@ -18,7 +18,8 @@ constexpr auto claim_time
 /// can find the peers. A node that has lost contact with the leading controller
 /// contacts all peers, because it may have been dropped from the cluster map.
 void node_addresses::introduce() {
-  // A quarantined node must not be readmitted after self-healing replaced it.
+  // A quarantined node has a rolled-back data directory. It must not announce
+  // itself, or it could be readmitted after the cluster has replaced it.
   if (core_.services().status.rollback.is_quarantined())
     return;
   const auto self = core_.services().actors.node;
@@ -45,7 +46,8 @@ void node_addresses::introduce() {
   if (address.empty())
     return;
   introducing_ = true;
-  // Errors are ignored here, because the links log them as "msg=link_down".
+  // Errors are ignored here, because the cluster links log them as
+  // "msg=link_down".
   introduce_at(address).then([this](const caf::expected<void>&) {
     introducing_ = false;
     if (!addresses_to_try_.empty()) // otherwise, continue on a later tick
@@ -102,10 +104,10 @@ bool node_addresses::is_up_at(const std::string& address) const {
   });
 }
 
-/// An announced address is dialled before it is committed, because the control
-/// group may need that link for a quorum. This is safe: the address soon
-/// expires and is used only for dialling, and the handshake verifies the node's
-/// identity.
+/// Dials a peer's new address before it is committed to the cluster map,
+/// because that commit may need the peer for a quorum. This is safe: the
+/// address soon expires and is used only for dialling, and the handshake
+/// verifies the node's identity.
 void node_addresses::claim_address(node_id node, const std::string& address) {
   const auto* row = cluster::find_node(core_.map(), node);
   if (row == nullptr || row->cluster_address == address
@@ -116,8 +118,9 @@ void node_addresses::claim_address(node_id node, const std::string& address) {
     update_link_manager();
 }
 
-/// The update is delayed if it would close the link to a removed node, which
-/// must first receive the map to learn of its removal.
+/// Passes the cluster map to the link manager. This is delayed if it would
+/// disconnect a removed node, which must first receive the map to learn of its
+/// removal.
 void node_addresses::share_map() {
   link_update_at_ = mono_now(core_.self()) + in_ms(limits::control_interval);
   if (std::ranges::none_of(core_.map().nodes, [this](const auto& row) {

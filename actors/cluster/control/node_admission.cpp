@@ -27,14 +27,14 @@ caf::error node_admission::reject(const join_request& request, errc code,
 }
 
 task<join_answer> node_admission::admit(join_request request) {
-  // Until the first node is in the cluster map, its number looks unused and
+  // Until the first node is in the cluster map, its node id looks unused and
   // could be assigned twice.
   if (cluster::find_node(core_.map(), core_.services().actors.node) == nullptr)
     co_return error_with(errc::unavailable,
                          "the cluster is still bootstrapping; try again");
-  // The state machine recognises a member by `attempt`. Request a node id
-  // that is already taken, so that an unrecognised member is rejected instead
-  // of being admitted as a new node.
+  // The state machine recognises an existing member by the random id that it
+  // joined with (`attempt`). Request a node id that is already taken, so that
+  // an unrecognised member is rejected instead of being admitted as a new node.
   if (request.is_member)
     request.wanted = core_.services().actors.node;
   auto result = joins_.find(request.attempt, request.wanted);
@@ -46,8 +46,9 @@ task<join_answer> node_admission::admit(join_request request) {
     joins_.keep(request.attempt, request.wanted, *result);
   }
   auto outcome = result->error;
-  // An unknown member shows that this single-node data directory is outdated. A
-  // single node is its own quorum, so nothing else would stop it from serving.
+  // The sender has joined before, yet this node's cluster map lists no other
+  // node, so this data directory is an outdated copy. Exit: a single node is
+  // its own quorum, so nothing else would stop it from serving.
   if (request.is_member && outcome == errc::node_taken
       && core_.map().nodes.size() == 1)
     core_.deps().fatal(
@@ -61,13 +62,15 @@ task<join_answer> node_admission::admit(join_request request) {
       = AWAIT(update_address(result->as<admission_result>()->node, request));
   if (outcome != errc::none)
     co_return reject(request, outcome, describe(outcome));
-  // Respond only once the persisted map includes the new node. At startup, a
-  // member that is missing from this map indicates an outdated data directory.
+  // Respond only once the persisted cluster map includes the new node. At
+  // startup, a member that is missing from this map indicates an outdated data
+  // directory.
   const auto node = result->as<admission_result>()->node;
   if (cluster::find_node(core_.map(), node) == nullptr)
     co_return error_with(errc::unavailable,
                          "the new cluster map is not stored yet; try again");
-  // Do not audit members, which repeat the request while a peer is down.
+  // Audit only new nodes. Existing members repeat the join request for as long
+  // as a peer is down.
   if (!request.is_member)
     core_.services().audit.add(
       make_join_event("op=node.join node=" + std::to_string(node.value()),

@@ -12,7 +12,7 @@
 
 namespace caucus {
 
-/// The newest report of each node that can be reached.
+/// The newest status report of each node that can be reached.
 using node_reports = std::map<node_id, node_report>;
 
 [[nodiscard]] inline const replica_brief* replica_in(const node_report& report,
@@ -58,7 +58,8 @@ jobs_of_leaders(const node_reports& reports) {
   return found;
 }
 
-/// Whether a node's report lacks the replica that `row` assigns to that node.
+/// Whether any node that should host this shard, according to `row`, reports
+/// that it has no replica of the shard.
 [[nodiscard]] inline bool lacks_replica(const placement_row& row,
                                         const node_reports& reports) {
   return std::ranges::any_of(row.nodes, [&](node_id node) {
@@ -76,7 +77,8 @@ jobs_of_leaders(const node_reports& reports) {
       if (replica.leads && replica.settled
           && replica.shard.value() < settled.size())
         settled[replica.shard.value()] = true;
-  // A leader's report may be based on an older map, so check the replicas too.
+  // A leader's status report may be based on an older cluster map, so also
+  // check that the assigned nodes report a replica.
   for (const auto& row : map.placement)
     if (row.shard.value() < settled.size() && lacks_replica(row, reports))
       settled[row.shard.value()] = false;
@@ -84,17 +86,17 @@ jobs_of_leaders(const node_reports& reports) {
     std::count(settled.begin(), settled.end(), false));
 }
 
-/// Tracks each node's replication lag: the committed entries that its replicas
-/// have not applied. Nodes report at different times, so a replica is compared
-/// with the commit index in its leader's previous report. A replica that keeps
-/// up therefore shows no lag at any write rate. Real lag appears one
+/// Tracks each node's replication lag: the committed Raft log entries that its
+/// replicas have not applied. Nodes report at different times, so a replica is
+/// compared with the commit index in its leader's previous report. A replica
+/// that keeps up therefore shows no lag at any write rate. Real lag appears one
 /// limits::control_interval late. Not thread safe.
 class lag_table {
 public:
-  /// Records a node's report. Nodes may report in any order.
+  /// Records a node's status report. Nodes may report in any order.
   void heard(const node_report& report, mono_ms now) {
-    // The extra reports after a link or map change are too close together to
-    // serve as a baseline.
+    // Nodes send extra status reports when connectivity or the cluster map
+    // changes. Those are too close together to serve as a baseline for lag.
     constexpr auto apart = in_ms(limits::control_interval / 2);
     std::uint64_t lag = 0;
     for (const auto& replica : report.replicas) {
@@ -114,8 +116,8 @@ public:
     lags_[report.node] = lag;
   }
 
-  /// Returns the total lag of the node's replicas at its last report, in
-  /// entries.
+  /// Returns the total replication lag of the node's replicas at its last
+  /// status report, in Raft log entries.
   [[nodiscard]] std::uint64_t of(node_id node) const {
     const auto i = lags_.find(node);
     return i == lags_.end() ? 0 : i->second;

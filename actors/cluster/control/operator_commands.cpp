@@ -91,7 +91,8 @@ task<admin_answer> operator_commands::change_key(admin_call call) {
   co_return AWAIT(commit(cluster::store_key(call.key)));
 }
 
-/// In the response, a node is `up` only if it has stored the new signing key.
+/// Rotates the token signing key. In the response, a node is `up` only if it
+/// has stored the new signing key.
 task<admin_answer> operator_commands::rotate_token_key(bool ends_older) {
   if (core_.map().format.version < version_1_0)
     co_return error_with(errc::upgrade_pending);

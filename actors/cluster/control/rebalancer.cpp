@@ -26,7 +26,8 @@ constexpr std::size_t ticks_per_round = 4;
 using step_kind = cluster::step::kind;
 
 /// Returns a value that changes whenever a replica move makes progress: when
-/// the membership changes, or a standby's match index advances.
+/// the membership changes, or a non-voting replica (standby) receives more of
+/// the Raft log.
 std::uint64_t progress_mark(const replica_status& seen) {
   std::uint64_t mark = 0;
   for (const auto& one : seen.members)
@@ -75,8 +76,8 @@ private:
     bool asked = false;
     bool asks_soon = false;
     /// Nodes with a request in flight, possibly including this node. A node
-    /// with a stalled disk may never respond, and must not block steps on other
-    /// nodes.
+    /// with a stalled disk may never respond, and must not block rebalancing
+    /// steps on other nodes.
     std::multiset<node_id> awaited{};
     mono_ms not_before = 0;
     mono_ms search_at = 0;
@@ -132,7 +133,7 @@ private:
         ask_status(shard_id{i});
   }
 
-  /// Asks the replica for the state of its group.
+  /// Asks the replica for the state of its Raft group.
   void ask_status(shard_id shard) {
     if (std::exchange(at(shard).asked, true))
       return;
@@ -140,12 +141,12 @@ private:
       ->request(services_->actors.replicas.at(shard.value()), caf::infinite,
                 read_status{shard})
       .then([this](const replica_status& status) { handle_status(status); },
-            // A replica fails only when the node goes down.
+            // Ignore the error, which occurs only while the node shuts down.
             [this, shard](const caf::error&) { at(shard).asked = false; });
   }
 
-  /// Polls before the next tick, because concurrency is limited and other Raft
-  /// groups are waiting for this one to finish.
+  /// Polls this replica's status sooner than usual. Only a few Raft groups may
+  /// move at once, and others are waiting for this one to finish.
   void ask_soon(group& work) {
     if (std::exchange(work.asks_soon, true))
       return;
@@ -184,10 +185,11 @@ private:
     }
   }
 
-  /// A new leader must first apply its log, which may contain a newer
-  /// membership. A slow or nearly full disk does not block a change, because a
-  /// new replica may be the only possible successor. A completely full disk
-  /// does, because a failed write would terminate the node.
+  /// Whether the Raft membership may change now. A new leader must first apply
+  /// its log, which may contain a newer membership. A slow or nearly full disk
+  /// does not block a change, because a new replica may be the only one that
+  /// can take over as leader. A completely full disk does, because a failed
+  /// write would terminate the node.
   [[nodiscard]] bool may_change_members(const group& work) const {
     return work.seen.serves && !quiesce_since_
            && !work.awaited.contains(services_->actors.node)
@@ -241,8 +243,8 @@ private:
   // -- stopping ---------------------------------------------------------------
 
   caf::result<std::uint32_t> on_quiesce() {
-    // Mark this node as unfit, or the new leaders would transfer leadership
-    // straight back.
+    // Mark this node as unfit to lead, or the new leaders would transfer
+    // leadership straight back.
     on_fitness({services_->actors.node, lead_obstacle::stopping});
     if (!quiesce_since_)
       quiesce_since_ = mono_now(self_);
@@ -263,10 +265,11 @@ private:
     return best.id;
   }
 
-  /// Returns the replica that should take over from an unfit leader, or 0 if
-  /// this node is fit or there is no candidate. Prefers the successor in the
-  /// cluster map. Any other voter would transfer leadership straight back, so
-  /// it is chosen only during shutdown.
+  /// Returns the replica to transfer leadership to if this node should not
+  /// lead, for example because of a slow disk. Returns 0 if it may lead or
+  /// there is no candidate. Prefers the successor in the cluster map. Any other
+  /// voter would transfer leadership straight back, so it is chosen only during
+  /// shutdown.
   [[nodiscard]] replica_id find_due_successor(const group& work) const {
     if (may_lead(services_->actors.node))
       return {};
@@ -317,9 +320,9 @@ private:
           ask_status(work.seen.shard); // do not wait for the next tick
   }
 
-  /// A peer's unfit status is cleared only when its link goes down. The peer
-  /// resends the status on reconnecting, possibly before the link-up
-  /// notification arrives here.
+  /// Forgets that a peer is unfit to lead when its cluster link goes down, but
+  /// not when the link comes up. The peer resends its status on reconnecting,
+  /// possibly before the link-up notification arrives here.
   void on_link(const link_changed& change) {
     balance_.link_changed(change.peer, change.up, mono_now(self_));
     if (!change.up) {
@@ -382,9 +385,9 @@ private:
     }
   }
 
-  /// Waits for a standby to catch up. An earlier leader may have deleted it as
-  /// an orphan, so open_replica is repeated periodically to get the current
-  /// replica id.
+  /// Waits for a new non-voting replica (standby) to catch up. An earlier
+  /// leader may have deleted it as an orphan, so open_replica is repeated
+  /// periodically to get the current replica id.
   void await_standby(group& work, node_id node) {
     if (mono_now(self_) < work.reopen_at)
       ask_soon(work);
@@ -423,7 +426,8 @@ private:
     for (const auto& one : members)
       request.members.push_back({one.id, one.voter});
     if (members.size() < work.seen.members.size())
-      // A member is being removed, so check for its orphaned replica soon.
+      // A replica is being removed from the Raft group. Look for its leftover
+      // data soon, to delete it.
       work.search_at = 0;
     const auto node = services_->actors.node;
     work.awaited.insert(node);

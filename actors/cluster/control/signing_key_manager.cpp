@@ -13,7 +13,7 @@ signing_key_manager::signing_key_manager(controller_core& core)
 
 task<std::vector<node_id>> signing_key_manager::rotate(bool ends_older) {
   const auto& actors = core_.services().actors;
-  // The older keys must outlast every token that they have signed.
+  // The older signing keys must outlast every token that they have signed.
   const auto overlap = std::max<std::chrono::seconds>(
     core_.services().settings.session_lifetime(), limits::token_lifetime);
   const auto file = ring_.with_new_key(
@@ -22,7 +22,8 @@ task<std::vector<node_id>> signing_key_manager::rotate(bool ends_older) {
     co_return error_with(
       errc::too_large,
       "there are too many signing keys (see docs/guides/secrets.md)");
-  // Persist before use: a crash must not lose a key that has encrypted a row.
+  // Persist the new signing key before using it: a crash must not lose a key
+  // that has already encrypted stored data.
   if (auto why = store(*file))
     co_return why;
   if (auto why = take(*file))
@@ -49,13 +50,13 @@ caf::error signing_key_manager::take(const std::string& file) {
   const auto merged = ring_.encode();
   if (const auto before = std::exchange(announced_, merged); before != merged) {
     const auto& actors = core_.services().actors;
-    // Rebroadcast, because the sender may have died before it reached all
-    // nodes.
+    // Rebroadcast the signing keys, because the sender may have died before it
+    // reached all nodes.
     actors.links.each([&](node_id, const link_actor& link) {
       core_.self()->send(link, store_token_keys{merged});
     });
-    // Evaluating at time 0 ignores normal expiry, and so detects only keys that
-    // an operator has revoked.
+    // Check whether an operator has revoked a signing key. Passing time 0
+    // ignores keys that have merely expired.
     if (auth::key_ring{before}.oldest_valid_id(0) != ring_.oldest_valid_id(0))
       for (const auto& relay : actors.relays)
         // Makes each connection recheck its token's signing key.

@@ -19,13 +19,15 @@ public:
   /// `take`.
   task<std::vector<node_id>> rotate(bool ends_older);
 
-  /// Merges the keys in `file` into the key ring, and persists it. Fails with
-  /// errc::conflict if they belong to another cluster. errc::internal means
-  /// that the write failed, so the keys are lost on restart.
+  /// Merges the signing keys in `file` into the key ring, and persists it.
+  /// Fails with errc::conflict if they belong to another cluster.
+  /// errc::internal means that the write failed, so the keys are lost on
+  /// restart.
   caf::error take(const std::string& file);
 
-  /// Persists any keys received in the link handshake, and sends the key ring
-  /// to the peer in case the handshake missed the latest key.
+  /// Persists any signing keys received in the cluster link handshake, and
+  /// sends the key ring to the peer in case the handshake missed the latest
+  /// key.
   void on_link_up(node_id peer);
 
 private:

@@ -22,8 +22,8 @@ task<Answer> ask_at_node(caf::scheduled_actor* self,
   return ask(self, target, std::move(request), limits::diagnosis_step_time);
 }
 
-/// Asks all reachable nodes about their replicas of `shards`, and adds this
-/// round to `survey`.
+/// Asks all reachable nodes about their replicas of `shards`, and adds their
+/// responses to `survey`.
 task<replica_survey> survey_once(caf::scheduled_actor* self,
                                  const actor_registry& actors,
                                  std::vector<shard_id> shards,
@@ -48,8 +48,8 @@ task<replica_survey> survey_once(caf::scheduled_actor* self,
   co_return survey;
 }
 
-/// Makes the leader commit an empty entry. The response is ignored, because the
-/// next polling round shows the result.
+/// Makes the leader commit an empty Raft log entry, to test replication. The
+/// response is ignored, because the next polling round shows the result.
 void send_probe(caf::scheduled_actor* self, const actor_registry& actors,
                 const replica_status& leader) {
   ask_at_node(self, actors, node_of(leader.self),
@@ -58,7 +58,8 @@ void send_probe(caf::scheduled_actor* self, const actor_registry& actors,
     .detach();
 }
 
-/// Asks about all shards, but waits only for the replicas of `awaited`, if set.
+/// Polls the replicas of all shards. If `awaited` is set, waits only for that
+/// shard's replicas to catch up.
 task<replica_survey> run_survey(caf::scheduled_actor* self,
                                 const actor_registry& actors, bool probes,
                                 std::optional<shard_id> awaited) {
@@ -73,8 +74,8 @@ task<replica_survey> run_survey(caf::scheduled_actor* self,
     = [&survey](shard_id shard) { return !survey.is_pending(shard); };
   const auto deadline = mono_now(self) + in_ms(limits::replica_lag_max);
   auto pause = limits::replica_lag_poll / 4;
-  // The last round starts after the deadline, so every replica gets the full
-  // time to catch up, even if an earlier round was slow.
+  // The last polling round starts after the deadline, so every replica gets the
+  // full time to catch up, even if an earlier round was slow.
   for (bool is_last = false; !is_last;) {
     std::erase_if(shards, is_done);
     if (shards.empty())

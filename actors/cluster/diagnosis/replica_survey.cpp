@@ -17,7 +17,8 @@ void replica_survey::add_round(shard_id shard, const responses& round) {
     return;
   const auto end = std::max(
     leader->last, log_index{leader->applied.value() + (probes_ ? 1 : 0)});
-  // A new leader may have dropped the uncommitted entries of the old one.
+  // The target is the Raft log index that all replicas should reach. Lower it
+  // if a new leader has dropped its predecessor's uncommitted entries.
   auto& target = targets_.try_emplace(shard, end).first->second;
   target = std::min(target, end);
 }
@@ -99,6 +100,7 @@ replica_survey::find_group(shard_id shard,
       continue;
     const auto obstacle = obstacle_of(member.id);
     const auto state = find_state(shard, member.id, obstacle);
+    // Blame the disk only if replication is actually behind or stalled:
     // `slow_disk` can stay set for minutes after the disk has recovered.
     const bool waits_for_disk
       = obstacle == lead_obstacle::slow_disk

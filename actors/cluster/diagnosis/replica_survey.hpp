@@ -16,17 +16,20 @@ class replica_survey {
 public:
   using responses = std::vector<std::pair<node_id, replica_status>>;
 
-  /// With `probes`, the target of an idle shard is one entry beyond its log.
+  /// With `probes`, an idle shard must commit one new Raft log entry as a test
+  /// write before it counts as caught up.
   explicit replica_survey(bool probes = false) : probes_(probes) {}
 
   /// Records the latest status responses for a shard, replacing earlier ones.
   void add_round(shard_id shard, const responses& round);
 
-  /// Whether to poll again, because more voters may yet reach the target index.
+  /// Whether to poll again, because more voters may yet catch up with the
+  /// leader.
   [[nodiscard]] bool is_pending(shard_id shard) const;
 
-  /// Whether the shard's leader needs a probe write to reach the target. Never
-  /// true while a write is pending, so probes do not pile up on a stalled disk.
+  /// Whether the shard's leader should commit a test write (a probe) to prove
+  /// that replication works. Never true while a write is pending, so probes do
+  /// not pile up on a stalled disk.
   [[nodiscard]] bool needs_probe(shard_id shard) const;
 
   /// Returns the status of the serving leader with the highest term, or null.
@@ -51,7 +54,8 @@ private:
 
   bool probes_;
   std::map<shard_id, responses> rounds_;
-  // Target index of each shard for which a leader has been seen.
+  // The Raft log index that each shard's replicas must apply to count as caught
+  // up. Set once the shard's leader has responded.
   std::map<shard_id, log_index> targets_;
 };
 

@@ -26,7 +26,8 @@ namespace caucus {
 
 namespace {
 
-/// On a relayed link, a whole batch is nested in one item of another batch.
+/// A batch that is relayed through a third node is nested in another batch, so
+/// its size limit must leave space for the outer batch's other messages.
 constexpr auto relayed_batch_bytes_max
   = limits::link_batch_bytes_hard - limits::link_batch_bytes_max;
 static_assert(limits::link_item_bytes_max + limits::link_batch_bytes_max
@@ -52,7 +53,8 @@ public:
   }
 
   link_core_actor::behavior_type make_behavior() {
-    // Not in the constructor, where CAF's mailbox gauge would miss the message.
+    // Start connecting here, because CAF's mailbox size metric would not count
+    // a message sent from the constructor.
     if (is_dialer())
       self_->send(self_, caf::connect_atom_v);
     deps_.services->actors.links.add_link(peer_.node, self_as<link_actor>());
@@ -98,7 +100,7 @@ public:
 private:
   struct requester {
     open_request request;
-    /// The shard of a client's command. Empty for other requests.
+    /// If the request is a client command, the shard that it is for.
     std::optional<shard_id> shard{};
   };
 
@@ -170,8 +172,8 @@ private:
         must_resync_ |= !heads_.dropped(message.get_as<fan_out>(0));
         return;
       }
-      // Everything else bypasses flow control: connection, leadership and group
-      // membership changes must not be lost while the link is up.
+      // All other messages bypass flow control: connection, leadership and
+      // group membership changes must not be lost while the link is up.
     }
     if (const auto bytes = add_item(link_item_kind::post, 0, message);
         bytes != 0)
@@ -204,15 +206,17 @@ private:
   void send_batch() {
     requests_.all_sent();
     const auto seq = session_->next_batch();
-    // Read the log positions last, so that they cover every item in the batch.
+    // Read the Raft log positions last, so that they are at least as recent as
+    // every message in the batch.
     link_batch batch{session_->epoch(), seq, writer_.take(),
                      floor_told_.take(deps_.services->status.reads)};
     rollback_.stamp(batch);
     send_to_peer(caf::make_message(std::move(batch)));
   }
 
-  /// Recovers from frames dropped by flow control: sends the peer's clients the
-  /// latest seq of each affected conversation, or makes them resync.
+  /// Recovers from client events dropped by flow control: sends the peer's
+  /// clients the latest seq of each affected conversation, or makes them
+  /// resync.
   void send_heads() {
     if (std::exchange(must_resync_, false)) {
       heads_ = {};
@@ -225,9 +229,9 @@ private:
     }
   }
 
-  /// The shard has a new leader. Pending client commands fail immediately with
-  /// errc::timeout, so that they are retried. Raft proposals keep waiting,
-  /// because not all of them are idempotent.
+  /// Called when a shard has a new leader. Pending client commands fail
+  /// immediately with errc::timeout, so that they are retried. Raft proposals
+  /// keep waiting, because not all of them are idempotent.
   void on_shard_moved(shard_id shard) {
     const auto waiting = requests_.take_if(
       [shard](const requester& one) { return one.shard == shard; });
@@ -429,8 +433,8 @@ private:
     report(text.empty() ? to_string(why) : text,
            to_errc(why) == errc::node_removed);
     dial_later();
-    // Try relaying only after a second failure: the peer may just be
-    // restarting.
+    // Try relaying through a third node only after a second failure: the peer
+    // may just be restarting.
     if (++failures_ >= 2)
       seek_third_node();
   }
@@ -445,13 +449,15 @@ private:
       report(why);
       return caf::make_error(errc::incompatible, std::move(why));
     }
-    // Reject explicitly: a 1.0.0 peer treats any link_welcome as success.
+    // This node is quarantined, because its data directory was rolled back. A
+    // 1.0.0 peer needs an explicit error: it treats any link_welcome as
+    // success.
     if (!hello.disks && deps_.services->status.rollback.is_quarantined())
       return caf::make_error(errc::forbidden,
                              std::string{"the peer is quarantined"});
     down("the peer opened a new link");
-    // Send link_welcome even on rejection: the peer needs its disk report to
-    // reach the same decision.
+    // Send link_welcome even if a rolled-back data directory is detected: the
+    // peer needs the disk history in it to reject the link too.
     if (auto why = rollback_.find_refusal(hello.disks); !why.empty())
       report(why);
     else
@@ -472,8 +478,8 @@ private:
   }
 
   /// The peer may have been downgraded just before the cluster version was
-  /// raised. Disconnect it, so that it receives no log entries that it cannot
-  /// apply.
+  /// raised. Disconnect it, so that it receives no Raft log entries that it
+  /// cannot apply.
   void drop_outdated_peer() {
     if (session_
         && peer_format_.highest < deps_.services->settings.map.format().version)
@@ -572,8 +578,9 @@ private:
                               removed, via_});
   }
 
-  /// Notifies the broker before the router. The router makes the peer's clients
-  /// resync, and no later frame may be routed with stale subscriptions.
+  /// Notifies the pub/sub broker of the link's state before the router. The
+  /// router makes the peer's clients resync, and no later event may be routed
+  /// with stale subscriptions.
   void announce_change(bool is_up, bool was_closed = false) {
     const link_changed change{peer_.node, peer_boot_, is_up, was_closed};
     if (const auto& broker = deps_.services->actors.broker)
@@ -666,8 +673,8 @@ private:
     }
   }
 
-  /// A ping over a route other than the link's own indicates that the peer is
-  /// not receiving this node's traffic.
+  /// Handles a ping that was relayed through node `via`. If that is not the
+  /// link's current route, the peer is not receiving this node's traffic.
   void on_relayed_ping(node_id via, const link_ping& ping) {
     if (via_ == via)
       return (void)note_sign_of_life(ping.epoch);
@@ -678,8 +685,9 @@ private:
     seek_third_node();
   }
 
-  /// The dialer sends a hello through all other nodes at once. The peer accepts
-  /// the first one that arrives, and responds with its own hello.
+  /// The connecting node sends its link_hello handshake through all other nodes
+  /// at once. The peer accepts the first one that arrives, and responds with
+  /// its own hello.
   void on_relayed_hello(node_id via, const link_hello& greeting) {
     if (greeting.cluster != deps_.cluster)
       return;
@@ -705,8 +713,9 @@ private:
     send_to_peer(caf::make_message(hello(greeting.epoch)));
   }
 
-  /// Width of a request number. The higher bits hold a tag for the current
-  /// epoch, so that a late response is never sent after a reconnect.
+  /// Bit width of a request number. The higher bits identify the current
+  /// connection (epoch), so that a late response is never sent after a
+  /// reconnect.
   static constexpr unsigned number_bits = 40;
   static constexpr std::uint64_t number_mask = (1ull << number_bits) - 1;
 
@@ -728,8 +737,8 @@ private:
   std::uint32_t failures_ = 0;  // failed dials since the last success
   link_pulse pulse_;
   bool ended_ = false;
-  /// The members below are per-epoch state, and are empty while the link is
-  /// down.
+  /// The members below belong to the current connection to the peer, and are
+  /// empty while the link is down.
   std::optional<link_session> session_;
   link_peer_actor remote_; // null while the link is relayed
   std::optional<node_id> via_;
@@ -739,7 +748,8 @@ private:
   link_requests<requester> requests_;
   link_items_writer writer_;
   dropped_frames heads_;
-  // A frame was dropped that `heads_` cannot cover, so clients must resync.
+  // A client event was dropped, and sending the conversation's latest seq
+  // cannot make up for it, so the peer's clients must resync.
   bool must_resync_ = false;
   sent_positions floor_told_;
   bool flush_due_ = false;

@@ -10,7 +10,8 @@ struct link_deps {
   boot_id boot;
   services_ptr services;
   link_manager_actor link_manager;
-  /// Owned by this link. Null on the lower-numbered node, which never dials.
+  /// Opens the connection to the peer. Owned by this link. Null on the
+  /// lower-numbered node, which never dials.
   dialer_actor dialer;
 };
 

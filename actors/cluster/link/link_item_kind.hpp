@@ -1,12 +1,12 @@
-// The kinds of item in a link's batch. scripts/check/formats.py compiles this
-// file without CAF.
+// The kinds of message in a batch that is sent between nodes.
+// scripts/check/formats.py compiles this file without CAF.
 #pragma once
 
 #include <cstdint>
 
 namespace caucus {
 
-/// Numbers are on the wire: never renumber.
+/// These values are sent between nodes, so never renumber them.
 enum class link_item_kind : std::uint8_t {
   post = 1,    // one-way message
   request = 2, // answered by `answer` or `error` of the same number

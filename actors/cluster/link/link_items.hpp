@@ -32,7 +32,7 @@ struct link_item {
   bool is_unknown = false;
 };
 
-/// Encodes items, one after the other.
+/// Encodes the messages (items) of one batch for a peer node.
 class link_items_writer {
 public:
   link_items_writer() = default;
@@ -57,7 +57,7 @@ public:
     return 0;
   }
 
-  /// Why `add` has returned 0.
+  /// The reason why `add` rejected a message.
   [[nodiscard]] errc refusal() const noexcept { return refusal_; }
 
   std::size_t add_error(std::uint64_t number, errc code,
@@ -66,7 +66,7 @@ public:
     return put(link_item_kind::error, number, first_version);
   }
 
-  /// Removes the last item, which has this size.
+  /// Removes the last message from the batch. `bytes` is its encoded size.
   void remove_last(std::size_t bytes) { bytes_.resize(bytes_.size() - bytes); }
 
   /// Returns all bytes, and starts with an empty buffer.
@@ -95,7 +95,8 @@ private:
   std::string bytes_;
 };
 
-/// Decodes items. The bytes come from another node, so all of it is checked.
+/// Decodes the messages (items) of one batch. The bytes come from another node,
+/// so they are fully validated.
 class link_items_reader {
 public:
   /// `version` is the highest version that this node supports.
@@ -134,7 +135,7 @@ private:
     return std::nullopt;
   }
 
-  /// An unknown code becomes errc::internal, and keeps its text.
+  /// An unknown error code becomes errc::internal, and keeps its text.
   static std::optional<caf::message> read_error(std::string_view content) {
     if (content.empty())
       return std::nullopt;

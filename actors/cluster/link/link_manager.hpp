@@ -13,9 +13,10 @@ struct link_manager_deps {
   cluster_id cluster;
   boot_id boot;
   services_ptr services;
-  /// Spawns a dialer for one link, which takes ownership of it.
+  /// Spawns the actor that opens connections for one cluster link. The link
+  /// takes ownership of it.
   std::function<dialer_actor()> new_dialer;
-  /// Called on every change of a link, for the log. Any thread.
+  /// Called on any thread when a cluster link changes state, to log the change.
   std::function<void(const link_report&)> on_report;
   /// Called on any thread when a peer reports that this node was removed from
   /// the cluster. The node must stop.
@@ -35,8 +36,9 @@ struct gate_parts {
   link_manager_actor link_manager{};
   join_actor join{};
   cluster_id member_of{};
-  /// Returns this node's cluster identity or bootstrap vote, or nullopt to
-  /// reject the peer.
+  /// Responds to a peer during discovery with this node's cluster identity or,
+  /// if no cluster exists yet, its bootstrap vote. Returns nullopt to reject
+  /// the peer.
   std::function<std::optional<cluster::greeting>(const cluster::greeting&)>
     greet{};
 };

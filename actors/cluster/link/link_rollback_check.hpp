@@ -1,4 +1,5 @@
-// Connects one link to the node's rollback detector.
+// Checks on each cluster link whether either node's data directory was rolled
+// back to an older copy.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -9,9 +10,10 @@
 
 namespace caucus {
 
-/// Exchanges and verifies disk histories in a link's handshakes and batches, to
-/// detect a rolled-back data directory. A rejection stays in the node's status
-/// until the peer is accepted or leaves the cluster map.
+/// Exchanges and verifies records of each node's synced writes (disk histories)
+/// in a cluster link's handshakes and batches, to detect a rolled-back data
+/// directory. A rejection stays in the node's status until the peer is accepted
+/// or leaves the cluster map.
 class link_rollback_check {
 public:
   link_rollback_check(node_services& services, node_id peer)
@@ -20,16 +22,16 @@ public:
   link_rollback_check(const link_rollback_check&) = delete;
   link_rollback_check& operator=(const link_rollback_check&) = delete;
 
-  /// Returns the disk report for a handshake. A 1.0.0 peer ignores the report,
-  /// and sends none.
+  /// Returns the record of synced disk writes that the handshake carries for
+  /// rollback detection. A 1.0.0 peer ignores the record, and sends none.
   [[nodiscard]] std::optional<cluster::disk_report> make_report() const {
     if (!detector_.has_started())
       return std::nullopt;
     return detector_.report();
   }
 
-  /// Checks the disk report from the peer's handshake. Returns the reason to
-  /// reject the link, or an empty string.
+  /// Checks the peer's handshake for evidence of a rolled-back data directory.
+  /// Returns the reason to reject the link, or an empty string.
   [[nodiscard]] std::string
   find_refusal(const std::optional<cluster::disk_report>& peer) {
     const auto problem = peer ? detector_.check_peer(*peer) : std::nullopt;
@@ -51,7 +53,8 @@ public:
     peer_disk_.reset();
   }
 
-  /// Adds this node's disk sync position. Call after the batch is complete.
+  /// Adds the sequence number of this node's last synced disk write to `batch`.
+  /// Call after the batch is complete.
   void stamp(link_batch& batch) {
     const auto synced = detector_.synced();
     if (synced == sent_)
@@ -61,7 +64,8 @@ public:
       batch.disk = detector_.report().own;
   }
 
-  /// If this returns false, discard the batch and close the link.
+  /// Checks a received batch for evidence of a rolled-back data directory. If
+  /// this returns false, discard the batch and close the link.
   [[nodiscard]] bool accept(const link_batch& batch) {
     if (detector_.is_quarantined())
       return false;

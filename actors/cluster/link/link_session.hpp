@@ -29,7 +29,7 @@ public:
 
   // -- sending ---------------------------------------------------------------
 
-  /// An item of this size was added to the next batch.
+  /// Records that a message of this size was added to the next batch.
   void add(std::size_t bytes) noexcept {
     gathered_ += bytes;
     ++items_;
@@ -168,7 +168,8 @@ private:
 };
 
 /// Tracks requests that await a response from the peer. Request numbers
-/// increase within an epoch, so one number separates sent from unsent requests.
+/// increase within one connection, so one number separates sent from unsent
+/// requests.
 template <class CancelToken>
 class link_requests {
 public:
@@ -183,7 +184,7 @@ public:
     return last_;
   }
 
-  /// All requests added so far have been sent.
+  /// Marks all requests added so far as sent.
   void all_sent() noexcept { sent_ = last_; }
 
   /// Removes a request and returns its requester, or nullopt if it is not
@@ -213,8 +214,8 @@ public:
     std::vector<CancelToken> unsent; // certainly had no effect
   };
 
-  /// The link broke: removes and returns all requesters. Numbers start at 1
-  /// again.
+  /// Call when the cluster link breaks. Removes and returns all requesters.
+  /// Request numbers start at 1 again.
   [[nodiscard]] leftovers take_all() {
     leftovers result;
     for (auto& [number, requester] : waiting_)

@@ -28,7 +28,8 @@ link_target to_link(const actor_registry& actors, const link_forward& relayed) {
                                       : actors.links.find(relayed.to));
 }
 
-/// All users of one query are in one shard, because the router has split it.
+/// All users of one query are in one shard, because the router splits queries
+/// by shard.
 shard_id shard_of_all(const std::vector<user_id>& users) {
   return users.empty() ? shard_id{} : shard_of(users.front());
 }

@@ -18,7 +18,7 @@ struct link_target {
 [[nodiscard]] link_target target_of(const actor_registry& actors,
                                     const caf::message& message);
 
-/// The shard of a client's command. Empty for other messages.
+/// If `message` is a client command, returns the shard that it is for.
 [[nodiscard]] std::optional<shard_id>
 shard_of_command(const caf::message& message);
 

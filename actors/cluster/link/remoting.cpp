@@ -35,7 +35,7 @@ namespace {
 /// C++ message type names, which can change between versions.
 constexpr const char* gate_name = "caucus.gate";
 
-/// Checks that the remote actor is a Caucus gate_actor.
+/// Checks that the remote actor is a Caucus node's entry point (`gate_actor`).
 expected<gate_actor, dial_error> to_gate(const std::string& address,
                                          caf::strong_actor_ptr found,
                                          const std::set<std::string>& speaks) {
@@ -109,7 +109,8 @@ std::string configure_remoting(caf::actor_system_config& config,
              caf::timespan{limits::remoting_heartbeat});
   config.set("caf.middleman.connection-timeout",
              caf::timespan{limits::remoting_timeout});
-  // CAF needs no threads for decoding: links decode their batches themselves.
+  // CAF needs no threads for decoding: the cluster link actors decode their
+  // batches themselves.
   config.set("caf.middleman.workers", std::size_t{0});
   return tls ? "" : "TLS between nodes: " + tls.error();
 }
@@ -143,8 +144,8 @@ expected<std::uint16_t> open_gate(caf::actor_system& system,
 
 void close_gate(caf::actor_system& system, const gate_actor& gate,
                 std::uint16_t port) {
-  // CAF's single BASP broker owns all ports. An error only means that the port
-  // is already closed.
+  // Ignore the result: one CAF actor owns all ports, so an error only means
+  // that the port is already closed.
   (void)system.middleman().unpublish(gate, port);
 }
 

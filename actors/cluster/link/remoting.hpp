@@ -66,14 +66,15 @@ struct dial_error {
 /// Asks the node at `address` to admit this node and assign it a node id.
 /// Blocks like `dial`, plus at most `limit`. errc::node_taken,
 /// errc::node_removed and errc::incompatible are permanent. After
-/// errc::timeout, a number may have been assigned. Retry other errors on any
+/// errc::timeout, a node id may have been assigned. Retry other errors on any
 /// node.
 [[nodiscard]] expected<join_answer, dial_error>
 ask_to_join(caf::actor_system& system, const std::string& address,
             const join_request& request, std::chrono::milliseconds limit);
 
-/// Exchanges cluster identity or bootstrap votes with the node at `address`.
-/// Blocks like `dial`, plus at most limits::link_hello_timeout.
+/// Exchanges discovery greetings with the node at `address`: each side's
+/// cluster identity or, if no cluster exists yet, its bootstrap vote. Blocks
+/// like `dial`, plus at most limits::link_hello_timeout.
 [[nodiscard]] expected<cluster::greeting, dial_error>
 ask_for_greeting(caf::actor_system& system, const std::string& address,
                  const cluster::greeting& own);

@@ -1,4 +1,5 @@
-// Implements the backend commands, many of which need several calls.
+// Implements the commands with which a product's backend manages users and
+// groups.
 #include "actors/connection/commands/back_end_commands.hpp"
 
 #include "auth/password.hpp"
@@ -39,8 +40,8 @@ reply_task put_direct(command_context context, frame::conv_put request) {
   if (request.policy)
     AWAIT(update_and_add(context, request));
   // Until its first message, a direct conversation is visible only to users who
-  // have opened it. A peer without the `start` permission cannot open it, so
-  // open it on their behalf.
+  // have opened it. The other user cannot open it without the permission to
+  // start conversations, so open it on their behalf.
   const auto peer
     = people.back() == context.by.user ? people.front() : people.back();
   const auto row = AWAIT(read_account(context, peer));
@@ -75,12 +76,13 @@ reply_task run_in_connection(command_context context, frame::user_put request) {
       errc::bad_request,
       "`password_hash` must be an argon2id hash with moderate cost parameters");
   const auto user = request.user;
-  // Use the connection's own role: a service must not gain operator permissions
-  // through `as`.
+  // Use the connection's own role: a service account must not gain operator
+  // permissions by acting on behalf of an operator (`as`).
   request.by_operator = context.client.is_operator;
   request.by_service = context.client.role == user_role::service;
-  // Even `operator: true` counts as a change. Otherwise a demoted operator
-  // could restore the role before this connection is notified of the demotion.
+  // Operators may not change their own access, and even `operator: true` counts
+  // as a change. Otherwise a demoted operator could restore the role before
+  // this connection is notified of the demotion.
   const bool changes_access = request.is_operator.has_value()
                               || request.role == user_role::member
                               || request.disabled == true;
@@ -142,8 +144,8 @@ reply_task run_in_connection(command_context context,
   return context.call_list({query, request.after, request.limit});
 }
 
-/// Checks the role again after the long poll, because it may have been revoked
-/// meanwhile.
+/// Checks the caller's role again after the long poll, because it may have been
+/// revoked meanwhile.
 reply_task run_in_connection(command_context context,
                              frame::event_list request) {
   auto page = AWAIT(context.call_router(caf::make_message(list_events{
@@ -189,8 +191,8 @@ reply_task run_in_connection(command_context context,
   co_return frame::done{};
 }
 
-/// `conv.put` runs as a sequence of idempotent calls, so a retry after a lost
-/// response is safe.
+/// `conv.put` runs as a sequence of idempotent requests, so a retry after a
+/// lost response is safe.
 reply_task run_in_connection(command_context context, frame::conv_put request) {
   if (const auto people = people_in(request.conv);
       !people.empty()

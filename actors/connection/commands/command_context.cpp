@@ -1,4 +1,4 @@
-// Wraps a connection's calls as awaitable tasks.
+// Wraps a connection's internal requests as awaitable tasks.
 #include "actors/connection/commands/command_context.hpp"
 
 namespace caucus {

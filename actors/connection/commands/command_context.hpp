@@ -9,9 +9,9 @@ namespace caucus {
 
 using reply_task = task<frame::reply>;
 
-/// The context of a command that the connection executes itself. Its calls are
-/// retried automatically, and its task is destroyed when the client
-/// disconnects.
+/// The context of a command that the connection executes itself. Its internal
+/// requests are retried automatically, and its task is destroyed when the
+/// client disconnects.
 struct command_context {
   const client_context& client;
   client_commands& commands;
@@ -19,8 +19,9 @@ struct command_context {
   command_ref ref;
   acting_user by;
 
-  /// The current time, for checking whether a member is timed out. Returns 0
-  /// during an upgrade from rc.1, whose nodes cannot decode that field.
+  /// The current time, for checking whether a member is temporarily barred from
+  /// posting. Returns 0 during an upgrade from rc.1, whose nodes cannot decode
+  /// this timestamp in a Raft command.
   [[nodiscard]] unix_ms time_for_mutes() const {
     return client.node().settings.cluster_version() >= version_1_0 ? now() : 0;
   }

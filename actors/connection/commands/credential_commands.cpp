@@ -1,4 +1,5 @@
-// Adds credential details to `msg.act` and `push.register`.
+// Adds details of the caller's credential to button clicks (`msg.act`) and push
+// registrations (`push.register`).
 #include "actors/connection/commands/credential_commands.hpp"
 
 namespace caucus {

@@ -8,8 +8,9 @@ namespace caucus {
 
 namespace {
 
-/// Returns whether the caller is an admin or a service, and may therefore see
-/// the whole directory. An admin's access is written to the audit log.
+/// Returns whether the caller is an admin or a service account, and may
+/// therefore see the whole user and group directory. An admin's access is
+/// written to the audit log.
 bool use_directory_privilege(const command_context& context,
                              const frame::op& op) {
   if (context.by.role == user_role::admin)
@@ -47,8 +48,9 @@ reply_task run_in_connection(command_context context,
   const bool has_conv = !request.conv.value().empty();
   if (request.limit == 0)
     request.limit = limits::search_page_default;
-  // Restricted users are typically a product's customers, so an open directory
-  // hides them from ordinary members.
+  // Restricted users, who by default may only send messages, are typically a
+  // product's customers. Hide them from ordinary members if the user directory
+  // is open to everyone.
   const bool with_restricted
     = mode != directory_mode::all || context.by.role == user_role::service
       || (context.by.rights

@@ -9,8 +9,9 @@ namespace caucus {
 reply_task run_in_connection(command_context context,
                              frame::profile_get request);
 
-/// A user without the `find` permission can block co-members only, because
-/// unblocking reveals each user's presence to the other.
+/// A user without the `find` (user search) permission can block only users who
+/// share a conversation with them, because unblocking reveals each user's
+/// presence to the other.
 reply_task run_in_connection(command_context context, frame::block_add request);
 
 reply_task run_in_connection(command_context context,

@@ -16,17 +16,18 @@ namespace {
 static_assert(limits::file_links_max <= limits::list_page_max,
               "`file.link` reads one page");
 
-/// Charges an upload to its owner's storage quota. The file's row is created
-/// first, so garbage collection can refund every charge. The client receives
-/// the file id last, so it cannot use a file that was not charged.
+/// Charges an upload to its owner's storage quota. The file's metadata record
+/// is created first, so garbage collection can refund every charge. The client
+/// receives the file id last, so it cannot use a file that was not charged.
 reply_task charge_upload(command_context context, file_row file,
                          std::uint64_t quota) {
   const auto charged = AWAIT_RESULT(context.call_log(
     shard_of(file.owner), charge_file{file.owner, file.id, file.size, quota}));
   if (charged)
     co_return frame::file_status{file};
-  // After any other error the charge may still commit, so the file's row must
-  // stay until it expires.
+  // Cancel the upload only if the storage quota was exceeded. After any other
+  // error the quota charge may still commit, so the file's record must stay
+  // until it expires.
   if (code_of(charged) == errc::quota_exceeded)
     AWAIT_RESULT(context.call_log(
       shard_of(file.id), cancel_file{file.id, file.owner, context.now()}));
@@ -135,8 +136,8 @@ reply_task run_in_connection(command_context context,
 reply_task run_in_connection(command_context context,
                              frame::file_list request) {
   const auto& owner = context.by.user;
-  // Skip the row with the empty id, which stores the total size. "0" sorts
-  // after that row and before all file ids.
+  // Start after the database row with the empty file id, which stores the
+  // user's total usage. "0" sorts after that row and before all file ids.
   const read_list charges{charged_files_query{owner},
                           request.after.empty() ? to_base64url("0")
                                                 : request.after,
@@ -151,7 +152,8 @@ reply_task run_in_connection(command_context context,
     wanted.ids.push_back(row.file.id);
   auto second = AWAIT(context.call_list({wanted}));
   auto& page = get<frame::file_page>(second);
-  // Both lists are sorted by file id, so their cursors are interchangeable.
+  // Both query results are sorted by file id, so their pagination cursors are
+  // interchangeable.
   if (page.next.empty())
     page.next = charged.next;
   co_return page;

@@ -5,8 +5,8 @@
 
 namespace caucus {
 
-/// Returns the upload limits for a role. Services have no storage quota,
-/// because they upload on behalf of many users.
+/// Returns the upload limits for a role. Service accounts have no storage
+/// quota, because they upload on behalf of many users.
 [[nodiscard]] frame::upload_terms find_upload_terms(const node_services& node,
                                                     user_role role);
 

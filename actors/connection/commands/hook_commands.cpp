@@ -32,7 +32,8 @@ reply_task run_in_connection(command_context context,
   hook.secret
     = auth::encrypt_secret(*context.client.services->tokens, hook.token);
   hook.token = hook.id();
-  // Also record the API keys whose holders could be logged in as this user.
+  // Also record the API keys whose holders could be logged in as this user, so
+  // that the webhook can be traced to a stolen key.
   merge_keys(hook.provenance,
              keys_behind_login(creator.grants, hook.created_ms));
   const auto make = [hook, rights = context.by.rights](bool privileged) {

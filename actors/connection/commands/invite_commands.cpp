@@ -32,7 +32,8 @@ reply_task store_invite(command_context context, frame::invite_create request) {
                     .created_ms = context.now(),
                     .max_uses = request.max_uses,
                     .provenance = client.provenance};
-  // Also record the API keys whose holders could be logged in as this user.
+  // Also record the API keys whose holders could be logged in as this user, so
+  // that the invite can be traced to a stolen key.
   merge_keys(invite.provenance,
              keys_behind_login(creator.grants, invite.created_ms));
   if (request.expires_s != 0)
@@ -94,7 +95,8 @@ reply_task run_in_connection(command_context context,
   if (!request.conv.value().empty())
     list.shards = {shard_of(request.conv)};
   auto reply = AWAIT(context.call_list(std::move(list)));
-  // Read the creators' accounts sequentially: most pages have only a few.
+  // Read the invite creators' accounts sequentially: a page of invites usually
+  // has only a few distinct creators.
   std::map<user_id, user_row> creators;
   for (auto& info : get<frame::invite_page>(reply).invites) {
     auto& invite = info.invite;
@@ -118,8 +120,8 @@ reply_task run_in_connection(command_context context,
   const auto found = AWAIT(look_up_invite(context, request.id));
   const auto& invite = found.invite;
   const frame::invite_revoke named{{}, invite.conv, invite.creator};
-  // A service's routine commands are only counted. Revoking another user's
-  // invite needs an audit log entry.
+  // A service account's routine commands are not written to the audit log, but
+  // revoking another user's invite must be.
   if (context.by.role == user_role::service
       && invite.creator != context.by.user)
     context.audit(named);
@@ -144,8 +146,9 @@ reply_task run_in_connection(command_context context,
   const auto creator = AWAIT(read_account(context, invite.creator));
   if (!invite_policy_of(context).allows(invite, creator))
     co_return error_with(errc::forbidden, describe(invite_state::revoked));
-  // Join with member permissions, so that only the invite grants access. A
-  // server invite is not consumed, because the user already has an account.
+  // Join with member permissions, so that only the invite grants access. An
+  // invite to the server, without a group, is not consumed, because the user
+  // already has an account.
   if (invite.has_group())
     AWAIT(context.call_conversation(
       {.user = context.by.user, .rights = context.by.rights}, invite.conv,

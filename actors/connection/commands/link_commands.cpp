@@ -25,7 +25,7 @@ task<file_id> store_picture(command_context context,
   const auto begun
     = AWAIT(begin_upload(context, upload, fetched.picture_sha256));
   const auto file = get<frame::file_status>(begun).file;
-  if (file.sha256 != fetched.picture_sha256) // `cid` was used for another file
+  if (file.sha256 != fetched.picture_sha256) // idempotency key was reused
     co_return error_with(errc::conflict);
   if (file.state != file_state::begun)
     co_return file.id;

@@ -9,12 +9,12 @@ namespace caucus {
 reply_task run_in_connection(command_context context,
                              frame::link_preview request);
 
-/// Replaces the message's signed preview code, if any, with the link preview
-/// that it encodes. Returns `bad_request` if the code is forged.
+/// Replaces the message's signed preview token, if any, with the link preview
+/// that it encodes. Returns `bad_request` if the token is forged.
 ///
-/// A client may have queued the message while offline. So if the code has
-/// expired, or `by` may no longer attach previews, the message is sent without
-/// the preview.
+/// A client may have queued the message while offline. So if the token has
+/// expired, or the sender may no longer attach previews, the message is sent
+/// without the preview.
 caf::error prepare_command(const client_context& client, const acting_user& by,
                            frame::msg_send& send);
 

@@ -1,4 +1,4 @@
-// Implements `msg.report` and the `report.*` commands.
+// Implements abuse reports: `msg.report` and the `report.*` commands.
 #include "actors/connection/commands/report_commands.hpp"
 
 namespace caucus {
@@ -31,8 +31,8 @@ reply_task run_in_connection(command_context context,
                              frame::report_close request) {
   const auto shard = shard_of(request.conv);
   // An admin may delete a message in a direct conversation only if it was
-  // reported. Without a report the response is the same, so it reveals nothing
-  // and a retry succeeds.
+  // reported. The command also succeeds if there is no abuse report, so the
+  // response reveals nothing and a retry succeeds.
   const auto found = AWAIT(
     context.call_list({.query = reports_query{request.conv, request.seq},
                        .limit = 1,
@@ -45,7 +45,7 @@ reply_task run_in_connection(command_context context,
     co_return AWAIT(context.call_log(
       shard, close_reports{request.conv, request.seq, context.now()}));
   // The deletion runs with admin permissions (`by.needs_role`), which also
-  // closes the message's reports.
+  // closes the message's abuse reports.
   if (!reports.empty())
     AWAIT(context.call_conversation(
       context.by, request.conv, frame::msg_delete{request.conv, request.seq}));

@@ -17,14 +17,15 @@ using connection_actor = caf::typed_actor<
   caf::result<void>(delivery),
   // Asks the client to reconnect later or to another node, then disconnects.
   caf::result<void>(go_away),
-  // INTERNAL: from the relay: it is time to retry commands.
+  // INTERNAL: a timer from the relay actor, for retrying commands.
   caf::result<void>(caf::tick_atom),
-  // From the relay: closes the connection if its token has been revoked.
+  // From the relay actor: closes the connection if its token has been revoked.
   caf::result<void>(revoke_sessions),
-  // INTERNAL: from the relay: a revocation may have been missed. Asks the
-  // user's shard whether the token is valid.
+  // INTERNAL: from the relay actor: a token revocation may have been missed.
+  // Asks the user's shard whether the token is valid.
   caf::result<void>(announce_sessions),
-  // The socket closed. The actor stops, and its relay unregisters it.
+  // The socket closed. The actor stops, and the I/O thread's relay actor
+  // unregisters it.
   caf::result<void>(socket_closed)>;
 
 /// ACCOUNTS: one per node. Registers users, issues and revokes tokens, and
@@ -33,19 +34,21 @@ using connection_actor = caf::typed_actor<
 using accounts_actor = caf::typed_actor<
   // Returns the new user.
   caf::result<net::account_answer>(register_account),
-  // Returns a token.
+  // Logs a user in, and returns a token.
   caf::result<net::account_answer>(login_account),
   // Completes an SSO login for the OIDC relying party. Returns a token.
   caf::result<net::account_answer>(sign_on_account),
-  // Responds once the revocation has been sent to all relay actors.
+  // Logs a user out. Responds once the token revocation has been sent to the
+  // relay actors, which pass it to the user's connections.
   caf::result<net::account_answer>(logout_account),
   // Returns a new token.
   caf::result<net::account_answer>(refresh_token),
-  // Returns the user's sessions.
+  // Returns the user's login sessions.
   caf::result<net::account_answer>(list_logins),
-  // Revokes sessions. Responds like `logout_account`.
+  // Revokes login sessions. Responds once the revocation has been broadcast.
   caf::result<net::account_answer>(end_logins),
-  // Returns the user and creator of a password reset link, or a token.
+  // Inspects a password reset link and returns its user and creator, or redeems
+  // the link and returns a token.
   caf::result<net::account_answer>(open_reset_link),
   // Returns who created the invite, and what it grants access to.
   caf::result<net::account_answer>(open_invite_link),
@@ -64,7 +67,8 @@ using accounts_actor = caf::typed_actor<
 /// OIDC provider. Fails with errc::unavailable if the provider does not
 /// respond.
 using relying_party_actor = caf::typed_actor<
-  // Returns the provider URL to redirect to, or a token.
+  // Runs one step of an SSO login. Returns the provider URL to redirect to or,
+  // at the end, a token.
   caf::result<net::account_answer>(net::sign_on_request),
   // Runs OIDC discovery now. Returns the error message, or "" on success.
   caf::result<std::string>(caf::get_atom),

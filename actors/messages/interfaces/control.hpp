@@ -7,39 +7,41 @@
 
 namespace caucus {
 
-/// CONTROLLER: one per node. The leading controller, on the control group's
-/// leader, admits nodes, plans replica placement and publishes the cluster map.
-/// The others store the latest map and report their node's status.
+/// CONTROLLER: one per node. The leading controller, on the leader of the
+/// metadata Raft group, admits nodes, plans replica placement and publishes the
+/// cluster map. The others store the latest map and report their node's status.
 using controller_actor = caf::typed_actor<
   // A cluster map from a peer. Adopted if it is newer than the local map.
   caf::result<void>(cluster_map),
   // A node's status report to the leading controller.
   caf::result<void>(node_report),
-  // Broadcast by each controller to all others.
+  // Usage statistics and token signing keys, which each controller broadcasts
+  // to all others.
   caf::result<void>(cluster::activity_sample),
   caf::result<void>(store_token_keys),
-  // From an operator, or passed on by another node's controller.
+  // An admin request, from an operator or forwarded by another node.
   caf::result<admin_answer>(admin_call),
-  // From a joining node, or forwarded by a peer. See join_actor for the errors.
+  // A request to join the cluster, sent directly or forwarded by a peer. See
+  // join_actor for the errors.
   caf::result<join_answer>(join_request),
   // From the router: a peer became reachable or unreachable.
   caf::result<void>(link_changed),
   // Background job progress, to include in the next node_report.
   caf::result<void>(node_jobs),
-  // INTERNAL: every limits::control_tick.
+  // INTERNAL: a timer that fires every limits::control_tick.
   caf::result<void>(caf::tick_atom)>;
 
 /// Admits new nodes. The controller implements this.
 using join_actor = caf::typed_actor<
-  // errc::unavailable can be retried. Permanent errors are errc::forbidden
-  // (wrong cluster), errc::node_taken (node id in use) and
-  // errc::node_removed.
+  // Admits a node to the cluster. errc::unavailable can be retried. Permanent
+  // errors are errc::forbidden (wrong cluster), errc::node_taken (node id in
+  // use) and errc::node_removed.
   caf::result<join_answer>(join_request)>;
 
 /// REBALANCER: one per node. For each Raft group that this node leads, moves
 /// replicas step by step to the nodes assigned in the cluster map.
 using rebalancer_actor = caf::typed_actor<
-  // From the controller of this node.
+  // The latest cluster map, from this node's controller.
   caf::result<void>(cluster_map),
   // From the router: a peer became reachable or unreachable.
   caf::result<void>(link_changed),
@@ -47,24 +49,27 @@ using rebalancer_actor = caf::typed_actor<
   caf::result<std::vector<replica_brief>>(read_replicas),
   // Transfers all leaderships away. Returns how many remain on this node.
   caf::result<std::uint32_t>(quiesce),
-  // Whether a node is fit to lead. Sent by the local disk guard and by peers.
+  // Whether a node is fit to lead shards. Sent by the local disk monitor (disk
+  // guard) and by peers.
   caf::result<void>(node_fitness),
-  // INTERNAL: every limits::rebalancer_tick.
+  // INTERNAL: a timer that fires every limits::rebalancer_tick.
   caf::result<void>(caf::tick_atom)>;
 
 /// BACKUP SOURCE: one per node. Serves local shards to a node running a backup.
 using backup_source_actor = caf::typed_actor<
   // Takes a read snapshot, and returns the Raft groups that it contains.
   caf::result<store_copy>(freeze_store),
-  // Reads a page of the snapshot. Fails with errc::conflict and a message if
-  // the snapshot is gone or unreadable.
+  // Reads the next chunk of the backup's snapshot. Fails with errc::conflict
+  // and a message if the snapshot is gone or unreadable.
   caf::result<storage::frozen_page>(read_frozen),
-  // INTERNAL: releases snapshots whose reader is unreachable or idle.
+  // INTERNAL: releases snapshots if the node running the backup is unreachable
+  // or idle.
   caf::result<void>(caf::tick_atom)>;
 
 /// BACKUP: one per node: backs up the whole cluster.
 using backup_actor = caf::typed_actor<
-  // INTERNAL: the node sends the first tick once `services` is initialised.
+  // INTERNAL: the timer for scheduled backups. The node sends the first tick
+  // once `services` is initialised.
   caf::result<void>(caf::tick_atom),
   // Runs a manual backup, after any backup in progress has finished. Fails with
   // errc::conflict and a human-readable message.

@@ -13,23 +13,25 @@ namespace caucus {
 using conversation_actor = caf::typed_actor<
   // Runs a client command. A write is committed before the response is sent.
   caf::result<frame::reply>(conv_call),
-  // Reads from disk whether the conversation is blocked.
+  // Reloads from disk whether either user of a direct conversation has blocked
+  // the other.
   caf::result<frame::reply>(block_changed),
-  // Backpressure from a relay: delays new writes, or rejects them with
-  // errc::rate_limited.
+  // Backpressure from a relay actor that cannot deliver events fast enough:
+  // delays new writes, or rejects them with errc::rate_limited.
   caf::result<void>(slow_down),
   // INTERNAL: sent by the shard every second while idle. Stops the actor if
   // possible.
   caf::result<void>(caf::tick_atom),
-  // INTERNAL: the oldest call has waited limits::command_timeout.
+  // INTERNAL: the oldest pending request has waited limits::command_timeout.
   caf::result<void>(caf::timeout_atom)>;
 
-/// SEQUENCER: one per node: leases unique, time-ordered ids.
+/// SEQUENCER: one per node: allocates unique, time-ordered message ids.
 using sequencer_actor = caf::typed_actor<
   // Returns ids greater than `floor` and than every id leased earlier, even
   // across restarts.
   caf::result<id_lease>(lease_ids),
-  // INTERNAL: the clock has passed the previous run's id high-water mark.
+  // INTERNAL: ends the wait after a restart. The clock is now past every id
+  // that the previous run may have issued.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

@@ -18,19 +18,19 @@ namespace caucus {
 /// not sent, or errc::timeout if the link broke before the response arrived.
 /// One-way messages are lost if the link breaks.
 using link_actor = caf::typed_actor<
-  // To the peer's shard.
+  // Forwarded to the shard's actor on the peer node.
   caf::result<frame::reply>(conv_call), caf::result<frame::reply>(user_call),
   caf::result<void>(session_up), caf::result<void>(session_down),
   caf::result<void>(sessions_told), caf::result<void>(slow_down),
   caf::result<frame::reply>(block_changed),
   caf::result<frame::reply>(profile_changed),
   caf::result<std::vector<frame::presence_row>>(presence_query),
-  // To the peer's replica of the shard.
+  // Forwarded to the shard's Raft replica on the peer node.
   caf::result<apply_result>(propose), caf::result<apply_result>(read_barrier),
   caf::result<void>(raft_mail), caf::result<replica_status>(read_status),
   caf::result<replica_id>(open_replica), caf::result<void>(close_replica),
   caf::result<void>(change_members), caf::result<void>(transfer_leader),
-  // To one of the peer's readers.
+  // Forwarded to one of the peer node's disk readers.
   caf::result<std::vector<frame::conv_summary>>(read_summaries),
   caf::result<sync_rows>(read_sync),
   caf::result<std::vector<user_row>>(read_users),
@@ -41,30 +41,30 @@ using link_actor = caf::typed_actor<
   caf::result<storage::credentials_row>(read_credentials),
   caf::result<user_logins>(read_user_logins),
   caf::result<frame::reply>(check_token),
-  // To the peer's snapshot source.
+  // Forwarded to the actor that serves Raft snapshots on the peer node.
   caf::result<snapshot_chunk>(snapshot_chunk_request),
-  // To the peer's backup source.
+  // Forwarded to the actor that reads shards for backups on the peer node.
   caf::result<store_copy>(freeze_store),
   caf::result<storage::frozen_page>(read_frozen),
-  // To the peer's pusher.
+  // Forwarded to the peer node's push notification actor.
   caf::result<receipt_page>(read_receipts),
   caf::result<recipient_list>(read_recipients),
-  // To the peer's maintenance actor.
+  // Forwarded to the actor that runs background jobs on the peer node.
   caf::result<expired_count>(count_expired), caf::result<node_jobs>(read_jobs),
-  // To the peer's relays.
+  // Forwarded to the peer node's relay actors, which pass them to clients.
   caf::result<void>(fan_out), caf::result<void>(resync_clients),
   caf::result<void>(revoke_sessions),
-  // To the peer's transfers actor.
+  // Forwarded to the actor that handles file uploads on the peer node.
   caf::result<part_offset>(part_call),
-  // To the peer's broker.
+  // Forwarded to the peer node's pub/sub broker.
   caf::result<void>(cluster::pubsub_mail),
-  // To the peer's router.
+  // Forwarded to the peer node's router.
   caf::result<void>(leader_change), caf::result<void>(leader_report),
-  // To the peer's webhooks actor.
+  // Forwarded to the peer node's webhooks actor.
   caf::result<webhook_answer>(webhook_call),
-  // To the peer's rebalancer.
+  // Forwarded to the peer node's rebalancer.
   caf::result<void>(node_fitness),
-  // To the peer's controller.
+  // Forwarded to the peer node's cluster controller.
   caf::result<void>(cluster_map), caf::result<void>(node_report),
   caf::result<void>(cluster::activity_sample),
   caf::result<void>(store_token_keys), caf::result<admin_answer>(admin_call),
@@ -84,7 +84,7 @@ using link_peer_actor = caf::typed_actor<
 /// Control messages that a link actor handles itself instead of forwarding them
 /// to the peer. The same actor also implements `link_actor`.
 using link_core_actor = caf::typed_actor<
-  // From the other node's link.
+  // Protocol messages from the peer's end of the cluster link.
   caf::result<void>(link_batch), caf::result<void>(link_ack),
   caf::result<void>(link_ping), caf::result<void>(link_bye),
   // Link traffic relayed through a third node. This node is either the
@@ -104,7 +104,7 @@ using link_core_actor = caf::typed_actor<
   caf::result<void>(caf::flush_atom),
   // INTERNAL: the next connection attempt is due.
   caf::result<void>(caf::connect_atom),
-  // INTERNAL: every limits::link_ping_interval.
+  // INTERNAL: a timer that fires every limits::link_ping_interval.
   caf::result<void>(caf::tick_atom)>;
 
 /// GATE: listens on the cluster port. It is the only actor that another node
@@ -114,8 +114,8 @@ using gate_actor = caf::typed_actor<
   // errc::forbidden (wrong cluster), errc::incompatible, errc::node_removed or
   // errc::unavailable (the sender is not in the cluster map yet).
   caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
-  // Exchanges cluster identity or bootstrap votes with another node. Fails with
-  // errc::forbidden if the cluster names differ.
+  // Peer discovery: exchanges cluster identities or, if no cluster exists yet,
+  // bootstrap votes. Fails with errc::forbidden if the cluster names differ.
   caf::result<cluster::greeting>(cluster::greeting),
   // Forwarded to the local join_actor. Fails with errc::forbidden if the
   // request is for another cluster.
@@ -123,8 +123,8 @@ using gate_actor = caf::typed_actor<
 
 /// DIALER: connects to other nodes. This blocks, so it has its own thread.
 using dialer_actor = caf::typed_actor<
-  // Connects to HOST:PORT and returns that node's gate_actor, or
-  // errc::unavailable with a reason.
+  // Connects to HOST:PORT and returns that node's entry point (`gate_actor`),
+  // or errc::unavailable with a reason.
   caf::result<gate_actor>(std::string)>;
 
 /// LINK MANAGER: one per node. Maintains a link to each peer in the cluster
@@ -134,9 +134,9 @@ using link_manager_actor = caf::typed_actor<
   caf::result<void>(cluster_map),
   // An incoming handshake. Forwarded to the link actor for the sending node.
   caf::result<link_welcome, link_peer_actor>(link_hello, link_peer_actor),
-  // Returns one report per peer.
+  // Returns the state of the cluster link to each peer.
   caf::result<std::vector<link_report>>(read_links_status),
-  // INTERNAL: from a link: its state has changed.
+  // INTERNAL: a cluster link reports a change of its state.
   caf::result<void>(link_report)>;
 
 } // namespace caucus

@@ -13,13 +13,15 @@ namespace caucus {
 using maintenance_actor = caf::typed_actor<
   // From the router: this node started or stopped serving a shard.
   caf::result<void>(leadership),
-  // Returns this node's outstanding work, which a manual purge must wait for.
+  // Returns this node's outstanding background work, which a manual purge of
+  // deleted text must wait for.
   caf::result<node_jobs>(read_jobs),
-  // The purger's latest error.
+  // The latest error in purging deleted text from this node's disk.
   caf::result<void>(purge_problem),
   // Dry run: counts what a shorter retention period would delete.
   caf::result<expired_count>(count_expired),
-  // INTERNAL: every limits::job_poll, and when the next step is due.
+  // INTERNAL: a timer that fires every limits::job_poll, and when a job's next
+  // step is due.
   caf::result<void>(caf::tick_atom)>;
 
 /// FILE DELETER: one per node. Deletes from the file store on a dedicated
@@ -32,17 +34,20 @@ using file_deleter_actor = caf::typed_actor<
 /// PURGER: one per node. Physically removes deleted text from the node's disk
 /// when a shard has a purge pending.
 using purger_actor = caf::typed_actor<
-  // INTERNAL: every limits::job_poll, and when the next step is due.
+  // INTERNAL: a timer that fires every limits::job_poll, and when a purge's
+  // next step is due.
   caf::result<void>(caf::tick_atom)>;
 
-/// PURGE COORDINATOR: one per node. Starts a manual purge on all shards, and
-/// waits for the nodes to finish.
+/// PURGE COORDINATOR: one per node. Starts a manual purge of deleted text on
+/// all shards, and waits for the nodes to finish.
 using purge_coordinator_actor = caf::typed_actor<
-  // Responds once every node has finished, failed or become unreachable. The
-  // deadline is limits::purge_time after the wait for pending account
-  // deletions. Fails with errc::unavailable if too many requests are waiting.
+  // Purges deleted text from all disks. Responds once every node has finished,
+  // failed or become unreachable. Waits for pending account deletions first,
+  // and then for at most limits::purge_time. Fails with errc::unavailable if
+  // too many requests are waiting.
   caf::result<purge_report>(purge_now),
-  // INTERNAL: every limits::purge_poll while an operator waits.
+  // INTERNAL: a timer that fires every limits::purge_poll while an operator
+  // waits for a purge to finish.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

@@ -11,7 +11,7 @@ namespace caucus {
 /// OUTBOX WORKER: one per node. Processes the transactional outbox of each
 /// shard that this node leads, with retries. All outbox work is idempotent.
 using outbox_worker_actor = caf::typed_actor<
-  // A shard's outbox has rows.
+  // A shard's transactional outbox has new work.
   caf::result<void>(outbox_ready),
   // This node gained or lost leadership of a shard.
   caf::result<void>(leadership),

@@ -23,26 +23,27 @@ using pusher_actor = caf::typed_actor<
   // leads, for `caucus admin explain`.
   caf::result<receipt_page>(read_receipts),
   caf::result<recipient_list>(read_recipients),
-  // From the user's shard: a frame::push_test.
+  // A request for a test notification (frame::push_test), from the user's
+  // shard.
   caf::result<frame::reply>(user_call),
   // INTERNAL: a push service's response, from the HTTP client thread.
   caf::result<void>(push_done),
-  // INTERNAL: it is time to look for work.
+  // INTERNAL: a timer for finding push notifications that are due.
   caf::result<void>(caf::tick_atom)>;
 
-/// WEBHOOKS: one per node. The instance on the control group's leader delivers
-/// the event feed to the webhooks.
+/// WEBHOOKS: one per node. Only the instance on the leader of the metadata Raft
+/// group (the control group) delivers the event feed to the webhooks.
 using webhooks_actor = caf::typed_actor<
   // Manages webhooks. Fails with errc::unavailable if this node is not the
   // leader or another change is in flight, or with errc::user_not_found if the
   // webhook does not exist.
   caf::result<webhook_answer>(webhook_call),
-  // From the outbox worker: this node gained or lost leadership of the control
-  // group.
+  // From the outbox worker: this node gained or lost leadership of the metadata
+  // Raft group, whose leader delivers the webhooks.
   caf::result<void>(leadership),
   // INTERNAL: the endpoint's response, from the HTTP client thread.
   caf::result<void>(push_done),
-  // INTERNAL: it is time for the next step of a webhook.
+  // INTERNAL: a timer that continues webhook delivery.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

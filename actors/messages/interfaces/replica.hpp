@@ -14,8 +14,8 @@ namespace caucus {
 using replica_actor = caf::typed_actor<
   // Returns the command's result once applied. See router_actor for the errors.
   caf::result<apply_result>(propose),
-  // Returns an empty result once the tables are up to date. Fails like
-  // `propose`.
+  // Returns an empty result once local reads see all previously acknowledged
+  // writes. Fails like `propose`.
   caf::result<apply_result>(read_barrier),
   // A Raft message from the shard's replica on another node.
   caf::result<void>(raft_mail),
@@ -29,42 +29,48 @@ using replica_actor = caf::typed_actor<
   caf::result<void>(change_members),
   // Transfers leadership. Responds once the transfer has started.
   caf::result<void>(transfer_leader),
-  // From the router. If the link to the leader was closed, an election begins.
+  // From the router. If the cluster link to the leader was closed, an election
+  // begins.
   caf::result<void>(link_changed),
-  // INTERNAL: from the purger, which retries until the Raft log is compacted.
+  // INTERNAL: compacts the Raft log to remove deleted text. The purger repeats
+  // this message until the compaction is done.
   caf::result<void>(cut_log),
-  // INTERNAL: from the log writer, after the sync.
+  // INTERNAL: a Raft log write has been synced to disk.
   caf::result<void>(log_written),
-  // INTERNAL: from the applier.
+  // INTERNAL: Raft log entries have been applied to the state machine.
   caf::result<void>(entries_applied),
   // INTERNAL: a Raft timer is due, or limits::replica_tick_max has elapsed.
   caf::result<void>(caf::tick_atom)>;
 
-/// One job for the log writer. Its `ticket` comes back in log_written.
+/// A request to write to a Raft log. The `log_written` response carries the
+/// same `ticket`, which identifies the request.
 struct log_job {
   replica_actor from;
   std::shared_ptr<const log_write> write;
   std::uint64_t ticket = 0;
 };
 
-/// A job for the applier, which responds with entries_applied.
+/// A request to apply committed Raft log entries to the state machine. The
+/// response is `entries_applied`.
 struct apply_job {
   replica_actor from;
   storage::apply_request request;
 };
 
-/// LOG WRITER: one thread per node. Writes all waiting jobs in one batch with
-/// one sync. A failed write or sync ends the process.
+/// LOG WRITER: one thread per node. Performs all queued Raft log writes in one
+/// batch with one sync. A failed write or sync ends the process.
 using log_writer_actor = caf::typed_actor<
-  // Queues the job. The replica receives log_written once the job is durable.
+  // Queues a Raft log write. The replica receives log_written once the write is
+  // durable.
   caf::result<void>(log_job),
   // INTERNAL: writes and syncs the queued jobs after the mailbox is drained.
   caf::result<void>(caf::flush_atom)>;
 
-/// APPLIER: one thread per node. Applies all queued committed entries to the
-/// state machine in one write batch, without a sync.
+/// APPLIER: one thread per node. Applies all queued committed Raft log entries
+/// to the state machine in one write batch, without a sync.
 using applier_actor = caf::typed_actor<
-  // Queues the job. The replica receives the results in entries_applied.
+  // Queues Raft log entries to apply. The replica receives the results in
+  // entries_applied.
   caf::result<void>(apply_job),
   // INTERNAL: applies the queued jobs after the mailbox is drained.
   caf::result<void>(caf::flush_atom)>;
@@ -72,7 +78,7 @@ using applier_actor = caf::typed_actor<
 /// DISK GUARD: one per node. Monitors disk latency and free space, and notifies
 /// the rebalancer of changes.
 using disk_guard_actor = caf::typed_actor<
-  // INTERNAL: every limits::disk_look_interval.
+  // INTERNAL: a timer that fires every limits::disk_look_interval.
   caf::result<void>(caf::tick_atom)>;
 
 /// SNAPSHOT SOURCE: one per node. Serves snapshots to new or lagging replicas.
@@ -85,10 +91,11 @@ using snapshot_source_actor = caf::typed_actor<
 /// SNAPSHOT FETCH: one per node. Downloads the snapshots that leaders offer,
 /// one shard at a time.
 using snapshot_fetch_actor = caf::typed_actor<
-  // Responds once the whole snapshot is staged.
+  // Downloads a Raft snapshot. Responds once all of it is on disk, ready to be
+  // installed.
   caf::result<void>(fetch_snapshot),
-  // INTERNAL: requests the next chunk when due. Also deletes replaced tables
-  // every limits::snapshot_tick.
+  // INTERNAL: requests the next snapshot chunk when due. Also deletes the
+  // tables that snapshots have replaced, every limits::snapshot_tick.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

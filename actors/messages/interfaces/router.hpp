@@ -28,20 +28,22 @@ using router_actor = caf::typed_actor<
   caf::result<apply_result>(propose), caf::result<apply_result>(read_barrier),
   // Queries the leaders of the users' shards. Returns the unknown users.
   caf::result<std::vector<user_id>>(find_users),
-  // Queries all shards. Fails with errc::unavailable if any has no leader.
+  // Reads one page of a list from all shards. Fails with errc::unavailable if
+  // any has no leader.
   caf::result<frame::reply>(read_list),
   // These four query every relevant shard and merge the responses.
   caf::result<std::vector<frame::presence_row>>(presence_query),
   caf::result<std::vector<frame::conv_summary>>(read_summaries),
   caf::result<sync_rows>(read_sync),
   caf::result<std::vector<user_id>>(read_members),
-  // To a reader on the node that leads the conversation's shard.
+  // Routed to a disk reader on the node that leads the conversation's shard.
   caf::result<conv_snapshot>(read_conversation),
   // Returns a frame::event_page with events from all shards.
   caf::result<frame::reply>(list_events),
-  // To the node that leads the control group.
+  // Routed to the node that delivers webhooks: the leader of the metadata Raft
+  // group (the control group).
   caf::result<webhook_answer>(webhook_call),
-  // To a reader on the node that leads the user's shard.
+  // Routed to a disk reader on the node that leads the user's shard.
   caf::result<storage::credentials_row>(read_credentials),
   caf::result<user_logins>(read_user_logins),
   caf::result<frame::reply>(check_token),
@@ -52,9 +54,11 @@ using router_actor = caf::typed_actor<
   // A cluster link went up or down. Forwarded to the shards, replicas,
   // controller and rebalancer.
   caf::result<void>(link_changed),
-  // INTERNAL: a relay has reported all its connections for a shard.
+  // INTERNAL: one I/O thread has finished reporting its client connections to a
+  // shard's new leader.
   caf::result<void>(sessions_told),
-  // INTERNAL: from a relay: an event for long-polling event feed consumers.
+  // INTERNAL: from a relay actor: an event for long-polling event feed
+  // consumers.
   caf::result<void>(delivery)>;
 
 } // namespace caucus

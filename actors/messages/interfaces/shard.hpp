@@ -12,14 +12,14 @@ namespace caucus {
 /// node leads it. Spawns them on demand, stops them when they are idle, and
 /// replaces them when they crash.
 using shard_actor = caf::typed_actor<
-  // To the conversation, whose actor is started if needed. errc::unavailable
-  // while this node does not lead the shard.
+  // Forwarded to the conversation's actor, which is started if needed. Fails
+  // with errc::unavailable while this node does not lead the shard.
   caf::result<frame::reply>(conv_call),
-  // To the conversation, if it has an actor.
+  // Forwarded to the conversation's actor, if it is running.
   caf::result<void>(slow_down), caf::result<frame::reply>(block_changed),
   // Runs a client command. A write is committed before the response is sent.
   caf::result<frame::reply>(user_call),
-  // To the user's presence actor, which is started if needed.
+  // Forwarded to the user's presence actor, which is started if needed.
   caf::result<void>(session_up), caf::result<void>(session_down),
   caf::result<frame::reply>(profile_changed),
   // Returns the users' presence. Offline users are read from disk.

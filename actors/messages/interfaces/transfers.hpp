@@ -7,7 +7,7 @@
 
 namespace caucus {
 
-/// The two requests of `net::file_service`.
+/// The upload and download requests of `net::file_service`, as actor messages.
 struct upload_step {
   part_call call;
   net::file_service::on_answer done;
@@ -20,13 +20,16 @@ struct download_step {
 /// TRANSFERS: one per node. Owns partial uploads, and shares the disk, the file
 /// store and the cluster links fairly between callers.
 using transfers_actor = caf::typed_actor<
-  // From a local client. The partial upload may be stored on another node.
+  // Upload and download requests from a local client. The partial upload may be
+  // stored on another node.
   caf::result<void>(upload_step), caf::result<void>(download_step),
   // A peer's request for a partial upload stored on this node.
   caf::result<part_offset>(part_call),
-  // Returns the value for `node_jobs::parts_unchecked_ms`.
+  // Returns for how many milliseconds data from ended uploads may have remained
+  // on this node (`node_jobs::parts_unchecked_ms`).
   caf::result<mono_ms>(caf::get_atom),
-  // INTERNAL: every limits::part_check_interval while partial uploads exist.
+  // INTERNAL: a timer that fires every limits::part_check_interval while
+  // partial uploads exist.
   caf::result<void>(caf::tick_atom)>;
 
 struct file_work {

@@ -24,8 +24,8 @@ namespace {
 
 constexpr std::size_t secret_file_bytes_max = 4096;
 
-/// A pre-shared key is bound to one hash, so both ends must use this cipher
-/// suite.
+/// A pre-shared key is bound to one hash algorithm, so both ends must use this
+/// cipher suite.
 constexpr const char* psk_suite_name = "TLS_AES_128_GCM_SHA256";
 constexpr unsigned char psk_suite_id[]{0x13, 0x01};
 /// OpenSSL requires a session id context if it also verifies certificates.
@@ -55,7 +55,8 @@ std::string derive_from_secret(std::string_view secret,
   return is_done ? std::string(bytes, bytes + size) : std::string{};
 }
 
-/// The caller owns the result. Null: OpenSSL has failed.
+/// Creates a TLS session for a pre-shared key. The caller owns the result.
+/// Returns null if OpenSSL fails.
 SSL_SESSION* new_psk_session(SSL* connection, std::string_view key) {
   std::unique_ptr<SSL_SESSION, freed_by<&SSL_SESSION_free>> session{
     SSL_SESSION_new()};
@@ -72,10 +73,11 @@ SSL_SESSION* new_psk_session(SSL* connection, std::string_view key) {
 
 } // namespace
 
-/// OpenSSL handshake callbacks. They select a key and register the socket under
-/// one lock, so that a concurrent `load` misses no connection.
+/// OpenSSL handshake callbacks. They select a pre-shared key and register the
+/// socket under one lock, so that a concurrent reload of the secrets misses no
+/// connection.
 struct cluster_secrets::callbacks {
-  /// Null if the node has only certificates.
+  /// Returns the cluster secrets, or null if the node uses only certificates.
   static cluster_secrets* secrets_of(const SSL* connection) {
     return static_cast<cluster_secrets*>(
       SSL_CTX_get_app_data(SSL_get_SSL_CTX(connection)));
@@ -88,7 +90,8 @@ struct cluster_secrets::callbacks {
     const std::lock_guard lock{self.mutex_};
     const auto& key = self.keys_.front();
     const auto& noted = self.identities_[SSL_get_fd(connection)] = key.identity;
-    // Unlike `key`, `noted` stays valid across a `load`.
+    // Give OpenSSL the per-socket copy of the identity (`noted`). Unlike `key`,
+    // it stays valid if the secrets are reloaded.
     *identity = as_openssl_bytes(noted);
     *size = noted.size();
     *session = new_psk_session(connection, key.bytes);

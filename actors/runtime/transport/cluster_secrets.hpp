@@ -25,16 +25,17 @@ public:
   [[nodiscard]] std::string load();
 
   /// Makes `context` use the secrets. Call it after a successful `load`. This
-  /// object must outlive the context. False: OpenSSL has failed.
+  /// object must outlive the context. Returns false if OpenSSL fails.
   [[nodiscard]] bool attach(ssl_ctx_st* context);
 
-  /// Call it for every TLS connection, before its socket closes.
+  /// Stops tracking which secret a connection uses. Call this for every TLS
+  /// connection, before its socket closes.
   static void forget(const ssl_st* connection);
 
 private:
   struct callbacks;
 
-  /// Both parts are derived from a secret.
+  /// A TLS pre-shared key and its identity, both derived from a cluster secret.
   struct shared_key {
     std::string identity; // travels unencrypted
     std::string bytes;

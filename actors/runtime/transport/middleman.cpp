@@ -212,7 +212,8 @@ private:
   void report_failure() const {
     const auto error = ERR_peek_error();
     const auto* reason = ERR_reason_error_string(error);
-    // EOF is normal here: `dial` closes its socket unused if already connected.
+    // Do not report EOF during the handshake: a peer closes its new socket
+    // unused if it is already connected to this node (see `dial`).
     if (tls_->on_failure && reason != nullptr
         && ERR_GET_REASON(error) != SSL_R_UNEXPECTED_EOF_WHILE_READING)
       tls_->on_failure(peer_, reason);
@@ -240,7 +241,7 @@ public:
       stream_.configure_read(how);
     if (!std::exchange(launched_, true)) {
       stream_.start(this);
-      // Makes the loop poll for writing, which the handshake needs.
+      // Makes the event loop poll for writing, which the TLS handshake needs.
       stream_.force_empty_write(this);
     }
   }
@@ -272,7 +273,7 @@ private:
   mux::stream_impl<tls_stream> stream_;
 };
 
-/// Makes connections from open sockets: with TLS if there is a context.
+/// Wraps open sockets as CAF connections, with TLS if it is configured.
 struct connection_maker {
   std::shared_ptr<shared_tls> tls = std::make_shared<shared_tls>();
 
@@ -313,7 +314,8 @@ public:
 
   const char* name() const override { return "middleman"; }
 
-  /// See `offer_socket`.
+  /// Stores a connected socket for the next `connect` to `peer`; see
+  /// `offer_socket`.
   void add_offer(const host_port& peer, std::weak_ptr<const fd> socket) {
     std::lock_guard lock{offers_mutex_};
     std::erase_if(offers_,
@@ -345,8 +347,8 @@ protected:
     give_up_in_time(*socket);
     auto made = caf::make_counted<doorman>(loop_of(system()), *socket, make_);
 #ifdef __SANITIZE_ADDRESS__
-    // On immediate shutdown, CAF 0.18.7 can leak the listener's last reference
-    // in its broker's mailbox (see end_remoting).
+    // Suppress a leak report: on immediate shutdown, CAF 0.18.7 can leak the
+    // listener's last reference in its broker's mailbox (see end_remoting).
     __lsan_ignore_object(made.get());
 #endif
     return made;
@@ -358,7 +360,8 @@ private:
   std::multimap<std::string, std::weak_ptr<const fd>> offers_; // by HOST:PORT
 };
 
-/// Runs the actor while the actor system runs.
+/// A CAF module that starts and stops the networking actor (`middleman_impl`)
+/// with the actor system.
 class middleman_module : public caf::actor_system::module {
 public:
   middleman_module(caf::actor_system& system, connection_maker make)

@@ -28,14 +28,15 @@ struct own_middleman {
 
 [[nodiscard]] own_middleman find_middleman(caf::actor_system& system);
 
-/// A connection without TLS. Call it on CAF's I/O thread.
+/// Wraps `socket` as a CAF connection without TLS. Call this on CAF's I/O
+/// thread.
 [[nodiscard]] caf::io::scribe_ptr plain_connection(caf::actor_system& system,
                                                    int socket);
 
 /// Supplies a connected socket for the next `connect_atom`. Keep the returned
-/// pointer until the response arrives. The middleman never connects by itself:
-/// it has one thread, so a host that drops packets would stall every cluster
-/// link. Thread safe.
+/// pointer until the response arrives. The networking actor (middleman) never
+/// connects by itself: it has one thread, so a host that drops packets would
+/// stall every cluster link. Thread safe.
 [[nodiscard]] std::shared_ptr<const fd>
 offer_socket(const caf::io::middleman_actor& middleman, const host_port& peer,
              fd socket);

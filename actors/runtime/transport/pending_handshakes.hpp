@@ -18,11 +18,12 @@ public:
   /// `max` must be at least 1.
   explicit pending_handshakes(std::size_t max) : max_(max) {}
 
-  /// A socket was accepted. Call `done` for it before you close it.
+  /// Records a newly accepted socket. Call `done` for it before you close it.
   void add(int socket) {
     std::lock_guard lock{mutex_};
     if (sockets_.size() >= max_) {
-      // The socket's owner then sees EOF and closes it.
+      // Evict the oldest pending handshake. The socket's owner then sees EOF
+      // and closes it.
       ::shutdown(sockets_.front(), SHUT_RDWR);
       sockets_.erase(sockets_.begin());
     }

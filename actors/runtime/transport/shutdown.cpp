@@ -17,8 +17,8 @@ namespace caucus {
 namespace {
 
 /// Waits until every scheduler worker has finished its current job, because it
-/// may still send to the broker, whose mailbox never closes. Gives each worker
-/// a job that blocks until all workers have one.
+/// may still send to CAF's network broker, whose mailbox never closes. Gives
+/// each worker a job that blocks until all workers have one.
 void wait_for_workers(caf::actor_system& system) {
   const auto workers = system.scheduler().num_workers();
   const auto all_here
