@@ -1,6 +1,7 @@
 // An encrypted cursor is a prefix, and then in base64url: a checksum, a random
-// nonce, and the padded fields with their authentication tag. The fields are a
-// disk stamp, which may be empty, a dot, and the positions.
+// nonce, and the padded fields with their authentication tag. The fields are
+// the node's disk write position for rollback detection (may be empty), a dot,
+// and the Raft log positions.
 #include "auth/cursor_codec.hpp"
 
 #include "support/bytes.hpp"
@@ -23,15 +24,16 @@ constexpr std::size_t cursor_nonce_bytes
 constexpr std::size_t cursor_tag_bytes
   = crypto_aead_xchacha20poly1305_ietf_ABYTES;
 /// Cursors are padded to this block size, because the length of the varints
-/// would leak the log positions. One block encodes to under 400 characters.
+/// would leak the Raft log positions. One block encodes to under 400
+/// characters.
 constexpr std::size_t cursor_block_bytes = 253;
 
 unsigned char* cursor_bytes(std::string& text) {
   return reinterpret_cast<unsigned char*>(text.data());
 }
 
-/// The key depends on the cluster id, so restoring a backup expires all
-/// cursors.
+/// The encryption key depends on the cluster id. Restoring a backup changes
+/// that id, and so expires all cursors.
 auto derive_cursor_key(token_key from, cluster_id cluster) {
   static_assert(key_ring::key_bytes == crypto_kdf_KEYBYTES);
   std::array<unsigned char, crypto_aead_xchacha20poly1305_ietf_KEYBYTES> key{};

@@ -9,7 +9,8 @@
 namespace caucus::auth {
 
 /// Encrypts and decrypts one user's `sync` cursors with XChaCha20-Poly1305.
-/// Below cluster version `version_1_1`, it writes the unencrypted 1.0.0 format.
+/// Until the cluster is upgraded to 1.1, it writes the unencrypted 1.0.0
+/// format.
 struct cursor_codec {
   const key_ring& keys;
   user_id user;
@@ -23,8 +24,8 @@ struct cursor_codec {
   /// differs on each call. An empty cursor yields an empty string.
   [[nodiscard]] std::string to_text(const sync_cursor& cursor) const;
 
-  /// Decodes a client's cursor. `stamp_out` receives the disk stamp if the
-  /// cursor is encrypted. Errors:
+  /// Decodes a client's cursor. `stamp_out` receives the embedded disk write
+  /// position (for rollback detection) if the cursor is encrypted. Errors:
   /// - errc::bad_request: the cursor is corrupt or belongs to another user.
   /// - errc::cursor_expired: another cluster issued it, or it is unencrypted
   ///   and `plain_end_ms` has passed.

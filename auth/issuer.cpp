@@ -151,7 +151,8 @@ opened_token open_external(std::span<const issuer> issuers,
                              : opened_token{};
 }
 
-/// At least the size of an HS256 signature (RFC 7518, section 3.2).
+/// A shared secret must be at least as long as an HS256 signature (RFC 7518,
+/// section 3.2).
 constexpr std::size_t secret_bytes_min = 32;
 constexpr int rsa_bits_min = 2048;
 

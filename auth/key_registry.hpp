@@ -27,16 +27,16 @@ inline constexpr std::string_view key_prefix = "ck_";
 
 [[nodiscard]] token_facts facts_of(const service_key& key) noexcept;
 
-/// Returns a revocation rule for exactly these API keys. Other keys with the
-/// same name stay valid.
+/// Returns a `token_rule` that revokes exactly these API keys. Other keys with
+/// the same name stay valid.
 [[nodiscard]] token_rule
 revocation_rule_for(const std::vector<service_key>& keys);
 
 /// Authenticates API keys and tracks the day of their last use. Thread safe.
 class key_registry {
 public:
-  /// Replaces the API keys with those of a newer cluster map. Returns the keys
-  /// that were removed or changed, whose connections must be closed. Each
+  /// Replaces the API keys with those from newer cluster metadata. Returns the
+  /// keys that were removed or changed, whose connections must be closed. Each
   /// previous secret of a rotated key is treated as a separate key.
   [[nodiscard]] std::vector<service_key> take(std::vector<service_key> keys);
 
@@ -44,8 +44,8 @@ public:
   /// errc::none and fills `out`, or returns bad_token or token_expired.
   [[nodiscard]] errc find(std::string_view text, unix_ms now, service_key& out);
 
-  /// Returns the keys whose last use on this node is more recent than the day
-  /// recorded in the cluster map.
+  /// Returns the API keys whose last use on this node is more recent than the
+  /// day recorded in the cluster metadata.
   [[nodiscard]] std::vector<service_key> used() const;
 
 private:

@@ -1,5 +1,6 @@
-// The signing keys. `token.key` contains the initial key, followed by each
-// later key with its `id` and `older_end_ms`.
+// The signing keys. The file `token.key` contains the initial key, followed by
+// each later key with its `id` and the time at which older keys expire
+// (`older_end_ms`).
 #include "auth/key_ring.hpp"
 
 #include "model/limits/accounts.hpp"

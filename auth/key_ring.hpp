@@ -34,7 +34,7 @@ public:
   /// Whether `file_bytes` is a valid size for `token.key`.
   [[nodiscard]] static bool has_valid_size(std::size_t file_bytes);
 
-  /// Empty until the first `merge`.
+  /// Creates a key ring that has no keys until the first `merge`.
   key_ring() = default;
   explicit key_ring(std::string_view file) { (void)merge(file); }
 
@@ -56,8 +56,8 @@ public:
   [[nodiscard]] std::optional<std::string>
   with_new_key(unix_ms now, std::chrono::seconds overlap) const;
 
-  /// The initial key. Values that must survive a rotation are derived from it:
-  /// the Web Push key and group ids.
+  /// The cluster's initial signing key. Values that must survive a rotation are
+  /// derived from it: the Web Push key and group ids.
   [[nodiscard]] token_key first() const;
   [[nodiscard]] token_key newest() const;
 
@@ -65,7 +65,7 @@ public:
   [[nodiscard]] std::vector<token_key> all() const;
   [[nodiscard]] std::vector<token_key> valid(unix_ms now) const;
 
-  /// Keys with an id below the result have expired.
+  /// Signing keys with an id below the result have expired.
   [[nodiscard]] unix_ms oldest_valid_id(unix_ms now) const;
 
 private:

@@ -1,4 +1,5 @@
-// Signs and checks the codes in URLs.
+// Signs and verifies the codes embedded in URLs, such as password reset links
+// and file downloads.
 #include "auth/signed_codes.hpp"
 
 #include "model/limits.hpp"
@@ -30,8 +31,8 @@ struct card_claims {
 template <class Claims>
 errc verify_sealed(const token_authority& tokens, std::string_view purpose,
                    std::string_view code, unix_ms now, Claims& out) {
-  // File and link preview codes embed metadata, so the size limit does not
-  // apply.
+  // Signed codes for file downloads and link previews embed metadata, so the
+  // size limit does not apply.
   if (purpose != file_purpose && purpose != card_purpose
       && code.size() > limits::access_code_bytes_max)
     return errc::bad_token;

@@ -9,7 +9,8 @@
 
 namespace caucus::auth {
 
-/// Where a setup link was printed: in the log, or by `caucus admin setup-link`.
+/// Where the link that creates the first operator account was printed: in the
+/// log, or by `caucus admin setup-link`.
 enum class setup_source : std::uint8_t { log, terminal };
 
 [[nodiscard]] std::string

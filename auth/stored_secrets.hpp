@@ -23,7 +23,7 @@ namespace caucus::auth {
                                            std::string_view text);
 
 /// Decrypts `stored` into `text`. Leaves `text` unchanged if `stored` is empty
-/// or the cluster's `token.key` was lost.
+/// or the cluster's signing key file, `token.key`, was lost.
 void decrypt_secret(const token_authority& tokens,
                     const std::optional<stored_secret>& stored,
                     std::string& text);

@@ -376,7 +376,7 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
     jwt_add_grant_int(raw, "serial", static_cast<long>(grants.serial));
   }
   // `iat` has whole seconds, too coarse to show whether the activation link was
-  // issued before or after a reset.
+  // issued before or after the account was reset.
   if (grants.role == activation_role)
     jwt_add_grant_int(raw, "iat_ms", static_cast<long>(now % 1000));
   jwt_add_grant_int(raw, "iat", static_cast<long>(now / 1000));

@@ -59,13 +59,15 @@ struct claims {
   unix_ms login_ms = 0;
   /// The id of the signing key. Empty for API keys and external tokens.
   std::optional<unix_ms> key_id{};
-  /// The API key or service that created the token with `user.token`, if any.
+  /// The API key or service account that created the token with `user.token`,
+  /// if any.
   user_id created_by{};
 };
 
 /// Whether the user authenticated within limits::admin_login_age_max. Token
-/// renewal does not count. Users of a backend or an external issuer never log
-/// in to Caucus itself, so their token's issue time is used instead.
+/// renewal does not count. Users whose tokens come from an application backend
+/// or an external issuer never log in to Caucus itself, so their token's issue
+/// time is used instead.
 [[nodiscard]] bool is_recent_login(unix_ms login_ms, const token_facts& token,
                                    unix_ms now);
 
@@ -82,10 +84,10 @@ public:
                            std::shared_ptr<token_refusals> refusals = nullptr,
                            std::shared_ptr<key_registry> keys = nullptr);
 
-  /// Uses a shared key ring that changes on rotation. `is_cut_off` reports
-  /// whether this node may have missed a rotation. If so, a token signed with
-  /// an unknown, newer key yields errc::unavailable, so that its client stays
-  /// logged in.
+  /// Uses a shared key ring that changes on signing key rotation. `is_cut_off`
+  /// reports whether this node may have missed a rotation. If so, a token
+  /// signed with an unknown, newer key yields errc::unavailable, so that its
+  /// client stays logged in.
   token_authority(std::shared_ptr<const key_ring> ring,
                   std::function<bool()> is_cut_off,
                   std::shared_ptr<const issuer_registry> others = nullptr,
@@ -97,10 +99,10 @@ public:
   [[nodiscard]] bool has_key_ended(std::optional<unix_ms> key_id,
                                    unix_ms now) const;
 
-  /// Creates a unique token for `who.user` with the revocation epoch
-  /// `who.token.epoch`. It expires at `who.expires_ms`, rounded down to
-  /// seconds. If `who.token.serial` is set, `who.token.hash` is the token's
-  /// session id.
+  /// Creates a unique token for `who.user` that is valid only while the user's
+  /// revocation counter equals `who.token.epoch`. It expires at
+  /// `who.expires_ms`, rounded down to seconds. If `who.token.serial` is set,
+  /// `who.token.hash` is the token's session id.
   [[nodiscard]] std::string issue(const claims& who, unix_ms now) const;
 
   /// Verifies format, algorithm, signature, user and expiry. Revocation must be
@@ -111,12 +113,12 @@ public:
                             claims& out) const;
 
   /// Creates an operator token that expires at `expires_ms`. It has no user, so
-  /// it cannot authenticate a WebSocket. Tokens from `issue` never have this
-  /// role.
+  /// it cannot authenticate a WebSocket. `issue` never creates such a token.
   [[nodiscard]] std::string issue_admin(unix_ms expires_ms, unix_ms now) const;
 
   /// Creates the token for an activation link, valid until `expires_ms`. It
-  /// permits only creating or claiming the account `user`.
+  /// permits only creating the account `user`, or taking it over if it was
+  /// created in advance.
   [[nodiscard]] std::string
   issue_activation(const user_id& user, unix_ms expires_ms, unix_ms now) const;
 

@@ -40,7 +40,8 @@ task<bool> account_steps::create_account(create_user row) {
   // The account may have been created by an earlier attempt of this request.
   // The password hash identifies the request, because its salt is unique.
   const auto owner = AWAIT_RESULT(find_credentials(row.user));
-  if (!owner) // only `timeout` means that the outcome is unknown
+  // Report `timeout`, the only error that means that the outcome is unknown.
+  if (!owner)
     co_return error_with(errc::timeout);
   co_return owner->has_value() && (*owner)->password_hash == row.password_hash;
 }
@@ -55,10 +56,10 @@ account_steps::revoke(user_id user, command change, retry_kind kind) {
   co_return AWAIT(check_sessions(user));
 }
 
-/// Revalidates the user's connections once a timed-out revocation has
-/// committed: the read barrier is ordered after it in the Raft log. A barrier
-/// failure is ignored, because a leader change revalidates all connections
-/// anyway.
+/// A token revocation that timed out may still commit. This waits for a read
+/// barrier, which follows the revocation in the Raft log, and then revalidates
+/// the tokens of the user's connections. A barrier failure is ignored, because
+/// a leader change revalidates all connections anyway.
 task<> account_steps::check_sessions_after_commit(user_id user) {
   AWAIT_RESULT(
     ask(self_, services_->actors.router, read_barrier{shard_of(user)}));
@@ -71,7 +72,8 @@ task<storage::credentials_row> account_steps::check_sessions(user_id user) {
   co_return credentials;
 }
 
-/// Best effort: if the event is lost, clients reload the name on reconnect.
+/// Best effort: if the `profile` event is lost, clients reload the display name
+/// on reconnect.
 void account_steps::announce_profile(const user_id& user) {
   ask(self_, services_->actors.router, profile_changed{user}).detach();
 }

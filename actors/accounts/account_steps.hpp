@@ -81,12 +81,14 @@ public:
                            second_factor_check check, net::caller from,
                            std::optional<auth::claims> renewed = {});
 
-  /// Publishes a `profile` event. Needed because claiming an existing account
-  /// may change its display name.
+  /// Publishes a `profile` event. Needed because the display name may change
+  /// when a user takes over an account that was created in advance, as by an
+  /// import.
   void announce_profile(const user_id& user);
 
-  /// Compare-and-swap on `setting_setup`. Fails with errc::conflict if the
-  /// current value is neither `before` nor `after`.
+  /// Changes the state of the one-time setup link (`setting_setup`) by
+  /// compare-and-swap. Fails with errc::conflict if the current state is
+  /// neither `before` nor `after`.
   task<admin_answer> change_setup(std::string_view before,
                                   std::string_view after);
 

@@ -23,8 +23,8 @@ namespace caucus {
 namespace {
 
 /// Validates a registration. Returns a user-facing error message, or an empty
-/// string. An activation link (`is_invited`) permits any valid user id, such as
-/// an imported user's.
+/// string. With an account activation link (`is_invited`), the username may be
+/// any valid user id, such as that of an imported user.
 std::string_view credentials_fault(const net::credentials& who,
                                    bool is_invited) {
   if (!(is_invited ? valid_user_id(who.user) : valid_own_name(who.user)))
@@ -97,8 +97,8 @@ private:
     if (who.setup.empty()) {
       if (!services_->settings.are_current(mono_now(self_)))
         co_return error_with(errc::unavailable);
-      // Checked first, so that usernames cannot be probed if registration is
-      // closed.
+      // The registration mode is checked first, so that usernames cannot be
+      // probed if registration is closed.
       if (services_->settings.get().invites.mode == registration::closed)
         co_return error_with(errc::forbidden,
                              "Registration is closed on this server.");
@@ -174,8 +174,9 @@ private:
       renewed = AWAIT(authenticate(who.token));
       if (renewed->user != row.user)
         co_return error_with(errc::bad_token);
-      // Only the new token counts as a recent login, because the session's
-      // previous token may have been stolen.
+      // The user has re-entered the password within an existing session. Only
+      // the new token gets the new login time, because the session's previous
+      // token may have been stolen.
       renewed->login_ms = services_->now();
     }
     const auto check = AWAIT(second_factor_check::of_code(
@@ -255,8 +256,8 @@ private:
   /// Logout is safe to retry: it revokes whichever tokens exist at that time.
   account_task on(logout_account request) {
     const auto who = AWAIT(authenticate(request.token));
-    // An external issuer's clock may be ahead of ours. `max` makes sure that
-    // the token of this request is revoked, too.
+    // An external JWT issuer's clock may be ahead of ours. `max` makes sure
+    // that the token of this request is revoked, too.
     const auto now_ms = std::max(services_->now(), who.token.issued_ms);
     if (request.everywhere)
       AWAIT(steps_.revoke(who.user, end_all_tokens{who.user, now_ms}));
@@ -279,7 +280,8 @@ private:
   account_task on(refresh_token request) {
     const auto who = AWAIT(authenticate(request.token));
     // Only accounts with a password can renew tokens. For other accounts, the
-    // backend or the external issuer controls how long users stay logged in.
+    // application backend or the external JWT issuer controls how long users
+    // stay logged in.
     if (who.token.issuer != 0 || who.credentials.password_hash.empty())
       co_return error_with(errc::forbidden,
                            "this token cannot be renewed here: request a new "
@@ -287,9 +289,9 @@ private:
     const auto check = second_factor_check::of_token(who.credentials, who);
     auto answer
       = AWAIT(steps_.issue_token(who.credentials, check, request.from, who));
-    // Checked last. Otherwise, during a rotation, an attacker could exchange a
-    // token forged with a stolen signing key for a token signed with the new
-    // key.
+    // The signing key's expiry is checked last. Otherwise, during a key
+    // rotation, an attacker could exchange a token forged with a stolen signing
+    // key for a token signed with the new key.
     if (steps_.tokens().has_key_ended(who.key_id, services_->now()))
       co_return error_with(errc::bad_token);
     co_return answer;
@@ -314,8 +316,8 @@ private:
     const auto hash
       = AWAIT(steps_.passwords().hash(user, request.new_password));
     // Retry only if the command was certainly not applied. After an
-    // unacknowledged success, a retry would fail because the token epoch has
-    // changed.
+    // unacknowledged success, a retry would fail because the password change
+    // has already advanced the user's token revocation counter (`epoch`).
     const auto changed = AWAIT(
       steps_.revoke(who.user,
                     set_password{who.user, hash, who.credentials.tokens.epoch,

@@ -15,7 +15,8 @@ namespace {
 account_task create_invited_account(account_steps& steps, invite_row invite,
                                     create_user row) {
   const auto shard = shard_of_invite(invite.code);
-  // The salted password hash is unique, so it identifies this attempt.
+  // The salted password hash is unique, so it identifies this registration
+  // attempt.
   const invite_reservation use{row.user, stable_hash(row.password_hash) | 1};
   AWAIT(steps.commit(shard,
                      reserve_invite{invite.code, use, steps.services().now()}));
@@ -24,15 +25,16 @@ account_task create_invited_account(account_steps& steps, invite_row invite,
   auto answer
     = code == errc::none ? account_success(row.user) : account_refusal(code);
   if (code == errc::none && invite.has_group()) {
-    // The account exists, so registration succeeds even if joining fails.
+    // The account exists, so registration succeeds even if joining the invite's
+    // group fails.
     const auto joined = AWAIT_RESULT(steps.ask_router(
       conv_call{invite.conv, row.user, {}, frame::invite_accept{invite.code}}));
     if (joined)
       answer.conv = invite.conv;
   } else if (created || code == errc::unavailable || code == errc::overloaded) {
-    // Confirm or release the reservation only if the outcome is certain.
-    // Otherwise, or if this commit fails, it still counts against the link's
-    // usage limit.
+    // One use of the invite link was reserved. Confirm or release it only if it
+    // is certain whether the account was created. Otherwise, or if this commit
+    // fails, it still counts against the link's usage limit.
     AWAIT_RESULT(
       steps.commit(shard, settle_invite{invite.code, use, code == errc::none}));
   }
@@ -86,8 +88,9 @@ account_task register_by_invite(account_steps& steps, net::credentials who) {
   create_user row{.user = user,
                   .name = who.name.empty() ? who.user : who.name,
                   .now_ms = steps.services().now()};
-  // With open registration the invite was not required, so the account inherits
-  // neither its provenance nor its creator's restriction.
+  // If an invite was required to register, the account inherits the API keys
+  // that authorised the invite (`provenance`), and the inviter's reduced
+  // permissions (`restricted`).
   if (policy.mode != registration::open) {
     row.provenance = info.invite.provenance;
     row.restricted = passes_on_restriction(info.creator);

@@ -8,8 +8,9 @@ namespace caucus {
 inline constexpr std::string_view invite_needs_account_text
   = "This invite link is only for users who already have an account.";
 
-/// Whether accounts invited by `creator` inherit the `restricted` flag. This
-/// stops restricted users from escaping by inviting a second account.
+/// Whether accounts invited by `creator` inherit the `restricted` flag, which
+/// reduces a user's permissions. This stops restricted users from escaping by
+/// inviting a second account.
 [[nodiscard]] inline bool passes_on_restriction(const user_row& creator) {
   return creator.restricted && creator.role == user_role::member;
 }

@@ -1,6 +1,6 @@
 // Session management. A session is recorded before its token is issued, so the
 // user's session list is complete. Tokens are issued without a record only
-// during an unfinished upgrade or when the disk is completely full.
+// during an unfinished cluster upgrade or when the disk is completely full.
 #include "actors/accounts/logins.hpp"
 
 #include "auth/key_registry.hpp"
@@ -19,8 +19,8 @@ std::string printable_agent(std::string agent) {
   return agent;
 }
 
-/// Records or updates the session, and returns the serial number for its
-/// tokens.
+/// Adds the login session to the user's session list, or updates it there.
+/// Returns the serial number to embed in the session's tokens.
 task<std::uint64_t> put_into_list(account_steps& steps, auth::claims who,
                                   net::caller from,
                                   std::optional<token_facts> by) {
@@ -67,8 +67,8 @@ auth::claims make_full_disk_claims(auth::claims who, const token_rule& rule,
   return who;
 }
 
-/// Records a session for a token that predates the session list, so that the
-/// caller's current session appears in it. Fails if the account uses neither a
+/// If the caller's token was issued before sessions were tracked, adds its
+/// session to the user's session list. Fails if the account uses neither a
 /// password nor SSO.
 task<> require_listed(account_steps& steps, auth::claims who,
                       storage::credentials_row row, net::caller from) {
@@ -101,7 +101,8 @@ account_task make_login_token(account_steps& steps,
     const auto by = renewed ? std::optional{who.token} : std::nullopt;
     const auto serial = AWAIT_RESULT(put_into_list(steps, who, from, by));
     const auto code = code_of(serial);
-    // The shard leader may see the new cluster version later than this node.
+    // Just after a cluster upgrade, the shard's leader may not have seen the
+    // new cluster version yet, and then cannot record the session.
     const bool is_leader_behind
       = code == errc::upgrade_pending && !row.lists_all_logins;
     if (serial)
@@ -170,8 +171,8 @@ account_task end_listed_logins(account_steps& steps, auth::claims who,
   const bool others = id == net::other_logins;
   const end_login change{who.user, others ? who.token.hash : leading_number(id),
                          steps.services().now(), others};
-  // Skip the Raft write if no session matches: this request has a low
-  // rate-limit cost.
+  // Skip the Raft write if there is no session to revoke. This request is only
+  // lightly rate-limited, so it must stay cheap.
   const auto matches = [&](std::uint64_t login) {
     return others ? login != change.id : std::to_string(login) == id;
   };

@@ -6,7 +6,7 @@
 namespace caucus {
 
 // In the functions below, the token `who` must already be validated against
-// `row`.
+// `row`, the user's stored credentials.
 
 /// Revokes the token's session, or only the token if no session is recorded for
 /// it.

@@ -1,4 +1,5 @@
-// Dispatches passwords to the hashers round-robin, and counts failed attempts.
+// Dispatches passwords to the hashing threads round-robin, and counts failed
+// attempts.
 #include "actors/accounts/password_queue.hpp"
 
 #include "actors/runtime/actor_clock.hpp"
@@ -35,8 +36,9 @@ password_queue::check(requester who, std::string hash, std::string password) {
   co_return verdict{*is_right};
 }
 
-/// Logs directly instead of through `events`, which merges repeated lines:
-/// fail2ban needs one line per failure. Hashing speed bounds the log rate.
+/// Logs directly instead of through the node's event log (`events`), which
+/// merges repeated lines: fail2ban needs one line per failure. Hashing speed
+/// bounds the log rate.
 void password_queue::count_wrong_password(const std::string& user,
                                           net::address_key address) {
   wrong_.add(user, address, mono_now(self_));

@@ -19,13 +19,15 @@ net::account_answer setup_is_used() {
                          "operator to invite you.");
 }
 
-/// Marks the setup link as used. A failure is harmless: the reservation for
-/// `name` still blocks the link, and the next attempt completes this step.
+/// Marks the one-time setup link as used. A failure is harmless: the link stays
+/// reserved for the username `name`, so no other user can use it, and the next
+/// attempt completes this step.
 task<> finish_setup(account_steps& steps, std::string name) {
   AWAIT_RESULT(steps.change_setup(name, setup_finished));
 }
 
-/// `state` is this node's last known value of `setting_setup`.
+/// `state` is the state of the one-time setup link (`setting_setup`), as this
+/// node last saw it.
 account_task create_first_operator(account_steps& steps, net::credentials who,
                                    std::string state) {
   create_user row{.user = user_id{who.user},
@@ -86,8 +88,8 @@ account_task register_first_operator(account_steps& steps,
                          "This setup link has expired. Run `caucus admin "
                          "setup-link` to create a new one.");
   if (!state.empty() && state != setup_on_demand && state != who.user) {
-    // The link is reserved for another username. Continue only if an ordinary
-    // account has taken that name.
+    // The setup link is reserved for another username. Continue only if a
+    // non-operator account has taken that name.
     const auto holder = AWAIT(steps.find_credentials(user_id{state}));
     if (!holder)
       co_return error_with(

@@ -1,5 +1,5 @@
-// Batches a conversation's `msg.append` calls into fewer Raft commands and
-// events.
+// Batches a conversation's `msg.append` requests, which add text to streamed
+// messages, into fewer Raft commands and events.
 #pragma once
 
 #include "model/frames/stream_ops.hpp"

@@ -1,4 +1,4 @@
-// Timeouts for calls that wait for a Raft commit.
+// Timeouts for client requests that wait for a Raft commit.
 #pragma once
 
 #include "model/limits.hpp"
@@ -12,7 +12,7 @@
 
 namespace caucus {
 
-/// Tracks calls in arrival order, each with a deadline of
+/// Tracks client requests (calls) in arrival order, each with a deadline of
 /// `limits::command_timeout`. A timeout fails the call but does not cancel its
 /// Raft command. Completed calls need no explicit removal: copies of a
 /// `Promise` share their state, so `pending()` detects completion.
@@ -23,7 +23,7 @@ public:
 
   void add(Promise call, mono_ms now) {
     drop_answered();
-    // Remove completed calls that have accumulated behind a slow call.
+    // Remove completed requests that have accumulated behind a slow request.
     if (calls_.size() >= 2 * limits::conversation_pending_max)
       std::erase_if(calls_, [](const auto& x) { return !x.promise.pending(); });
     calls_.push_back({std::move(call), now});
@@ -48,7 +48,7 @@ public:
     return out;
   }
 
-  /// Returns the earliest deadline, or nothing if no call is pending.
+  /// Returns the earliest deadline, or nothing if no request is pending.
   [[nodiscard]] std::optional<mono_ms> next() {
     drop_answered();
     if (calls_.empty())

@@ -44,9 +44,9 @@ public:
   }
 
   /// Removes the oldest item if its webhook call has completed. Unless `error`
-  /// is set, its command is ready to propose. Even a rejected message is
-  /// proposed, because only the state machine can detect a retry of a stored
-  /// message.
+  /// is set, its command is ready to propose. Even a message that the webhook
+  /// rejected is proposed to Raft, because it may be a retry of a stored
+  /// message, which only the state machine can detect.
   [[nodiscard]] std::optional<item> pop() {
     if (empty()
         || (!items_.front().verdict && items_.front().error == errc::none))
@@ -82,8 +82,9 @@ private:
     }
   }
 
-  /// Removes a rejected message from the sender's `follows` ordering chain, so
-  /// that the next message does not depend on a message that is never stored.
+  /// A message can name its sender's previous message in `follows`, to keep
+  /// their order. Removes a rejected message from that chain, so that the next
+  /// message does not depend on a message that is never stored.
   void skip_message(const append_message& refused) {
     for (auto& waiting : items_) {
       auto* next = get_if<append_message>(&waiting.command);

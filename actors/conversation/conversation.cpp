@@ -80,8 +80,9 @@ private:
                || holds_alternative<frame::conv_add>(call.op));
   }
 
-  /// Loads the conversation from disk. For a large group, loads only the member
-  /// rows that the queued calls need. New calls are queued until the load ends.
+  /// Loads the conversation from disk. For a large group, loads only the
+  /// members that the queued requests need. New requests are queued until the
+  /// load ends.
   void load() {
     context_.phase = load_phase::loading;
     std::vector<user_id> users;
@@ -108,7 +109,8 @@ private:
       context_.refuse(promise, why);
   }
 
-  /// `found` has the member rows for the first `calls` entries of `queued_`.
+  /// `found` is the loaded conversation. It includes the members needed by the
+  /// first `calls` requests in `queued_`.
   void on_loaded(const conv_snapshot& found, std::size_t calls) {
     check_invariant(context_.phase == load_phase::loading,
                     "one load per conversation is in flight");
@@ -136,8 +138,8 @@ private:
       load();
   }
 
-  /// Whether the caller may access the conversation. Services and admins need
-  /// not be members. The state machine checks again.
+  /// Whether the caller may access the conversation. Service accounts and
+  /// server admins need not be members. The state machine checks again.
   [[nodiscard]] bool lets_in(const conv_call& call) const {
     if (call.privileged || context_.cached->member(call.user) != nullptr)
       return true;
@@ -167,7 +169,9 @@ private:
   void run_command(const conv_call& call, const reply_promise& promise) {
     if (!holds_alternative<frame::conv_create>(call.op)
         && (!context_.cached || !lets_in(call))) {
-      context_.unpaid_units = 0; // never charge a member for this load
+      // Do not charge the next member's rate limit for a disk load that a
+      // non-member caused.
+      context_.unpaid_units = 0;
       return context_.refuse(promise, errc::conv_not_found);
     }
     if (const auto missing = context_.cached
@@ -221,8 +225,8 @@ private:
     checks_.check_and_add(call, std::move(command), promise);
   }
 
-  /// Only authorises the watch, which the relays implement. Membership has
-  /// already been checked.
+  /// Only authorises a subscription to the group's presence; the relay actors
+  /// deliver the events. The caller's membership has already been checked.
   void on(const conv_call&, const frame::presence_watch&,
           const reply_promise& promise) {
     if (context_.cached->is_direct())
@@ -244,8 +248,9 @@ private:
       call, "only a group's owners and admins may list its bans", promise);
   }
 
-  /// Succeeds only for the group's owners and admins, and for privileged
-  /// callers. The connection actor then reads the requested list itself.
+  /// Succeeds only for the group's owners and admins, and for service accounts
+  /// and server admins. The connection actor then reads the requested list,
+  /// such as the incoming webhooks, itself.
   void confirm_group_admin(const conv_call& call, const char* refusal,
                            const reply_promise& promise) {
     if (context_.cached->is_direct()
@@ -267,8 +272,8 @@ private:
       [this, promise](const apply_result& result) {
         if (!context_.is_committed(result, promise))
           return;
-        // The rate-limit cost is capped, because a throttled background job
-        // cleans up larger groups.
+        // The rate-limit cost grows with the member count. It is capped,
+        // because a throttled background job cleans up larger groups.
         const auto units = std::min<std::size_t>(
           context_.cached->row().member_count, limits::people_list_max);
         context_.finish(promise, frame::with_units(frame::done{}, units));
@@ -311,9 +316,9 @@ private:
             });
   }
 
-  /// Reloads the `blocked` flag after a user blocks or unblocks the other.
-  /// `await` serialises reloads, so a stale value cannot overwrite a newer
-  /// value.
+  /// Reloads the `blocked` flag after one user of a direct conversation blocks
+  /// or unblocks the other. `await` serialises reloads, so a stale value cannot
+  /// overwrite a newer value.
   caf::result<frame::reply> on_block() {
     ++context_.handled;
     is_load_stale_ = context_.phase == load_phase::loading;
@@ -339,7 +344,7 @@ private:
   stream_appends appends_{context_, entries_};
   conversation_creation creation_{context_};
   bool is_load_stale_ = false; // `blocked` changed during the load
-  /// Calls that wait for `load`.
+  /// Client requests that wait for the conversation to be loaded from disk.
   std::vector<std::pair<conv_call, reply_promise>> queued_;
 };
 

@@ -20,7 +20,8 @@ class conversation_cache {
 public:
   using people = std::shared_ptr<const std::vector<user_id>>;
 
-  /// The recipients of a frame. The fields match those of `fan_out`.
+  /// The recipients of an event. The fields match those of the `fan_out` actor
+  /// message.
   struct receivers {
     people users = std::make_shared<const std::vector<user_id>>();
     std::optional<group_audience> group{};
@@ -34,8 +35,8 @@ public:
     list_people();
   }
 
-  /// Some fields may be stale: ordinary messages update only `head` and
-  /// `last_id` in the cached row.
+  /// Some fields may be stale: an ordinary message updates only the cached
+  /// latest seq (`head`) and latest message id (`last_id`).
   [[nodiscard]] const conversation_row& row() const noexcept { return row_; }
 
   [[nodiscard]] message_seq head() const noexcept { return row_.head; }
@@ -46,23 +47,25 @@ public:
   }
 
   /// Returns null if the user is not a member or is not cached. The actor
-  /// always loads the caller's row before it runs a call.
+  /// always loads the caller's membership before it handles a request.
   [[nodiscard]] const member_row* member(const user_id& user) const {
     const auto i = members_.find(user);
     return i == members_.end() ? nullptr : &i->second;
   }
 
-  /// Adds rows read from disk. Keeps rows already cached, which may be newer.
+  /// Caches members read from disk. Keeps members already cached, whose data
+  /// may be newer.
   void add_loaded(const std::vector<member_row>& members) {
     for (const auto& member : members)
       members_.try_emplace(member.user, member);
   }
 
-  /// All members. Valid only while `is_complete`, and immediately after the
-  /// update that turns the conversation into a large group.
+  /// Returns all members. Large groups are only partly cached, so the result is
+  /// valid only while `is_complete`, and immediately after the update that
+  /// makes a group large.
   [[nodiscard]] const people& everyone() const noexcept { return everyone_; }
 
-  /// The members who may read the entry `seq`.
+  /// The members who may read the message or other conversation entry at `seq`.
   [[nodiscard]] receivers readers_of(message_seq seq) const {
     if (!is_complete())
       return {.group = group_audience{.last_removal = row_.last_removal,
@@ -70,7 +73,8 @@ public:
     return {seq >= shared_from_ ? everyone_ : select_members(seq, true)};
   }
 
-  /// The members who may not read the entry `seq` (hidden history).
+  /// The members who may not read the conversation entry at `seq`, because that
+  /// part of the history is hidden from them.
   [[nodiscard]] receivers kept_from(message_seq seq) const {
     if (!is_complete())
       return {.group = group_audience{.last_removal = row_.last_removal,
@@ -146,7 +150,8 @@ public:
     return newcomers;
   }
 
-  /// Blocks bypass `update`, because this actor does not propose them (see
+  /// Records whether one user of a direct conversation has blocked the other.
+  /// This bypasses `update`, because another actor commits that change (see
   /// `block_changed`).
   void set_blocked(bool blocked) noexcept { row_.blocked = blocked; }
 

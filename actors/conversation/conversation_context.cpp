@@ -88,7 +88,8 @@ void conversation_context::check_users(find_users query, const user_id& caller,
           then();
         else
           refuse(promise, errc::user_not_found,
-                 // The web client of 1.0.0 reads the id after the colon.
+                 // Keep this format: the 1.0.0 web client parses the user id
+                 // after the colon.
                  "no such user: " + missing.front().value());
       });
 }
@@ -140,8 +141,8 @@ frame::conv_added_event conversation_context::added_event() const {
           cached->is_small() ? *cached->everyone() : std::vector<user_id>{}};
 }
 
-/// All calls share one timer, so a busy conversation arms it only about once
-/// per `limits::command_timeout`.
+/// All request timeouts share one timer, so a busy conversation arms it only
+/// about once per `limits::command_timeout`.
 void conversation_context::arm_timer() {
   const auto due = timer_armed_ ? std::nullopt : deadlines_.next();
   if (!due)

@@ -12,15 +12,15 @@
 
 namespace caucus {
 
-/// A call that has not been answered yet.
+/// A client request that has not received a response yet.
 struct open_call {
   using promise = caf::typed_response_promise<frame::reply>;
 
   open_call(promise answer, open_calls& calls, const user_id& user)
     : answer(std::move(answer)), counted(calls, user) {}
 
-  /// Stops counting the call as in flight, and returns the promise on which to
-  /// deliver or delegate the response.
+  /// Stops counting the request as in flight, and returns the promise on which
+  /// to deliver or delegate the response.
   [[nodiscard]] promise take() {
     counted.release();
     return std::move(answer);
@@ -48,13 +48,13 @@ public:
   void refuse_for_overload(const reply_promise& promise);
   /// The caller gets errc::timeout after limits::command_timeout.
   void start_deadline(const reply_promise& promise);
-  /// Fails overdue calls with errc::timeout. Their Raft commands may still
+  /// Fails overdue requests with errc::timeout. Their Raft commands may still
   /// commit, in which case members receive the events as usual.
   void on_deadline();
-  /// Asks the shard actor for permission to stop, if no call is in flight.
+  /// Asks the shard actor for permission to stop, if no request is in flight.
   void retire_if_quiet();
-  /// Stops this actor because its cache may be wrong: a proposal's outcome is
-  /// unknown, or the conversation was deleted. The next call spawns a new
+  /// Stops this actor because its cache may be wrong: a Raft proposal's outcome
+  /// is unknown, or the conversation was deleted. The next request spawns a new
   /// actor, which loads from disk once the shard has applied its Raft log.
   void abandon_state();
 
@@ -68,9 +68,10 @@ public:
       });
   }
 
-  /// Proposes to the local replica, and only in this actor's Raft term. If the
-  /// command were forwarded to a newer leader, the conversation actor there
-  /// would miss the result and keep a stale member list.
+  /// Proposes a Raft command to the local replica, and only in this actor's
+  /// Raft term. If the command were forwarded to a newer leader, the
+  /// conversation actor there would miss the result and keep a stale member
+  /// list.
   template <class F>
   void commit(const command& command, F then) {
     propose_to(self, services->actors.replicas.at(origin.shard.value()),
@@ -78,20 +79,22 @@ public:
                std::move(then));
   }
 
-  /// Whether the proposal was committed. If not, the caller gets the error.
+  /// Whether the Raft command was committed. If not, the caller gets the error.
   bool is_committed(const apply_result& result, const reply_promise& promise);
   /// Calls `then` if the new members exist and are below their conversation
   /// limit. Otherwise rejects the call. The caller is known to exist.
   void check_users(find_users query, const user_id& caller,
                    const reply_promise& promise, std::function<void()> then);
   /// Updates the caller's conversation list before responding. If the update
-  /// fails, the outbox worker applies it later.
+  /// fails, the outbox worker (which retries cross-shard updates) applies it
+  /// later.
   void list_for_caller(const user_id& caller, membership_row membership,
                        const reply_promise& promise, frame::reply reply);
-  /// Delivery metadata for a frame that has a `seq` in the conversation's log.
+  /// Delivery metadata for an event that is stored at `seq` in the
+  /// conversation's history.
   [[nodiscard]] net::outgoing ordered(message_seq seq) const;
-  /// Delivery metadata for an ephemeral frame, which a newer frame of the same
-  /// kind and user may replace.
+  /// Delivery metadata for an ephemeral event, such as a typing indicator. A
+  /// newer event of the same kind and user may replace it in a send queue.
   [[nodiscard]] net::outgoing ephemeral(std::string_view kind,
                                         const user_id& user) const;
   void send_event(const audience& receivers, const frame::event& event,
@@ -112,10 +115,10 @@ public:
   open_calls calls;
   std::uint64_t handled = 0; // calls received so far; see `retire`
   // The rate-limit cost of loading the conversation, charged to the next
-  // successful call.
+  // successful request.
   std::uint32_t unpaid_units = 0;
-  /// Called by `abandon_state` to reject the calls that were never proposed.
-  /// Unlike proposed calls, they have certainly had no effect.
+  /// Called by `abandon_state`, before the actor stops, to reject the requests
+  /// that were never proposed to Raft. Those have certainly had no effect.
   std::function<void()> before_abandon;
 
 private:

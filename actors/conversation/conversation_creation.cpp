@@ -17,7 +17,8 @@ void conversation_creation::on(const conv_call& call,
   if (!named)
     members.push_back(creator);
   members = sorted_unique(std::move(members));
-  // In a direct conversation, the peer becomes a member with the first message.
+  // In a direct conversation, the other user becomes a member only with the
+  // first message.
   const bool direct = request.kind == conv_kind::direct;
   const create_conversation command{
     .conv = context_.conv,
@@ -49,8 +50,8 @@ void conversation_creation::on(const conv_call& call,
                        });
 }
 
-/// If a service creates a direct conversation between two other users, the
-/// first user counts as its creator, and is its only member until the first
+/// If a service account creates a direct conversation between two other users,
+/// the first user counts as its creator, and is its only member until the first
 /// message.
 user_id conversation_creation::creator_of(const conv_call& call) const {
   const auto people = people_in(context_.conv);

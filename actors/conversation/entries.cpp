@@ -1,6 +1,6 @@
-// Converts client commands that add a conversation entry into Raft commands.
-// The state machine (storage/) checks permissions, because only it sees the
-// effects of all earlier entries.
+// Converts client commands that add a conversation entry (a message, edit,
+// reaction and so on) into Raft commands. The state machine (storage/) checks
+// permissions, because only it sees the effects of all earlier entries.
 #include "actors/conversation/entries.hpp"
 
 #include "model/conversations/mentions.hpp"
@@ -104,8 +104,8 @@ void note_rights(command& made, const conv_call& call, right_set held,
   if (auto* adds = get_if<add_people>(&made);
       adds != nullptr && version >= version_1_0)
     adds->rights = call.rights;
-  // Strip 1.1 fields: the client's node may see `upgrade finish` before this
-  // node.
+  // Remove the fields that 1.0.0 cannot read. The client's node may have set
+  // them because it saw the cluster upgrade finish before this node did.
   if (auto* click = get_if<click_button>(&made);
       click != nullptr && version < version_1_1) {
     click->credential.reset();

@@ -1,4 +1,5 @@
-// Converts client commands that add a conversation entry into Raft commands.
+// Converts client commands that add a conversation entry (a message, edit,
+// reaction and so on) into Raft commands.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -25,7 +26,8 @@ command make_command(const conv_call& call, const frame::conv_mute& request);
 command make_command(const conv_call& call, const frame::conv_update& request);
 command make_command(const conv_call& call, const frame::msg_import& request);
 
-/// Sets the entry id and timestamp of a command from `make_command`.
+/// Sets the id and timestamp of the new conversation entry in a Raft command
+/// from `make_command`.
 void stamp_command(command& change, message_id id, unix_ms now);
 
 template <class Request>

@@ -1,4 +1,5 @@
-// Throttles entries, assigns their ids, commits them and publishes the events.
+// Throttles new conversation entries (messages, edits and so on), assigns their
+// ids, commits them and publishes the events.
 #include "actors/conversation/entry_pipeline.hpp"
 
 #include "actors/conversation/entries.hpp"
@@ -123,8 +124,8 @@ void entry_pipeline::answer_stream(const stream_outcome& outcome,
     context_.refuse(promise, error, outcome.reason);
 }
 
-/// Load shedding: returns false if the entry would be delayed too long. Callers
-/// who already have a queued entry are rejected first.
+/// Load shedding: returns false if a new conversation entry would be delayed
+/// too long. Callers who already have a queued entry are rejected first.
 bool entry_pipeline::admit_entry(const user_id& caller) const {
   const auto wait
     = context_.pacer.wait_ms(mono_now(context_.self), drafts_.size());
@@ -172,8 +173,8 @@ void entry_pipeline::reserve_by_shard(std::vector<user_id> names,
 }
 
 void entry_pipeline::propose_later(std::chrono::milliseconds wait) {
-  // Reject entries that would now wait too long, because the allowed rate has
-  // dropped since they were admitted.
+  // Reject queued conversation entries that would now wait too long, because
+  // the allowed rate has dropped since they were admitted.
   const auto oldest
     = mono_now(context_.self) - in_ms(limits::pacing_wait_max - wait);
   for (; !drafts_.empty() && drafts_.front()->since < oldest;
@@ -247,7 +248,7 @@ void entry_pipeline::finish_draft(const draft& made,
     return finish_import(made, *imported);
   if (const auto* closed = result.as<stream_result>())
     return answer_stream(closed->outcomes.at(0), result.units, made.promise);
-  // The command was a duplicate or a no-op, so no event is published.
+  // The Raft command was a duplicate or a no-op, so no event is published.
   const auto* first = result.as<duplicate_result>();
   context_.finish(
     made.promise,
@@ -298,7 +299,7 @@ void entry_pipeline::finish_entry(const draft& made,
 }
 
 /// Completes a join to a large group. Only the new members are notified, and
-/// their rows are not cached until they make a call.
+/// they are not cached until they send a request.
 void entry_pipeline::finish_joins(const draft& made,
                                   const written_rows& changes) {
   context_.cached->update(written_rows{changes.row});
@@ -339,8 +340,8 @@ void entry_pipeline::finish_import(const draft& made,
                         context_.ordered(head));
 }
 
-/// Members who cannot read the target message receive the entry without
-/// content.
+/// Publishes an edit or a button click. Members who cannot read the affected
+/// message receive the event without its content.
 void entry_pipeline::send_edit_or_click(conv_entry entry) {
   const auto target = entry.target().value();
   context_.send_frame(context_.cached->readers_of(target),
@@ -356,9 +357,10 @@ void entry_pipeline::send_edit_or_click(conv_entry entry) {
                         context_.ordered(entry.seq));
 }
 
-/// Publishes a member removal. Removed members receive it too, which cancels
-/// their group watches before the next typing event. A large group uses one
-/// frame for both removed and remaining members, so relays see it atomically.
+/// Publishes a member removal. Removed members receive it too, which ends their
+/// subscriptions to the group's presence and typing events. A large group uses
+/// one event for both removed and remaining members, so that the relay actors,
+/// which deliver it, see the change atomically.
 void entry_pipeline::send_removal(const entry_result& written,
                                   message_seq earlier_removal) {
   const auto& entry = written.entry;
@@ -383,7 +385,8 @@ void entry_pipeline::send_removal(const entry_result& written,
     context_.send_event(staying, event, context_.ordered(entry.seq));
 }
 
-/// Sends `conv.added` to new members, ahead of the entry that added them.
+/// Sends `conv.added` to new members, ahead of the event that announces their
+/// addition.
 void entry_pipeline::welcome(std::vector<user_id> newcomers) {
   if (!newcomers.empty())
     context_.send_event(

@@ -6,26 +6,30 @@
 
 namespace caucus {
 
-/// Proposes entries in increasing id order, and responds after the commit.
-/// Members receive entries in seq order, even if the sender has timed out.
+/// Proposes conversation entries, such as messages, to Raft in increasing id
+/// order, and responds after the commit. Members receive entries in seq order,
+/// even if the sender has timed out.
 class entry_pipeline {
 public:
   entry_pipeline(conversation_context& context, member_state& members)
     : context_(context), members_(members) {}
 
-  /// Queues an entry for commit. Fails with errc::rate_limited if fan-out lags
-  /// too far behind. See `draft` for the parameters.
+  /// Queues a conversation entry for commit. Fails with errc::rate_limited if
+  /// delivery to the members lags too far behind. See `draft` for the
+  /// parameters.
   void add_entry(caucus::command command, const user_id& caller,
                  const reply_promise& promise, unix_ms arrived_ms,
                  std::optional<std::string> check_reason = {});
-  /// Rejects a call for missing permissions, unless it retries a message that
-  /// is already stored: the sender must not get `forbidden` for a message that
-  /// others can read. Only the state machine can look up the idempotency key,
-  /// so a send is proposed with just its `cid` and content hash.
+  /// Rejects a request for missing permissions, unless it retries a message
+  /// that is already stored: the sender must not get `forbidden` for a message
+  /// that others can read. Only the state machine can look up the idempotency
+  /// key (`cid`), so the message is proposed to Raft with just that key and a
+  /// content hash.
   void refuse_unless_stored(const conv_call& call, right_set missing,
                             const reply_promise& promise);
-  /// Assigns ids to queued entries and proposes them in arrival order, even
-  /// when an entry has to wait for a new id lease.
+  /// Assigns ids to queued conversation entries and proposes them to Raft.
+  /// Keeps their arrival order, even when an entry has to wait for more ids to
+  /// be leased.
   void propose_drafts();
   void refuse_drafts(errc why);
   /// Responds to `msg.append` or `msg.close` with the streamed message's state.
@@ -33,15 +37,18 @@ public:
                      const reply_promise& promise);
 
 private:
-  /// An uncommitted entry. It gets its id and timestamp when it is proposed.
+  /// A conversation entry, such as a message, that is not committed yet. It
+  /// gets its id and timestamp when it is proposed to Raft.
   struct draft {
     caucus::command command{};
     reply_promise promise{};
     user_id caller{};
     mono_ms since = 0;
-    // The moderation webhook's reason. Absent if no webhook was called.
+    // The reason that the moderation webhook gave for its verdict. Absent if no
+    // webhook was called.
     std::optional<std::string> check_reason{};
-    // If non-empty, only a retry of an already stored message can succeed.
+    // The required permissions that the sender lacks. If non-empty, only a
+    // retry of an already stored message can succeed.
     right_set missing_rights{};
     unix_ms arrived_ms = 0; // see `conv_call`
   };
@@ -72,7 +79,7 @@ private:
   conversation_context& context_;
   member_state& members_;
   id_pool ids_;
-  /// Entries that are waiting for an id, in arrival order.
+  /// Conversation entries that are waiting for an id, in arrival order.
   std::deque<std::shared_ptr<draft>> drafts_;
   bool leasing_ = false;
   bool is_paused_ = false; // a pacing timer will resume `drafts_`

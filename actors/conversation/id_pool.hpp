@@ -1,4 +1,5 @@
-// Message ids that one conversation has leased from the sequencer.
+// Message ids that one conversation has leased from the sequencer, the actor
+// that generates ids.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"

@@ -1,4 +1,5 @@
-// Decides how long receipts are batched, and who receives them (decision 0001).
+// Decides how long read and delivery receipts are batched, and who receives
+// them (decision 0001).
 #pragma once
 
 #include "model/conversations/message.hpp"

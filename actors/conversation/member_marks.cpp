@@ -1,4 +1,5 @@
-// Commits receipts in batches, and notifies the affected members.
+// Commits read and delivery receipts in batches, and notifies the affected
+// members.
 #include "actors/conversation/member_marks.hpp"
 
 #include "actors/conversation/mark_rules.hpp"
@@ -49,7 +50,8 @@ void member_marks::add_mark(const conv_call& call, mark_pair wanted,
   propose_when_due();
 }
 
-/// Returns the time until the current batch is due.
+/// Returns the time until the current batch of receipts must be proposed to
+/// Raft.
 mono_ms member_marks::wait_ms() const {
   if (waiting_.size() >= limits::mark_batch_max || !is_upgraded())
     return 0;
@@ -117,9 +119,9 @@ void member_marks::announce_batch(const batch& marks,
     members_.send_preferences(user);
 }
 
-/// Publishes a receipt. In large groups, only the reader's own devices get it.
-/// The same holds for invisible users, whose receipts would reveal that they
-/// are online.
+/// Publishes a read or delivery receipt. In large groups, only the reader's own
+/// devices get it. The same holds for users whose status is invisible, because
+/// their receipts would reveal that they are online.
 void member_marks::send_mark(const member_row& reader, session_id except) {
   const auto send = [&](std::vector<user_id> users, mark_pair marks,
                         bool is_public) {
@@ -152,8 +154,8 @@ void member_marks::send_mark(const member_row& reader, session_id except) {
     send({reader.user}, {reader.delivered, reader.read}, false);
 }
 
-/// Whether the state machine accepts batches of receipts, and stores the fields
-/// that `concerns_author` reads.
+/// Whether the cluster version is high enough to commit receipts in batches,
+/// and to store the member fields that `concerns_author` reads.
 bool member_marks::is_upgraded() const {
   return context_.services->settings.cluster_version() >= version_1_0;
 }

@@ -8,9 +8,10 @@
 
 namespace caucus {
 
-/// Proposes the first receipt immediately, and batches the receipts that follow
-/// within `mark_pause_ms`. Under sustained overload, the first receipt is
-/// delayed too. Each caller gets a response after the commit.
+/// Proposes the first read or delivery receipt to Raft immediately, and batches
+/// the receipts that follow within `mark_pause_ms`. Under sustained overload,
+/// the first receipt is delayed too. Each caller gets a response after the
+/// commit.
 class member_marks {
 public:
   member_marks(conversation_context& context, member_state& members)
@@ -20,7 +21,7 @@ public:
           const reply_promise& promise);
   void on(const conv_call& call, const frame::mark_read& request,
           const reply_promise& promise);
-  /// Proposes any queued receipts immediately.
+  /// Proposes any queued read and delivery receipts to Raft immediately.
   void propose_batch();
 
 private:

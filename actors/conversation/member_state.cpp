@@ -188,7 +188,8 @@ void member_state::send_preferences(const user_id& user) {
           context_.ephemeral("preferences", user));
       },
       [this, user](const caf::error&) {
-        // The read failed due to overload. A `heads` event makes clients sync.
+        // The read failed due to overload. Send a `heads` event instead, which
+        // prompts the user's clients to fetch the change with `sync`.
         context_.send_event(
           {std::make_shared<const std::vector<user_id>>(1, user)},
           frame::heads_event{{{context_.conv, message_seq{}}}},

@@ -1,4 +1,5 @@
-// Member commands that add no conversation entry, such as typing indicators.
+// Handles member commands that add nothing to the conversation's history, such
+// as typing indicators.
 #pragma once
 
 #include "actors/conversation/conversation_context.hpp"

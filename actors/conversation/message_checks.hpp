@@ -12,7 +12,8 @@ public:
   message_checks(conversation_context& context, entry_pipeline& entries)
     : context_(context), entries_(entries) {}
 
-  /// Passes the command to the entry pipeline, after moderation if required.
+  /// Queues the command to be committed, after calling the moderation webhook
+  /// if required.
   void check_and_add(const conv_call& call, caucus::command&& command,
                      const reply_promise& promise);
 

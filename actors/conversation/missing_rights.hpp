@@ -17,7 +17,7 @@ namespace caucus {
   return false;
 }
 
-/// Returns the permissions that the call requires but `held` lacks. The
+/// Returns the permissions that the request needs but `held` lacks. The
 /// caller's member role is checked separately.
 [[nodiscard]] inline right_set find_missing_rights(right_set held,
                                                    const conv_call& call) {

@@ -1,4 +1,4 @@
-// Counts a conversation's in-flight calls, in total and per user.
+// Counts a conversation's in-flight client requests, in total and per user.
 #pragma once
 
 #include "model/ids.hpp"
@@ -10,7 +10,7 @@
 
 namespace caucus {
 
-/// A call that has timed out still counts until its work completes.
+/// A request that has timed out still counts until its work completes.
 class open_calls {
   struct counts {
     std::size_t all = 0;
@@ -18,8 +18,9 @@ class open_calls {
   };
 
 public:
-  /// Counts one call until `release`, or until it is destroyed. It may outlive
-  /// `calls`, as CAF's response handlers may outlive an actor's state.
+  /// Counts one in-flight request until `release`, or until it is destroyed. It
+  /// may outlive `calls`, as CAF's response handlers may outlive an actor's
+  /// state.
   class guard {
   public:
     guard(open_calls& calls, const user_id& user)
@@ -49,7 +50,8 @@ public:
 
   [[nodiscard]] std::size_t size() const noexcept { return counts_->all; }
 
-  /// Whether one more call from `user` fits within the per-caller quota.
+  /// Whether one more in-flight request from `user` fits within the per-caller
+  /// quota.
   [[nodiscard]] bool is_within_share(const user_id& user) const {
     if (size() < limits::user_in_flight_max)
       return true;

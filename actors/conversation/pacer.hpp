@@ -10,13 +10,14 @@
 
 namespace caucus {
 
-/// Spaces out a conversation's entries by the time that the slowest relay needs
-/// to deliver one of its frames. This interval grows with the number of
-/// recipient connections, and decays to 0 when relays stop reporting a backlog.
+/// Spaces out a conversation's new messages and other entries by the time that
+/// the slowest relay (the delivery actor of an I/O thread) needs to deliver one
+/// of them. This interval grows with the number of recipient connections, and
+/// decays to 0 when relays stop reporting a backlog.
 class pacer {
 public:
   void on_report(const slow_down& report, mono_ms now) {
-    // The report may come from another node, so clamp the value.
+    // The backpressure report may come from another node, so clamp the value.
     const auto interval = static_cast<micros>(
       std::min<std::uint64_t>(report.interval_us, longest));
     interval_ = std::max(interval_at(now), interval);
@@ -25,14 +26,15 @@ public:
     next_ = std::max(next_, now * 1000 + std::min(excess, pause_max));
   }
 
-  /// Returns the delay for an entry that has `ahead` entries queued before it.
+  /// Returns the delay for a conversation entry that has `ahead` entries queued
+  /// before it.
   [[nodiscard]] mono_ms wait_ms(mono_ms now, std::size_t ahead = 0) const {
     const auto due = std::max(next_, now * 1000 - saved_max)
                      + interval_at(now) * static_cast<micros>(ahead);
     return std::max<micros>(due - now * 1000 + 999, 0) / 1000;
   }
 
-  /// Call this for each proposed entry.
+  /// Call this for each conversation entry that is proposed to Raft.
   void count_entry(mono_ms now) {
     next_ = std::max(next_, now * 1000 - saved_max) + interval_at(now);
   }
@@ -43,7 +45,8 @@ private:
   static constexpr micros backlog_target
     = in_ms(limits::fan_out_backlog_target) * 1000;
   static constexpr micros pause_max = in_ms(limits::pacing_pause_max) * 1000;
-  /// The maximum credit for unused time, which compensates for late timers.
+  /// How much unused time may be saved up for a later burst. This compensates
+  /// for timers that fire late.
   static constexpr micros saved_max = 5 * in_ms(limits::pacing_step) * 1000;
 
   [[nodiscard]] micros interval_at(mono_ms now) const {

@@ -12,8 +12,8 @@ void stream_appends::on(const conv_call& call, const frame::msg_append& request,
   propose_appends();
 }
 
-/// While fan-out lags, appends are delayed, which merges them into fewer
-/// events.
+/// While delivery to the members lags, appends to streamed messages are
+/// delayed, which merges them into fewer events.
 void stream_appends::propose_appends() {
   if (!appends_.can_start() || is_paused_)
     return;
@@ -24,8 +24,8 @@ void stream_appends::propose_appends() {
   is_paused_ = true;
   context_.self->run_delayed(std::max(wait, limits::pacing_step), [this] {
     is_paused_ = false;
-    // Entries go first, or a fast stream could starve the `msg.close` that is
-    // meant to stop it.
+    // Propose queued conversation entries before appends. Otherwise a fast
+    // streamed message could starve the `msg.close` that should stop it.
     entries_.propose_drafts();
     commit_appends();
   });
@@ -56,8 +56,8 @@ void stream_appends::finish_appends(const apply_result& result) {
   propose_appends();
 }
 
-/// A client that is too slow for this event gets `heads` instead, and refetches
-/// the message.
+/// A client that is too slow for this event gets a `heads` event (a prompt to
+/// sync) instead, and refetches the message.
 void stream_appends::send_appended(const frame::appended_event& event) {
   context_.pacer.count_entry(mono_now(context_.self));
   context_.send_event(context_.cached->readers_of(event.seq), event,

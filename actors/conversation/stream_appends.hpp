@@ -6,8 +6,8 @@
 
 namespace caucus {
 
-/// Appends are not conversation entries, so they get no id or seq. The state
-/// machine accepts or rejects each append in a batch individually.
+/// An append extends an existing streamed message, so it gets no id or seq. The
+/// state machine accepts or rejects each append in a batch individually.
 class stream_appends {
 public:
   stream_appends(conversation_context& context, entry_pipeline& entries)

@@ -1,5 +1,5 @@
-// The broker actor: maps each frame to its pub/sub channels, and performs the
-// I/O for the protocol logic in cluster/pubsub/.
+// The broker actor: maps each client event to its pub/sub channels, and
+// performs the I/O for the protocol logic in cluster/pubsub/.
 #include "actors/delivery/broker.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -50,8 +50,8 @@ public:
       },
       [this](const fan_out& frame) { on_frame(frame); },
       [this](const revoke_sessions& revocation) {
-        // Use a per-user source id, so that the revocation does not queue
-        // behind the subscriber lookups of unrelated frames.
+        // Use a per-user source id, so that the token revocation does not queue
+        // behind the subscriber lookups of unrelated events.
         frames_.publish(stable_hash(revocation.user.value()),
                         {.others = {revocation.user.value()}},
                         current_message(self_), mono_now(self_));
@@ -79,8 +79,8 @@ private:
     return promise;
   }
 
-  /// Publishes a frame. Event feed consumers read stored events from disk, so
-  /// their nodes get only a wake-up message.
+  /// Publishes a client event to other nodes. Event feed consumers read stored
+  /// events from disk, so their nodes get only a wake-up message.
   void on_frame(const fan_out& frame) {
     constexpr caf::actor_id no_actor = 0;
     const auto& sender = self_->current_sender();
@@ -128,8 +128,8 @@ private:
       timer_.arm(self_, mono_now(self_) + in_ms(limits::lookup_timeout) / 4);
   }
 
-  /// Drops the message if the cluster link is down; a `link_changed` will
-  /// follow.
+  /// Drops the message if the connection to the node `peer` is down. A
+  /// `link_changed` message then reports the outage to this actor.
   void send_to(node_id peer, const caf::message& message) {
     if (const auto link = actors_.links.find(peer))
       post_shared(self_, link, message);

@@ -1,11 +1,12 @@
-// Starts the actor that sends frames to other nodes.
+// Starts the actor that sends client events to other nodes.
 #pragma once
 
 #include "actors/services/actor_registry.hpp"
 
 namespace caucus {
 
-/// `boot` must match the boot id that this node sends on its cluster links.
+/// `boot` identifies this run of the process. It must match the boot id that
+/// this node sends when it connects to other nodes.
 [[nodiscard]] broker_actor spawn_broker(caf::actor_system& system,
                                         const actor_registry& actors,
                                         boot_id boot);

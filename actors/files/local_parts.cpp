@@ -13,7 +13,7 @@ namespace caucus {
 struct local_parts::part {
   /// The offset reported to the client. It stays one byte short until the file
   /// is in the file store, so the client cannot assume success too early, and a
-  /// resumed upload triggers another `finish`.
+  /// resumed upload triggers another attempt to store the file.
   [[nodiscard]] std::uint64_t offset() const noexcept {
     return written == size && size > 0 ? size - 1 : written;
   }
@@ -78,8 +78,8 @@ void local_parts::run(const part_call& call, const on_answer& done) {
   append(upload ? upload : create(call), call, done);
 }
 
-/// Checks the user's partial upload quota. Evicts the user's oldest idle upload
-/// if needed, so that abandoned uploads do not block new uploads.
+/// Checks the limit on the user's unfinished uploads. Evicts the user's oldest
+/// idle upload if needed, so that abandoned uploads do not block new uploads.
 bool local_parts::make_room(const user_id& user) {
   std::size_t held = 0;
   part_ptr oldest;
@@ -101,7 +101,8 @@ bool local_parts::make_room(const user_id& user) {
 }
 
 local_parts::part_ptr local_parts::create(const part_call& call) {
-  // Never reuse a name: an old partial file may be hard-linked into the store.
+  // Never reuse a file name: an old partial file may be hard-linked into the
+  // file store.
   const auto name
     = std::to_string(services_->now()) + '-' + std::to_string(++parts_created_);
   arm_check();
@@ -136,10 +137,10 @@ void local_parts::append(const part_ptr& upload, const part_call& call,
 
 // -- moving an upload into the file store -------------------------------------
 
-/// Records the object name in the file's row before writing the object, so that
-/// a crash cannot orphan the object. The name is recorded only once a slot is
-/// free, because the garbage collector assumes that the write then ends within
-/// a bounded time. After a failure, the client retries.
+/// Copies a complete upload to the file store. Its object name is saved in the
+/// database first, so that a crash cannot orphan the object. That happens only
+/// once the copy can start, because the garbage collector assumes that it ends
+/// within a bounded time. After a failure, the client retries.
 void local_parts::finish(const part_ptr& upload, const on_answer& done) {
   if (const auto earlier = std::exchange(upload->waiter, done))
     earlier(wrong_part_offset());
@@ -157,7 +158,8 @@ void local_parts::finish(const part_ptr& upload, const on_answer& done) {
 }
 
 /// Rejects a decompression bomb that could become an avatar or a thumbnail. An
-/// upload to a conversation has the higher limit: it may be a plain attachment.
+/// upload to a conversation has a higher pixel limit: it may be a plain
+/// attachment.
 void local_parts::check_large_image(const part_ptr& upload) {
   self_
     ->request(services_->actors.router, caf::infinite,
@@ -282,7 +284,8 @@ void local_parts::remove(part_ptr upload) {
 }
 
 /// Records when the upload was last confirmed to be in use, or nullopt once it
-/// is deleted. A purge waits until all partial uploads have been rechecked.
+/// is deleted. A purge, which erases deleted data from disk, waits until all
+/// partial uploads have been rechecked.
 void local_parts::set_checked_at(part& upload, std::optional<mono_ms> time) {
   if (const auto before = std::exchange(upload.checked_at, time))
     checks_.erase(checks_.find(*before));
@@ -313,8 +316,8 @@ void local_parts::check_parts() {
     arm_check();
 }
 
-/// Polls the upload's row, because this node is not notified when an upload
-/// expires or is deleted along with its conversation or user.
+/// Polls the upload's database row, because this node is not notified when an
+/// upload expires or is deleted along with its conversation or user.
 void local_parts::remove_if_ended(const part_ptr& upload) {
   self_
     ->request(services_->actors.router, caf::infinite,

@@ -1,4 +1,5 @@
-// Keeps this node's file store configuration consistent with the cluster map.
+// Keeps this node's file store configuration consistent with the cluster-wide
+// configuration.
 #include "actors/files/store_monitor.hpp"
 
 #include "actors/messages/type_ids.hpp"
@@ -50,7 +51,8 @@ private:
     ask_controller({}, [this](const admin_answer* nodes) { run_step(nodes); });
   }
 
-  /// `then` gets null after an error. The next check tries again.
+  /// Sends a request to the cluster controller. After an error, `then` gets
+  /// null, and the next periodic check retries.
   void ask_controller(const admin_call& call,
                       std::function<void(const admin_answer*)> then) {
     is_asking_ = true;

@@ -1,4 +1,5 @@
-// Keeps this node's file store configuration consistent with the cluster map.
+// Keeps this node's file store configuration consistent with the cluster-wide
+// configuration.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -7,11 +8,12 @@
 namespace caucus {
 
 /// STORE MONITOR: one per node. Passes the cluster state to a
-/// files::store_manager, and commits the file store layouts that it proposes.
+/// files::store_manager, and commits the file store configuration changes that
+/// it proposes.
 using store_monitor_actor = caf::typed_actor<
   // An operator's request to migrate to another file store. Responds once the
-  // migration has started. errc::conflict, with a user-facing message: the
-  // cluster cannot use that store.
+  // migration has started. Fails with errc::conflict and a user-facing message
+  // if the cluster cannot use that store.
   caf::result<admin_answer>(move_files),
   // INTERNAL: timer. The node sends the first tick once `services` is complete.
   caf::result<void>(caf::tick_atom)>;

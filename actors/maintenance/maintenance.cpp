@@ -102,8 +102,9 @@ private:
     return found;
   }
 
-  /// Reads the released files after the purge states, so that the report
-  /// includes every file released up to the reported applied index.
+  /// Reports this node's progress in erasing deleted data. Reads the files that
+  /// await deletion last, so that their list is complete up to the reported
+  /// Raft applied index.
   task<node_jobs> report_for_purge() {
     auto found = read_progress();
     found.problem = purge_problem_;

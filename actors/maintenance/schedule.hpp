@@ -14,15 +14,17 @@
 
 namespace caucus {
 
-/// The cost of one step, charged to the node's maintenance budget.
+/// The cost of one step of a maintenance task, charged to the node's rate limit
+/// for background work.
 struct step_cost {
   std::size_t rows = 0; // read or deleted
   std::size_t commands = 0;
 };
 
-/// Each task has at most one step in flight per shard that this node leads.
-/// Busy tasks get equal shares of the budget, regardless of how many shards
-/// they work on (start-time fair queuing).
+/// Each maintenance task has at most one step in flight per shard that this
+/// node leads. Busy tasks get equal shares of the node's rate limit for
+/// background work, regardless of how many shards they work on (start-time fair
+/// queuing).
 class maintenance_schedule {
 public:
   struct turn {
@@ -41,7 +43,8 @@ public:
     }
   }
 
-  /// The step to take now, if any. Call `charge` for it, and later `finish`.
+  /// Returns the maintenance step to run now, if any. Call `charge` for it, and
+  /// later `finish`.
   [[nodiscard]] std::optional<turn> begin_turn(mono_ms now) {
     if (now < paid_at_us_ / 1000)
       return std::nullopt;
@@ -59,8 +62,9 @@ public:
     return current_;
   }
 
-  /// Charges `cost` to the most recently started step. No further step starts
-  /// until the budget has refilled by that amount.
+  /// Charges `cost` to the most recently started maintenance step. No further
+  /// step starts until the rate limit for background work has refilled by that
+  /// amount.
   void charge(step_cost cost, mono_ms now) {
     const auto time_us = static_cast<std::int64_t>(
       cost.rows * 1'000'000 / limits::maintenance_rows_per_second

@@ -41,7 +41,8 @@ public:
   virtual void restart(shard_id) {}
 
 protected:
-  /// A step that has found work must call this before its first AWAIT.
+  /// Charges `cost` to the rate limit for background work. A step that has
+  /// found work must call this before its first AWAIT.
   void charge(step_cost cost) {
     context_.schedule.charge(cost, mono_now(self_));
   }

@@ -6,8 +6,9 @@
 
 namespace caucus {
 
-/// Turns feed rows into events, using the current content of messages and
-/// users. Omits the events of conversations and users that no longer exist.
+/// Turns stored event feed rows into events, using the current content of
+/// messages and users. Omits the events of conversations and users that no
+/// longer exist.
 [[nodiscard]] feed_part load_feed(storage::state_store& store,
                                   const read_feed& query);
 

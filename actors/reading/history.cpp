@@ -1,6 +1,6 @@
-// Reads pages of a conversation. No database snapshot is needed: the
-// conversation row is read first, so every entry up to its `head` exists, and
-// every message reflects at least the changes up to that seq.
+// Reads pages of a conversation's history. No database snapshot is needed: the
+// conversation row is read first, so every entry up to its latest seq (`head`)
+// exists, and every message reflects at least the changes up to that seq.
 #include "actors/reading/history.hpp"
 
 #include "model/limits.hpp"
@@ -149,8 +149,8 @@ frame::history_page history_reader::read_after(message_seq after,
   return page;
 }
 
-/// Reads entries of all kinds. Seqs have no gaps, so `limit` determines the
-/// exact range to read.
+/// Reads conversation entries of all kinds: messages, edits, reactions and so
+/// on. Seqs have no gaps, so `limit` determines the exact range to read.
 frame::history_page history_reader::read_log(frame::seq_range range,
                                              std::size_t limit, bool newest) {
   const bool is_cut = range.size() > limit;
@@ -184,9 +184,9 @@ frame::history_page history_reader::empty_page(frame::seq_range range) const {
           .first_seq = conv_.first_seq};
 }
 
-/// Limiting the read to the byte budget is safe, because a stored row is
-/// smaller than its JSON: if the read stops at that limit, the page fills up
-/// before it reaches a row that was not read.
+/// Limiting the read to the response page's remaining bytes is safe, because a
+/// stored row is smaller than its JSON: if the read stops at that limit, the
+/// page fills up before it reaches a row that was not read.
 std::vector<conv_entry> history_reader::load_messages(frame::seq_range range,
                                                       std::size_t limit,
                                                       bool newest) {
@@ -232,8 +232,9 @@ void history_reader::fill(frame::history_page& page,
   skip_expired(page);
 }
 
-/// Retention may have deleted entries since `conv_` was read. Raises the page's
-/// `first_seq`, so that clients see the start of history rather than a gap.
+/// Retention may have deleted old messages since `conv_` was read. Raises the
+/// page's `first_seq`, so that clients see the start of history rather than a
+/// gap.
 void history_reader::skip_expired(frame::history_page& page) {
   auto& range = *page.range;
   if (page.messages.size() == range.size())
@@ -266,8 +267,8 @@ bool history_reader::add_target(frame::history_page& page, message_seq target,
   return true;
 }
 
-/// Adds the user's poll vote to `entry`, and charges its size to the page
-/// budget. Returns false if it does not fit.
+/// Adds the user's poll vote to `entry`, and counts its size against the
+/// response's size limit. Returns false if it does not fit.
 bool history_reader::complete_and_fit(const frame::history_page& page,
                                       conv_entry& entry, std::size_t limit) {
   work_.rows += fill_own_vote(store_, conv_.conv, user_, entry);

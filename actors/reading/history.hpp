@@ -12,8 +12,9 @@
 
 namespace caucus {
 
-/// Reads pages of one conversation. A page covers only entries between the
-/// conversation's `first_seq` and `head`, and ends early if `budget` runs out.
+/// Reads pages of one conversation's history. A page covers only entries
+/// between the conversation's oldest readable seq (`first_seq`) and latest seq
+/// (`head`), and ends early if `budget` runs out.
 class history_reader {
 public:
   /// `store`, `conv` and `budget` must outlive the reader. Polls in the result
@@ -75,7 +76,8 @@ private:
 std::size_t fill_own_vote(storage::state_store& store, const conv_id& conv,
                           const user_id& user, conv_entry& entry);
 
-/// Returns the entry at `seq` in its client-facing form, if it exists.
+/// Returns the conversation entry at `seq` in its client-facing form, if it
+/// exists.
 [[nodiscard]] std::optional<conv_entry>
 load_entry(storage::state_store& store, const conv_id& conv, message_seq seq);
 

@@ -1,4 +1,4 @@
-// Decides when a page is full.
+// Decides when a page of a paginated response is full.
 #pragma once
 
 #include "model/limits.hpp"
@@ -14,7 +14,7 @@ namespace caucus {
 /// makes progress.
 class page_budget {
 public:
-  /// The budget for all pages except `sync` pages.
+  /// Uses the size limits that apply to every response except that of `sync`.
   page_budget() = default;
 
   [[nodiscard]] static page_budget of_sync() noexcept {

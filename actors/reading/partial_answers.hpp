@@ -48,9 +48,9 @@ missing_users(std::vector<user_id> asked,
 [[nodiscard]] std::vector<user_id>
 merge_members(std::vector<std::vector<user_id>> parts, std::size_t limit);
 
-/// Merges the nodes' rows in the order of `memberships`, up to
-/// limits::page_bytes_max. A node truncates its part only after exceeding that
-/// same limit, so the merged page has no gaps.
+/// Merges the nodes' conversation summaries in the order of `memberships`, up
+/// to limits::page_bytes_max. A node truncates its part only after exceeding
+/// that same limit, so the merged page has no gaps.
 [[nodiscard]] std::vector<frame::conv_summary>
 merge_summaries(const shares<membership_row>& asked,
                 const std::vector<membership_row>& memberships,

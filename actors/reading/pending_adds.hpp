@@ -1,4 +1,5 @@
-// Counts group additions that have not yet reached a user's conversation list.
+// Counts how many groups a user was added to that do not appear in the user's
+// conversation list yet.
 #pragma once
 
 #include "model/ids.hpp"
@@ -10,10 +11,10 @@
 
 namespace caucus {
 
-/// The outbox updates conversation lists asynchronously. Without this counter,
-/// thousands of concurrent additions would see the same list and all pass its
-/// size limit. Failed additions never reach the list, so all counters are reset
-/// every limits::pending_adds_time.
+/// A user's conversation list is updated asynchronously when the user is added
+/// to a group. Without this counter, thousands of concurrent additions would
+/// see the same list and all pass its size limit. Failed additions never reach
+/// the list, so all counters are reset every limits::pending_adds_time.
 class pending_adds {
 public:
   /// Calls `allows(pending)` to decide whether `adder` may add `user` to

@@ -77,8 +77,8 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
     if (query.with_second_factor)
       if (const auto credentials = store.credentials(user))
         row->has_second_factor = credentials->second_factor.has_value();
-    // The peer of a direct conversation is exempt from the limit, because each
-    // pair of users can have only one.
+    // The recipient of a direct conversation is exempt from the limit on
+    // conversations per user, because each pair of users can have only one.
     const bool is_limited
       = !query.adder.value().empty()
         && (query.kind == conv_kind::group || user == query.adder);
@@ -129,9 +129,9 @@ std::vector<membership_row> load_memberships(storage::state_store& store,
   return out;
 }
 
-/// Builds the error for a revoked token. After a password reset, it names the
-/// link's creator: if an admin used the link, the user cannot log in to find
-/// out.
+/// Builds the error for a revoked token. After a password reset, the error
+/// names the reset link's creator, because a user whose password an admin has
+/// changed cannot log in to find out who did it.
 caf::error refuse_ended_token(const user_row& user, const token_facts& token) {
   const auto& reset = user.last_reset;
   if (!reset || token.epoch > reset->ended_epoch)
@@ -280,7 +280,7 @@ public:
   }
 
 private:
-  /// A queued page read for a client.
+  /// A client's queued request for one page of results.
   struct page {
     std::function<void(errc)> finish; // runs the read if passed errc::none
     cancel_token by;
@@ -331,8 +331,9 @@ private:
                if (why != errc::none)
                  return to.deliver(caf::make_error(why));
                auto found = read(*state_, query);
-               // Check again: the replica may have been removed mid-read. For
-               // history, which followers also serve, the router checks this.
+               // Check for stale data again: the replica may have been removed
+               // mid-read. For history, which followers also serve, the router
+               // actor checks this.
                if (!std::is_same_v<Query, read_history> && is_outdated(query))
                  return to.deliver(caf::make_error(errc::unavailable));
                to.deliver(std::move(found));

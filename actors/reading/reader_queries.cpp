@@ -72,7 +72,8 @@ frame::conv_summary summarize(storage::state_store& store,
   out.peer = peer_in(membership.conv, self.user); // empty for a group
   if (out.conv.unannounced) // the other user may have created it earlier
     out.conv.created_ms = membership.since_ms;
-  // The member row was read later, so its read position may exceed `head`.
+  // The member was read after the conversation, so the read position may exceed
+  // the conversation's latest seq (`head`).
   out.conv.head = std::max({out.conv.head, self.read, self.delivered});
   out.delivered = self.delivered;
   out.read = self.read;
@@ -101,7 +102,7 @@ frame::conv_summary summarize(storage::state_store& store,
 
 /// Loads a `conv.list` row. Returns nothing if the conversation does not exist
 /// on this node or the user is not a member. A privileged non-member (a service
-/// or an admin) is treated as a new member with nothing unread.
+/// account or a server admin) is treated as a new member with nothing unread.
 std::optional<frame::conv_summary>
 load_summary(storage::state_store& store, const user_id& user,
              const membership_row& membership, bool privileged) {
@@ -202,8 +203,8 @@ std::vector<user_id> load_members(storage::state_store& store,
 namespace {
 
 /// Adds the messages that are still streaming. Appends get no seq, so the
-/// client may have missed text in any of them. Streams after the row's range
-/// are left for the next page.
+/// client may have missed text in any of them. Messages beyond the seq range of
+/// `row` are left for the next page.
 void add_unfinished(history_reader& reader, frame::sync_row& row) {
   frame::msg_get wanted{row.summary.conv.conv, row.summary.conv.streams};
   std::erase_if(wanted.seqs, [&row](message_seq seq) {
@@ -225,8 +226,8 @@ public:
     : store_(store), query_(query), out_(out),
       since_(query.since.begin(), query.since.end()) {}
 
-  /// Adds a row if the conversation has changed. Returns true if the page is
-  /// full.
+  /// Adds the conversation to the `sync` page if it has changed. Returns true
+  /// if the page is full.
   bool add(const membership_row& membership) {
     const auto known = find_known(membership);
     if (!known.seq && known.position
@@ -267,9 +268,9 @@ private:
     return known;
   }
 
-  /// Whether receipts have changed. As with the `mark` event, only group
-  /// members who have sent a message are notified; other clients fetch receipts
-  /// on demand.
+  /// Whether read or delivery receipts have changed. As with the live receipt
+  /// event (`mark`), only group members who have sent a message are notified;
+  /// other clients fetch receipts on demand.
   [[nodiscard]] bool has_new_marks(const conversation_row& conv,
                                    const member_row& self,
                                    const known_state& known) const {
@@ -292,9 +293,10 @@ private:
            || has_new_marks(conv, self, known);
   }
 
-  /// Returns the conversation's latest seq as of Raft log index `position`.
-  /// `added_at` increases with seq, and usually few entries are new, so this
-  /// uses an exponential search backwards from the end.
+  /// Returns the conversation's latest seq as of Raft log index `position`. A
+  /// conversation entry's Raft index (`added_at`) increases with seq, and
+  /// usually few entries are new, so this uses an exponential search backwards
+  /// from the end.
   message_seq find_head_at(const conversation_row& conv, log_index position) {
     auto low = previous_seq(conv.first_seq).value();
     auto high = conv.head.value();
@@ -312,21 +314,23 @@ private:
 
   bool add_row(frame::conv_summary summary, const member_row& self,
                const known_state& known) {
-    // Build the row without messages first, to charge its base size to the
-    // budget.
+    // Build the row without messages first, to count its base size against the
+    // page's size limit.
     frame::sync_row row{.summary = std::move(summary),
                         .messages = {},
                         .changed = std::vector<conv_entry>{}};
     const auto& conv = row.summary.conv;
     row.range = {next_seq(conv.head), conv.head};
     row.marks_changed = has_new_marks(conv, self, known);
-    // A client seq above `head` means that an older backup was restored.
+    // Ignore the client's seq if it exceeds the conversation's latest seq
+    // (`head`), which happens after an older backup was restored.
     const bool is_named
       = known.seq && *known.seq <= conv.head && !is_former(conv, *known.seq);
     auto after = is_named ? known.seq : std::nullopt;
     if (!known.seq && known.position) {
       after = find_head_at(conv, *known.position);
-      // The client may not have loaded this conversation yet.
+      // Include the last message, because the client may not have loaded this
+      // conversation yet.
       row.summary.last = load_last(store_, conv, query_.user);
     }
     if (!budget_.take(net::encoded_size(row)))
@@ -338,7 +342,8 @@ private:
       return true; // not even one message fits
     if (row.more_unfinished && !out_.rows.empty())
       return true; // defer the row to the next page
-    // A conversation listed in `since` is incomplete only if the page is full.
+    // If the client sent its own seq for this conversation (`is_named`), an
+    // incomplete result means that the page is full.
     const bool is_cut = is_named && !row.complete;
     out_.rows.push_back(std::move(row));
     return is_cut;
@@ -373,7 +378,8 @@ private:
 };
 
 bool is_important(const frame::conv_summary& row) {
-  // A temporary notification level may have expired, so check both cases.
+  // A temporary notification level may have expired, so evaluate
+  // `has_attention` both before and after any expiry time.
   return row.folder == conv_folder::favourites || !row.draft.empty()
          || row.unread_from != message_seq{} || has_attention(row, 0)
          || has_attention(row, std::numeric_limits<unix_ms>::max());
@@ -406,8 +412,8 @@ void add_conv_time(storage::state_store& store, const read_sync& query,
 sync_rows load_sync(storage::state_store& store, const read_sync& query) {
   sync_rows out;
   std::set<shard_id> shards;
-  // Record the applied indexes before reading rows. A concurrent change may
-  // then be synced twice, but is never skipped.
+  // Record each shard's Raft applied index before reading rows. A concurrent
+  // change may then be synced twice, but is never skipped.
   for (const auto& membership : query.memberships)
     if (const auto shard = shard_of(membership.conv);
         shards.insert(shard).second)

@@ -25,7 +25,8 @@ inline constexpr std::size_t summary_rows = 3;
 [[nodiscard]] std::vector<frame::conv_summary>
 load_summaries(storage::state_store& store, const read_summaries& query);
 
-/// See `read_members`. Stops reading at limits::shared_members_max.
+/// Returns the members of the queried conversations (see `read_members`). Stops
+/// reading at limits::shared_members_max.
 [[nodiscard]] std::vector<user_id> load_members(storage::state_store& store,
                                                 const read_members& query);
 
@@ -37,10 +38,10 @@ load_summaries(storage::state_store& store, const read_summaries& query);
 }
 
 /// Reads the rows of a `sync` page; see `read_sync`. A conversation listed in
-/// `since` catches up from the given seq. Other conversations get at most
-/// limits::sync_unknown_messages_max messages: those after the cursor, or else
-/// the newest. Sets `more` if the page filled up before all memberships were
-/// read.
+/// the request's `since` catches up from the given seq. Other conversations get
+/// at most limits::sync_unknown_messages_max messages: those after the cursor,
+/// or else the newest. Sets `more` if the page filled up before all memberships
+/// were read.
 [[nodiscard]] sync_rows load_sync(storage::state_store& store,
                                   const read_sync& query);
 

@@ -28,7 +28,8 @@ caf::error expired_cursor() {
                     "cached state, and sync again without a cursor.");
 }
 
-/// Returns 0 during startup, before the cluster map is loaded.
+/// Returns the cluster id, or 0 during startup, before the cluster's metadata
+/// is loaded.
 cluster_id cluster_of(const list_owner& owner) {
   const auto map = owner.services->settings.map.get();
   return map ? map->cluster : cluster_id{};
@@ -36,7 +37,8 @@ cluster_id cluster_of(const list_owner& owner) {
 
 auth::cursor_codec cursor_codec_of(const list_owner& owner) {
   const auto& services = *owner.services;
-  // Read the cluster version first, so that the map is at least as recent.
+  // Read the cluster version first, so that the cluster metadata (`map`) is at
+  // least as recent.
   const auto version = services.settings.cluster_version();
   const auto map = services.settings.map.get();
   return {*services.token_keys,
@@ -48,9 +50,9 @@ auth::cursor_codec cursor_codec_of(const list_owner& owner) {
           cursor_stamp(services)};
 }
 
-/// Starts a sync round; call this before reading the conversation list. Below
-/// `version_1_0`, rows do not record their Raft log index, so no cursor is
-/// issued.
+/// Starts a `sync` pass, which may span several pages. Call this before reading
+/// the conversation list. No cursor is issued until the cluster is upgraded to
+/// 1.0.0, because older versions do not record the Raft index of changes.
 void begin_round(const list_owner& owner, sync_cursor& cursor) {
   if (owner.services->settings.cluster_version() < version_1_0
       || cluster_of(owner) == cluster_id{})
@@ -76,9 +78,10 @@ bool note_answer(sync_cursor& cursor, const memberships& asked,
     }
     is_whole = false;
     cursor.hold(shard.value());
-    // The conversation list is updated asynchronously, so the shard's cursor
-    // position may already be past the join. Hold the list position too, so
-    // that the next sync still treats this conversation as new.
+    // The user may have just joined this conversation. Conversation lists are
+    // updated asynchronously, so the cursor's position in the shard may already
+    // be past the join. Do not advance its position in the list either, so that
+    // the next sync still treats the conversation as new.
     if (positions[shard.value()] != log_index{}
         && membership.changed_at > positions[sync_cursor::list_slot])
       cursor.hold(sync_cursor::list_slot);
@@ -296,8 +299,8 @@ public:
 
   void set_partial() { is_partial_ = true; }
 
-  /// Returns the conversations in the client's `since` that are missing from
-  /// the user's conversation list.
+  /// Returns the conversations that the client named in its request (`since`),
+  /// but that are missing from the user's conversation list.
   [[nodiscard]] std::vector<conv_id> find_unlisted() const {
     std::vector<conv_id> unlisted;
     for (const auto& [conv, seq] : since_)
@@ -307,15 +310,17 @@ public:
     return unlisted;
   }
 
-  /// Records the results of `find_unlisted` that the user has actually left.
+  /// Records the conversations that the user has left, out of those that
+  /// `find_unlisted` returned.
   void add_left(const memberships& left) {
     for (const auto& membership : left)
       gone_.insert(membership.conv);
   }
 
-  /// Returns the `gone` conversations to double-check. The conversation list
-  /// lags, so the user may have rejoined. Cursor-based clients sync at any
-  /// time, and a false `gone` would make them discard unsent messages.
+  /// Returns the conversations to double-check before they are reported as left
+  /// (`gone`). The conversation list lags, so the user may have rejoined.
+  /// Cursor-based clients sync at any time, and a false report would make them
+  /// discard unsent messages.
   [[nodiscard]] memberships find_unverified() const {
     memberships to_verify;
     if (cursor_.has_positions())
@@ -324,8 +329,9 @@ public:
     return to_verify;
   }
 
-  /// Removes the rejoined conversations, `current`, from `gone`. A later sync
-  /// returns their rows once the conversation list has caught up.
+  /// Removes the rejoined conversations, `current`, from those reported as left
+  /// (`gone`). A later sync returns their rows once the conversation list has
+  /// caught up.
   void keep(const std::vector<frame::conv_summary>& current) {
     work_.rows += gone_.size() * summary_rows;
     for (const auto& row : current)
@@ -351,7 +357,8 @@ public:
   }
 
 private:
-  /// Returns the client's seq for `conv`, if `since` lists it.
+  /// Returns the last seq that the client has for `conv`, if the request's
+  /// `since` list includes it.
   [[nodiscard]] std::optional<message_seq> known(const conv_id& conv) const {
     const auto i = std::lower_bound(
       since_.begin(), since_.end(), conv,
@@ -374,7 +381,8 @@ private:
   reading work_;
 };
 
-/// Completes the `gone` list and builds the response.
+/// Completes the list of conversations that the user has left (`gone`), and
+/// builds the `sync` response.
 task<frame::reply> finish_sync(list_owner owner, sync_progress progress) {
   const read_memberships unlisted{owner.user, {}, 0, progress.find_unlisted()};
   if (!unlisted.left_among.empty()) {
@@ -410,9 +418,9 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
       co_return expired_cursor();
   }
   const bool is_confirmed = AWAIT(confirm_positions(owner, cursor));
-  // An unencrypted cursor may be forged. Encrypting its unverified positions
-  // would let the client probe the Raft log's length even after unencrypted
-  // cursors have expired.
+  // A client can forge a cursor in the old, unencrypted format. If its
+  // unverified positions were returned in an encrypted cursor, the client could
+  // probe the Raft log's length even after the old format is disabled.
   if (!is_confirmed && !auth::cursor_codec::is_encrypted(request.cursor)
       && owner.services->settings.cluster_version() >= version_1_1)
     co_return error_with(errc::unavailable);

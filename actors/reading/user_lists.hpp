@@ -56,7 +56,8 @@ public:
 
   /// Returns the finished page; call it once. `next` is the id of its last
   /// conversation. Pages are ordered by conversation id, so pagination
-  /// terminates even if the client's `since` lists few conversations.
+  /// terminates even if the client sends its last seq (`since`) for only a few
+  /// conversations.
   frame::sync_page take() {
     if (page_.more && !page_.conversations.empty())
       page_.next = page_.conversations.back().summary.conv.conv.value();

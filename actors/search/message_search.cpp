@@ -1,4 +1,5 @@
-// Reads the user's conversation list, then queries the leaders of those shards.
+// Searches a user's messages: reads the user's conversation list, then queries
+// the leaders of those conversations' shards.
 #include "actors/search/message_search.hpp"
 
 #include "actors/services/requests.hpp"

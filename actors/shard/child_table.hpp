@@ -1,4 +1,4 @@
-// Tracks a shard's child actors, with their call counts and idle times.
+// Tracks a shard's child actors, with their request counts and idle times.
 #pragma once
 
 #include "model/time.hpp"
@@ -18,8 +18,8 @@ class child_table {
 public:
   using child_id = std::uint64_t;
 
-  /// Returns the child for `key` and counts one call to it. Null if there is
-  /// none.
+  /// Returns the child actor for `key` and counts one request to it. Null if
+  /// there is none.
   const Handle* use(const Key& key, mono_ms now) {
     const auto i = by_key_.find(key);
     if (i == by_key_.end())
@@ -31,13 +31,14 @@ public:
     return &child.handle;
   }
 
-  /// Like `use`, but does not count a call.
+  /// Returns the child actor for `key`, or null. Unlike `use`, does not count a
+  /// request.
   [[nodiscard]] const Handle* find(const Key& key) const {
     const auto i = by_key_.find(key);
     return i == by_key_.end() ? nullptr : &i->second->handle;
   }
 
-  /// Adds a child for a new key, with a call count of 0.
+  /// Adds a child actor for a new key, with a request count of 0.
   void add(const Key& key, Handle handle, child_id id, mono_ms now) {
     children_.push_back({key, std::move(handle), id, 0, now});
     const auto i = std::prev(children_.end());
@@ -52,7 +53,8 @@ public:
     const auto i = by_id_.find(id);
     if (i != by_id_.end() && i->second->forwarded != handled)
       return false;
-    forget(id); // an already removed child receives no calls either
+    // A child that was already removed may stop too: it gets no more requests.
+    forget(id);
     return true;
   }
 

@@ -23,8 +23,8 @@ struct takeover {
   }
 };
 
-/// Sends `heads` events one conversation at a time, to avoid delaying client
-/// calls.
+/// Sends each conversation's latest seq to its members in a `heads` event.
+/// Handles one conversation at a time, to avoid delaying client requests.
 task<> tell_heads(takeover job, std::vector<conv_id> convs) {
   for (; !convs.empty() && job.serves(); convs.pop_back()) {
     const auto found = AWAIT(job.read(read_conversation{convs.back()}));
@@ -39,8 +39,8 @@ task<> tell_heads(takeover job, std::vector<conv_id> convs) {
   }
 }
 
-/// Any `heads` event triggers a `sync`, which also fetches receipts and
-/// preferences.
+/// Notifies the affected clients. A `heads` event, even with seq 0, makes a
+/// client call `sync`, which also fetches receipts and preferences.
 void tell_changes(const takeover& job, recent_changes& changed) {
   for (const auto& [conv, user] : changed.take_private()) {
     const frame::heads_event event{{{conv, message_seq{}}}};
@@ -116,7 +116,8 @@ void announce_missed_changes(shard_actor::pointer self,
   bool alone = true;
   actors.links.each([&](node_id, const link_actor&) { alone = false; });
   if (!alone)
-    // Errors are ignored: readers and replicas fail only at shutdown.
+    // Errors are ignored: reader actors and Raft replicas fail only at
+    // shutdown.
     find_missed_changes(
       {self, actors, std::move(now), leadership, std::move(serves)},
       std::move(on_users))

@@ -29,7 +29,8 @@ void announce_missed_changes(shard_actor::pointer self,
                              std::function<void(std::set<user_id>)> on_users);
 
 /// Extracts from Raft log entries the distinct conversations that changed
-/// (creation, entry, append or receipt), and the users whose presence changed.
+/// (created, or with new history, streamed text or receipts), and the users
+/// whose presence changed.
 class recent_changes {
 public:
   explicit recent_changes(unix_ms now = 0) : now_(now) {}
@@ -60,7 +61,8 @@ public:
   [[nodiscard]] std::vector<conv_id> take_conversations() {
     return std::exchange(found_, {});
   }
-  /// Returns changes visible only to one user: preferences and hidden receipts.
+  /// Returns changes visible only to one user: preferences and receipts that
+  /// are hidden from other members.
   [[nodiscard]] std::set<std::pair<conv_id, user_id>> take_private() {
     return std::exchange(private_, {});
   }
@@ -106,8 +108,8 @@ private:
     add(choice.user, choice.now_ms);
   }
 
-  /// An invisible user's `last_seen_ms` does not advance, so connecting while
-  /// invisible does not count as a recent change.
+  /// `last_seen_ms` does not advance while a user's status is invisible, so
+  /// connecting while invisible does not count as a recent change.
   void add_command(const set_last_seen& visit) {
     add(visit.user, visit.last_seen_ms);
   }

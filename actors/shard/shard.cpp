@@ -1,5 +1,5 @@
-// The shard actor: dispatches calls to one shard's conversations and users, and
-// supervises their actors.
+// The shard actor: dispatches requests to one shard's conversations and users,
+// and supervises their actors.
 #include "actors/shard/shard.hpp"
 
 #include "actors/conversation/call_deadlines.hpp"
@@ -81,7 +81,7 @@ private:
       return caf::make_error(errc::unavailable);
     if (const auto* handle = conversations_.use(change.conv, mono_now(self_)))
       return forward(self_, *handle, change);
-    // No running actor, so no cache to update.
+    // The conversation's actor is not running, so there is no cache to update.
     return frame::reply{frame::done{}};
   }
 
@@ -218,8 +218,8 @@ private:
     }
   }
 
-  /// Readers should fail only at shutdown. After any other failure, the shard
-  /// stays unavailable until its leader changes.
+  /// Loading the online users should fail only at shutdown. After any other
+  /// failure, the shard stays unavailable until its leader changes.
   void take_over_failed(const caf::error& why) {
     if (!services_->status.stopping)
       services_->events.add(
@@ -229,9 +229,9 @@ private:
           + ". Restart this node if the problem persists");
   }
 
-  /// Starts accepting calls. The router announces the new leader, and every
-  /// node responds with its connections. Until then, users keep their previous
-  /// status.
+  /// Starts accepting requests. The router announces the new leader, and every
+  /// node responds with its client connections. Until then, users keep their
+  /// previous presence status.
   void serve() {
     serving_ = true;
     untold_ = {services_->actors.node};
@@ -263,7 +263,7 @@ private:
       end_recovery();
   }
 
-  /// If a node reconnects within limits::presence_linger, it reports its
+  /// If a node reconnects within limits::presence_linger, it reports its client
   /// connections again, and its users never appear offline.
   void on_link(const link_changed& change) {
     if (!serving_)
@@ -308,8 +308,8 @@ private:
   }
 
   /// Republishes presence that clients may have missed. Waits until all nodes
-  /// have reported, because a presence actor with no connections marks its user
-  /// offline.
+  /// have reported their client connections, because a presence actor with no
+  /// connections marks its user offline.
   void repeat_presence(mono_ms now) {
     if (!untold_.empty()
         || (services_->status.overload.is_active(now)
@@ -346,7 +346,7 @@ private:
   }
 
   /// Returns the user's presence actor. Send it exactly one message, then call
-  /// `settle`.
+  /// `users_.settle`, which restarts the actor's idle period.
   presence_actor use_presence(const user_id& user) {
     auto& entry = users_.of(user);
     if (!entry.alive())
@@ -355,7 +355,8 @@ private:
     return entry.handle;
   }
 
-  /// Ignored unless serving: the next leader collects all connections anew.
+  /// Registers a client connection. Ignored unless this node serves the shard,
+  /// because the next leader asks all nodes for their connections.
   caf::result<void> on_session_up(const session_up& message) {
     if (!serving_)
       return {};
@@ -381,7 +382,8 @@ private:
     users_.settle(session.user, mono_now(self_));
   }
 
-  /// Responds once the status is committed and visible to other users.
+  /// Responds once the user's presence status is committed and visible to other
+  /// users.
   caf::result<frame::reply> set_presence(const user_call& call) {
     auto to = self_->make_response_promise<frame::reply>();
     deadlines_.add(to, mono_now(self_));
@@ -464,11 +466,12 @@ private:
   /// Incremented on each leadership change, so that stale responses are
   /// ignored.
   std::uint64_t era_ = 0;
-  /// Nodes that have not reported their connections yet. Once the set is empty,
-  /// previously online users without a connection are marked offline.
+  /// Nodes that have not reported their client connections to this leader yet.
+  /// Once the set is empty, previously online users without a connection are
+  /// marked offline.
   std::set<node_id> untold_;
   mono_ms told_by_ = 0; // deadline for `untold_`
-  /// Unreachable nodes, and the deadline at which their connections are
+  /// Unreachable nodes, and the deadline at which their client connections are
   /// dropped.
   std::map<node_id, mono_ms> unverified_;
   bool clearing_ = false; // still marking users offline after a takeover

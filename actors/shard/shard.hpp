@@ -1,4 +1,4 @@
-// The shard actor, which dispatches calls to one shard's conversations and
+// The shard actor, which dispatches requests to one shard's conversations and
 // users.
 #pragma once
 

@@ -39,8 +39,8 @@ caf::result<frame::reply> user_commands::handle(const user_call& call) {
   return from.to;
 }
 
-/// Commits `change` and starts the caller's timeout. A timeout fails the call
-/// but does not cancel the task.
+/// Commits `change` and starts the caller's timeout. A timeout fails the
+/// request but does not cancel the coroutine.
 task<apply_result> user_commands::commit(const caller& call,
                                          const command& change) {
   deadlines_.add(call.to, mono_now(self_));
@@ -87,7 +87,9 @@ task<> user_commands::check_contact(caller call, user_id contact) {
   if (contact == call.user)
     AWAIT(failed_task(
       error_with(errc::bad_request, "you cannot add yourself as a contact")));
-  if (call.hides_strangers) // only removals get here; unknown ids are no-ops
+  // A caller who may not discover other users gets here only to remove a
+  // contact, which is a no-op for an unknown id.
+  if (call.hides_strangers)
     co_return;
   const auto missing
     = AWAIT(ask(self_, services_->actors.router,
@@ -175,8 +177,8 @@ task<frame::reply> user_commands::on(caller call, frame::presence_get request) {
                               units + seen.units);
 }
 
-/// Returns the initial presence. The watch is already registered with the
-/// relay, which delivers later changes.
+/// Returns the current presence of the watched users. The connection has
+/// already subscribed to later changes.
 task<frame::reply> user_commands::on(caller call,
                                      frame::presence_watch request) {
   auto seen = AWAIT(read_presence(call.user, std::move(request.users)));
@@ -213,8 +215,8 @@ task<frame::reply> user_commands::on(caller call, frame::block_remove request) {
   return change_block(call, request.user, false);
 }
 
-/// Responds once all affected shards enforce the change. If propagation fails,
-/// the outbox worker completes it later.
+/// Blocks or unblocks a user. Responds once all affected shards enforce the
+/// change. If propagation fails, the outbox worker completes it later.
 task<frame::reply> user_commands::change_block(caller call, user_id blocked,
                                                bool is_on) {
   if (blocked == call.user)
@@ -296,8 +298,8 @@ task<frame::reply> user_commands::on(caller call,
     call, {.user = call.user, .mode = request.mode, .by_self = true});
 }
 
-/// Deletes the account and closes its connections; the sweeper task removes its
-/// data later. If this node crashes after the commit, the connections close
+/// Deletes the account and closes its connections; a background task removes
+/// its data later. If this node crashes after the commit, the connections close
 /// when they revalidate their tokens with the next leader.
 task<frame::reply> user_commands::delete_account(caller call,
                                                  remove_user removal) {
@@ -351,13 +353,13 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
     const auto profile = AWAIT_RESULT(announce_profile(user));
     units += profile ? profile->units : 0;
   }
-  // Any access change is broadcast, even re-enabling a user: relays cache the
-  // last revocation rule, and connections must reload the user's role.
+  // Any access change is broadcast, even re-enabling a user: nodes cache the
+  // user's last token revocation, and connections must reload the user's role.
   const bool rights = request.disabled || request.role || request.password_hash
                       || request.is_operator || request.restricted
                       || request.rights;
-  // Broadcast after a timeout or a no-op retry too, because the command may
-  // have been committed. New users have no connections.
+  // Notify the user's connections after a timeout or a no-op retry too, because
+  // the command may have been committed. New users have no connections.
   if (rights && !is_new && (result || code_of(result) == errc::timeout))
     AWAIT(notify_sessions(user));
   if (!result)
@@ -384,17 +386,19 @@ task<frame::reply> user_commands::on(caller call, frame::user_logout request) {
   co_return frame::with_units(frame::done{}, result.units);
 }
 
-/// Returns the revocation epoch for a new token. A grant records which API key
-/// issued the token, and a new epoch erases it. Reading the epoch before the
-/// grants therefore ensures that a token never outlives its grant.
+/// Returns the user's revocation counter (epoch) to embed in a new token. A
+/// grant records which API key issued the token, and is erased when the epoch
+/// advances. Reading the epoch before the grants therefore ensures that a token
+/// never outlives its grant.
 task<frame::reply> user_commands::on(caller call, frame::user_token) {
   const grant_tokens grant{call.user, call.provenance, services_->now()};
   const auto login = AWAIT(
     ask(self_, services_->actors.reader(), read_credentials{call.user}));
   const auto found
     = AWAIT(ask(self_, services_->actors.reader(), read_users{{call.user}}));
-  // Skip the Raft write if an existing grant covers this token. That is safe,
-  // because any change that forbids new tokens also erases the grant.
+  // Skip the Raft write if an existing grant (the record that an API key issued
+  // tokens for this user) covers this token. That is safe, because any change
+  // that forbids new tokens also erases the grant.
   if (!found.empty()
       && covers_token(found.front().grants, grant.provenance, grant.now_ms))
     co_return frame::token_made{call.user, {}, 0, login.tokens.epoch};

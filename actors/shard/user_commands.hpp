@@ -23,7 +23,7 @@ public:
 private:
   using presence_rows = std::vector<frame::presence_row>;
 
-  /// A user_call without its command.
+  /// The sender and context of a request: a `user_call` without its command.
   struct caller {
     user_id user;
     cancel_token by;

@@ -41,8 +41,9 @@ std::set<user_id> find_spellings(const user_id& id,
   return spellings;
 }
 
-/// Rejects a new account if an unclaimed or disabled account has a similar id.
-/// The message omits that id, which may be a colleague's email address.
+/// Rejects a new account if a disabled account, or one that was created in
+/// advance and is still unclaimed, has a similar id. The message omits that id,
+/// which may be a colleague's email address.
 std::string refusal_of_new_account(const newcomer& person,
                                    const std::vector<user_row>& found) {
   for (const auto& row : found)

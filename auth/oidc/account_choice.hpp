@@ -22,7 +22,8 @@ struct newcomer {
   std::string refusal{};
 };
 
-/// Returns the directory search terms whose results `choose_account` needs.
+/// Returns the terms to search for in the user directory. Pass the results to
+/// `choose_account`.
 [[nodiscard]] std::vector<std::string> search_texts(const newcomer& person);
 
 /// Whether `account` resembles one of the user's aliases, and is therefore

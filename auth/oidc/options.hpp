@@ -21,12 +21,13 @@ struct options {
   /// Users are admins if and only if `admin_claim` contains this value. If
   /// empty, claims do not affect roles.
   std::string admin_value{};
-  /// Users cannot change `user_claim` at the provider, so the claim is accepted
-  /// as proof that they own the existing account with that name.
+  /// Set if users cannot change `user_claim` at the identity provider. The
+  /// claim is then accepted as proof that they own the existing account with
+  /// that name.
   bool trusts_user = false;
-  /// `ann@DOMAIN` in `user_claim` means the account `ann`.
+  /// If set, `ann@DOMAIN` in `user_claim` means the account `ann`.
   bool strips_domain = false;
-  /// A new account needs an invite link or an activation link.
+  /// If set, a new account needs an invite link or an activation link.
   bool needs_invite = false;
   claim_rules rules{};
   std::string secret{}; // what `secret_file` contains
@@ -35,8 +36,8 @@ struct options {
 /// Parses `issuer=URL,client_id=...`, in any order.
 [[nodiscard]] expected<options> parse_options(std::string_view text);
 
-/// Whether it is safe to send codes and secrets to `url`: it must use HTTPS or
-/// a loopback host.
+/// Whether it is safe to send authorization codes and secrets to `url`: it must
+/// use HTTPS or a loopback host.
 [[nodiscard]] bool is_secure_url(std::string_view url);
 
 } // namespace caucus::auth::oidc

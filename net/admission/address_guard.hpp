@@ -41,7 +41,8 @@ public:
     /// 0 if admitted. Otherwise the time after which the client may retry.
     std::uint32_t wait_ms = 0;
     pass held{};
-    // Only `begin_request` sets the remaining fields.
+    // The fields below apply to HTTP requests, so only `begin_request` sets
+    // them.
     ip_prefix_slots::slot body{};
     ip_prefix_slots::slot sign_on{};
     address_key payer = 0;
@@ -70,8 +71,8 @@ public:
     return rules_.key_of(peer);
   }
 
-  /// Charges `units` to the request rate limit of the IP prefix. Returns false,
-  /// and charges nothing, if the prefix is throttled.
+  /// Charges a cost of `units` to the request rate limit of the IP prefix.
+  /// Returns false, and charges nothing, if the prefix is throttled.
   [[nodiscard]] bool try_charge(address_key payer, std::uint32_t units,
                                 time now) {
     return requests_.use(ip_prefix_of(payer), now, units) == 0;

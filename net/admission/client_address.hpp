@@ -38,12 +38,14 @@ using address_key = std::uint64_t;
 }
 
 /// The IP prefix used for fair queuing and quotas: an IPv4 address, or an IPv6
-/// /48. One ISP customer may own a /48 (RFC 6177), and thus 65,536 keys.
+/// /48. One ISP customer may own a /48 (RFC 6177), and thus 65,536 /64
+/// networks.
 [[nodiscard]] constexpr address_key ip_prefix_of(address_key key) noexcept {
   return is_ipv4(key) ? key : key & ~address_key{0xffff};
 }
 
-/// Formats a key as `192.0.2.1` or `2001:db8::/64`, and 0 as `unknown`.
+/// Formats a client address as `192.0.2.1` or `2001:db8::/64`, and 0 as
+/// `unknown`.
 [[nodiscard]] std::string address_text(address_key key);
 
 /// The trusted proxies, and the networks that are exempt from limits (`free`).

@@ -17,7 +17,7 @@
 
 namespace caucus::net {
 
-/// The limits for each key of a table.
+/// The limits for each user or IP address in a `quota_table`.
 struct quota {
   /// Maximum number of concurrent connections. 0 means unlimited.
   std::uint32_t open_max = 0;
@@ -45,14 +45,16 @@ class quota_table {
 public:
   using time = rate_bucket::time;
 
-  /// RAII handle that counts one open connection. Empty for an untracked key.
+  /// RAII handle that counts one open connection. Empty if the table was too
+  /// full to track the user or IP address.
   class pass {
   public:
     pass() = default;
 
     explicit operator bool() const noexcept { return held_ != nullptr; }
 
-    /// Like `quota_table::use`, but without a lookup of the key.
+    /// Charges the rate limit like `quota_table::use`, but without a table
+    /// lookup.
     std::uint32_t use(time now, std::uint32_t count = 1) noexcept {
       return held_ ? held_->uses.take(limits().uses, now, count) : 0;
     }
@@ -64,8 +66,8 @@ public:
         held_->uses.owe(limits().uses, now, count);
     }
 
-    /// Counts an in-flight command. Returns false if the key already has `max`
-    /// commands in flight.
+    /// Counts an in-flight command. Returns false if the user or IP address
+    /// already has `max` commands in flight.
     [[nodiscard]] bool begin_command(std::uint32_t max) noexcept {
       if (!held_
           || held_->in_flight.fetch_add(1, std::memory_order_relaxed) < max)
@@ -80,7 +82,8 @@ public:
         held_->in_flight.fetch_sub(count, std::memory_order_relaxed);
     }
 
-    /// The counter of bytes written by this key. Null for an untracked key.
+    /// The counter of bytes written by this user or IP address. Null if the
+    /// table was too full to track it.
     [[nodiscard]] byte_count* bytes() noexcept {
       return held_ ? &held_->bytes : nullptr;
     }
@@ -146,7 +149,8 @@ public:
       found->uses.owe(limits_.get().uses, now, count);
   }
 
-  /// Calls `f` with the key's byte counter, unless the key is untracked.
+  /// Calls `f` with the counter of bytes written by `key`, unless the table is
+  /// too full to track that key.
   template <class F>
   void with_bytes(const Key& key, time now, F f) {
     std::lock_guard guard{mutex_};
@@ -154,8 +158,8 @@ public:
       f(found->bytes);
   }
 
-  /// Unblocks writes for all keys, so that a changed daily byte quota takes
-  /// effect.
+  /// Unblocks writes for all tracked users or IP addresses, so that a changed
+  /// daily byte quota takes effect.
   void reopen_bytes() {
     std::lock_guard guard{mutex_};
     for (auto& [key, counts] : all_)

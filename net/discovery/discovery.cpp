@@ -63,8 +63,8 @@ struct discovery::impl {
     return options.own_address.empty() && host.is_guess();
   }
 
-  /// Resolves the seeds synchronously, so that this node determines its own
-  /// address before it advertises that address to a seed.
+  /// Resolves the seed nodes' host names synchronously, so that this node
+  /// determines its own address before it advertises that address to a seed.
   void learn_from_seeds() {
     error_code ignored;
     for (const auto& seed : options.seeds)
@@ -114,7 +114,8 @@ struct discovery::impl {
       const auto group = asio::ip::make_address_v4(group_text);
       group_at = {group, port};
       socket.open(udp::v4());
-      // Several nodes on one machine listen to the same group.
+      // Reuse the address, because several nodes on one machine may listen to
+      // the same multicast group.
       socket.set_option(udp::socket::reuse_address{true});
       socket.bind(group_at);
       socket.set_option(mc::enable_loopback{true});
@@ -187,7 +188,7 @@ struct discovery::impl {
     return join_address({endpoint.address().to_string(), endpoint.port()});
   }
 
-  // -- both -------------------------------------------------------------------
+  // -- shared by multicast and DNS --------------------------------------------
 
   void keep(sighting sighting) {
     std::lock_guard guard{mutex};

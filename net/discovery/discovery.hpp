@@ -1,5 +1,6 @@
 // Discovers other nodes through a seed list, DNS and UDP multicast, and
-// announces this node. Nodes are authenticated later, by the cluster links.
+// announces this node. Nodes are authenticated later, when they connect to each
+// other.
 #pragma once
 
 #include "model/ids.hpp"
@@ -24,7 +25,7 @@ struct discovery_options {
   std::vector<std::string> seeds{};
   /// Host name and port. Every A and AAAA record is an address to try.
   std::optional<host_port> dns{};
-  /// IPv4 group and port.
+  /// The IPv4 multicast group address and port.
   std::optional<host_port> multicast{};
   /// The IPv4 address of the multicast interface. Empty means all interfaces.
   std::string interface = "127.0.0.1";

@@ -16,7 +16,8 @@ struct discovery_note {
   enum class kind { ask, here };
   kind type = kind::ask;
   std::string cluster_name{};
-  /// 0 if the node has no cluster yet. Only `here` has `cluster` and `address`.
+  /// 0 if the node has no cluster yet. Only an announcement (`here`) has
+  /// `cluster` and `address`.
   cluster_id cluster{};
   std::string address{}; // HOST:PORT for cluster links
 

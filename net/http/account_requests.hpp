@@ -56,7 +56,8 @@ struct sign_on_request {
   std::string verifier{};
   std::string state{}; // `oidc.start` only
   std::string code{};  // `oidc.finish` only
-  // For `oidc.finish` only. See `credentials`.
+  // The codes of an invite link and an account activation link, as in
+  // `credentials`. For `oidc.finish` only.
   std::string invite{};
   std::string activation{};
   caller from{};

@@ -42,8 +42,9 @@ bool write_query(const command_route& route, std::string_view target,
     const auto value = url_decoded(pair);
     if (!name || !value)
       return false;
-    // An empty value counts as absent. An empty `as` must fail instead, or the
-    // request would run with the backend's own permissions.
+    // An empty value counts as absent. An empty `as` (the user to act on behalf
+    // of) must fail instead, or the request would run with the backend's own
+    // permissions.
     if (value->empty() && *name != "as")
       continue;
     if (const auto field = find_route_field(route, *name); field.is_list) {
@@ -116,8 +117,8 @@ std::string_view read_route_fields(const http_request& request,
     if (json_walk{body}.next())
       put.inner(body.raw);
   }
-  // If a name occurs twice, the last value counts. So the body cannot override
-  // the path.
+  // If a JSON key occurs twice, the last value wins. Path parameters are
+  // written last, so that the body cannot override them.
   if (!write_path(route, path_of(request.target), put))
     return "the path is malformed";
   json.push_back('}');

@@ -59,7 +59,7 @@ private:
   void finish_command(std::string_view op);
 
   std::vector<command_route> all_; // sorted by HTTP method
-  // State for the command that is being visited.
+  // The routes and fields collected so far for the current command.
   std::vector<command_route> routes_;
   std::vector<route_field> fields_;
   std::size_t index_ = 0;

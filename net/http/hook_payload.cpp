@@ -60,11 +60,13 @@ std::string find_payload_json(std::string_view body) {
     url_decoded(query_field('?' + std::string{body}, "payload")).value_or(""));
   if (!json_view::parse(decoded).is_null())
     return decoded;
-  // `curl -d 'payload={"text": "R&D is at 90%"}'` does not encode anything.
+  // Use the value as it is, because
+  // `curl -d 'payload={"text": "R&D is at 90%"}'` does not URL-encode it.
   return std::string{body.substr(body.find('=') + 1)};
 }
 
-/// The first colour of an attachment, as `#rgb` or `#rrggbb`. Empty: none.
+/// The first colour of an attachment, as `#rgb` or `#rrggbb`. Empty if there is
+/// none.
 std::string find_attachment_color(json_view message) {
   constexpr std::pair<std::string_view, const char*> named[]{
     {"good", "#2eb886"}, {"warning", "#daa038"}, {"danger", "#d00000"}};

@@ -21,7 +21,8 @@ namespace {
 
 constexpr auto feed_op = frame::event_list::declared.name;
 
-/// The batch route has no `op`, because its body contains the commands.
+/// The batch route has no command name (`op`), because its body contains the
+/// commands.
 std::vector<command_route> make_command_routes() {
   auto routes = routes_of<frame::op::types>();
   routes.push_back({http_method::post, "/api/v1/commands"});
@@ -31,9 +32,9 @@ std::vector<command_route> make_command_routes() {
 constexpr std::string_view two_users
   = "the `Caucus-User` header and the `as` field differ";
 
-/// Whether the `as` field of `object` differs from the `Caucus-User` header
-/// (parameter `as`). Prevents impersonation when a backend forwards JSON that a
-/// user supplied.
+/// Whether the JSON field `as` (the user to act on behalf of) differs from the
+/// `Caucus-User` header, passed in the parameter `as`. Prevents impersonation
+/// when a backend forwards JSON that a user supplied.
 bool contradicts(json_value object, std::string_view as) {
   for (json_walk walk{object}; !as.empty() && walk.next();)
     if (json_key_is(walk.key(), "as") && json_string(walk.value()) != as)
@@ -80,8 +81,8 @@ std::string_view read_fields(const http_request& request,
     return two_users;
   auto& text = command.text;
   text = begin_command(request.as, json_root(fields));
-  // If a name occurs twice, the last value counts. So the request's own fields
-  // cannot override the ones below.
+  // If a JSON key occurs twice, the last value wins. So the request's own
+  // fields cannot override the ones below.
   json_fields put{text};
   put("op", wanted.op);
   put("rid", http_command::rid);
@@ -102,7 +103,7 @@ errc failure_code(std::string_view err) {
   errc code = errc::internal;
   field_reader in{json_root(err)};
   const auto* name = in.has("reason") ? "reason" : "code";
-  // An unknown name leaves `internal`.
+  // If the error name is unknown, `code` stays errc::internal.
   (void)from_string(
     in.opaque(name, limits::frame_bytes_max, field_reader::need::optional),
     code);
@@ -121,8 +122,8 @@ http_response http_failure(std::string_view err) {
   return result;
 }
 
-/// Whether a `sync` row has no new entries, and lists only messages that are
-/// still being streamed.
+/// Whether a conversation in a `sync` response has no new entries, and lists
+/// only messages that are still being streamed.
 bool is_only_unfinished(json_value row) noexcept {
   std::optional<std::uint64_t> from;
   std::optional<std::uint64_t> to;
@@ -148,8 +149,9 @@ parsed_http_command read_http_command(const http_request& request) {
     return allowed.empty()
              ? parsed_http_command{}
              : parsed_http_command{.refusal = http_bad_method(allowed)};
-  // Only GET requests read the query. Silently ignoring `as` would run the
-  // command with the backend's own permissions.
+  // Only GET requests read the query string. Silently ignoring `as` (the user
+  // to act on behalf of) would run the command with the backend's own
+  // permissions.
   if (request.method != http_method::get && query_has(request.target, "as"))
     return {.refusal = http_error(
               errc::bad_request,
@@ -201,8 +203,8 @@ reply_view read_reply(std::string_view frame) noexcept {
 
 std::string_view command_batch::read(std::string_view body,
                                      std::string_view as) {
-  // Ignore `flaws` here: `decode_frame` reports them for the individual
-  // command.
+  // Ignore encoding errors (`flaws`) here: `decode_frame` reports them for the
+  // individual command.
   json_flaws flaws;
   if (!find_json_error(body, limits::json_depth_max + 1, flaws).empty())
     return "the body must be a JSON object or an array of objects";
@@ -246,7 +248,8 @@ void command_batch::add(json_value command, std::string_view as) {
   reads_feed_ = reads_feed_ || op == feed_op;
   item.is_page = declared != nullptr && declared->is_paged;
   item.command = begin_command(as, command);
-  // If a name occurs twice, the last value counts.
+  // Override the client's request id (`rid`): if a JSON key occurs twice, the
+  // last value wins.
   json_fields{item.command}("rid", http_command::rid + items_.size() - 1);
   item.command.push_back('}');
 }

@@ -30,8 +30,8 @@ struct reply_view {
 [[nodiscard]] reply_view read_reply(std::string_view frame) noexcept;
 
 /// The commands of one `POST /api/v1/commands` request, and their responses.
-/// Clients may omit or repeat a `rid`, so each command gets a unique internal
-/// one.
+/// Clients may omit or repeat a request id (`rid`), so each command gets a
+/// unique internal one.
 class command_batch {
 public:
   /// Returns an error message for the whole request, or an empty string.
@@ -84,7 +84,8 @@ struct http_command {
   std::string text; // the command, with `rid`
   /// The long-poll timeout. Used only by `sync`.
   std::chrono::milliseconds wait{0};
-  /// Replaces `text` for a batch. Its request ids count up from `rid`.
+  /// Set instead of `text` if the request has a batch of commands. Their
+  /// request ids count up from `rid`.
   std::optional<command_batch> batch{};
   bool reads_feed = false;
 };
@@ -115,8 +116,8 @@ public:
   /// Runs a function later on the same thread.
   using defer = std::function<void(std::function<void()>)>;
 
-  /// Callbacks that count this call's memory against the buffer budget. They
-  /// are not called after `done` or `abandon`.
+  /// Callbacks that count this request's memory against the node's limit for
+  /// client buffers. They are not called after `done` or `abandon`.
   struct buffer_hooks {
     std::function<std::shared_ptr<buffer_account>(const user_id&)> charge_user;
     std::function<void()> update_charge; // `waiting_bytes` has changed

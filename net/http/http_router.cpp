@@ -34,7 +34,7 @@ void answer_hook(http_service& service, const http_request& request,
                        std::move(done));
 }
 
-/// Rejects a privileged request that is cross-origin, or is made on behalf of a
+/// Rejects an admin request that is cross-origin, or is made on behalf of a
 /// user.
 std::optional<http_response> refuse_privilege(const http_request& request) {
   if (!same_origin(request.origin, request.host))

@@ -41,8 +41,9 @@ public:
 
   using on_response = std::function<void(http_response)>;
 
-  /// Verifies the caller's token, and runs the operation. Only privileged
-  /// operations can arrive with a validation error (`mistake`).
+  /// Verifies the caller's token, and runs the operation. A request that failed
+  /// validation (`call::mistake`) gets here only for a privileged operation,
+  /// whose errors only authorised callers may see.
   virtual void run(std::shared_ptr<const http_ops::call> request,
                    on_response done)
     = 0;
@@ -53,7 +54,7 @@ public:
   }
 
   /// Responds with all metrics in the Prometheus text format. `token` must be
-  /// the metrics token, or grant `access::admin_keys`.
+  /// the metrics token, or belong to an operator or an admin API key.
   virtual void read_metrics(std::string_view /*token*/, on_response done) {
     done(http_error(errc::bad_token, {}));
   }

@@ -10,7 +10,8 @@
 
 namespace caucus::net {
 
-/// A server cannot distinguish a rewritten `Host` from a cross-origin request.
+/// The message also mentions proxies, because a `Host` header that a proxy
+/// rewrote is indistinguishable from a cross-origin request.
 inline constexpr std::string_view origin_mismatch_text
   = "The Origin header does not match the Host header. A reverse proxy must "
     "forward the Host header with its port.";
@@ -54,7 +55,8 @@ find_proxy_problems(const proxy_facts& request, const address_rules& rules) {
            "If it is your reverse proxy, add it to --trusted-proxy."});
   if (request.has_forwarded_for || !is_trusted)
     return found;
-  // Clients on the proxy's machine may connect directly.
+  // Do not warn about requests to a loopback host: clients on the proxy's
+  // machine may connect directly.
   if (const auto host = split_address(request.host);
       !host || !is_loopback(host->host))
     found.push_back({"proxy_forwarded_for_missing",

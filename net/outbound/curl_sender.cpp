@@ -110,7 +110,8 @@ int http_version(const request& request) {
            : CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE;
 }
 
-/// OpenSSL reads these variables, but libcurl does not.
+/// Applies the environment variables that select CA certificates. OpenSSL reads
+/// them by default, but libcurl does not.
 void set_trusted_authorities(transfer& call) {
   if (const char* file = std::getenv("SSL_CERT_FILE"); file && *file)
     set(call, CURLOPT_CAINFO, file);

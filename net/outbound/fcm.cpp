@@ -142,7 +142,8 @@ private:
   std::string token_;
   account_ptr token_account_;
   unix_ms good_until_ = 0;
-  /// Bounded, like all pending requests, by limits::push_requests_max.
+  /// Requests that wait for an access token. Like all pending requests, they
+  /// are bounded by limits::push_requests_max.
   std::vector<job> waiting_;
   std::unique_ptr<sender> below_; // destroyed first, because it calls back
 };

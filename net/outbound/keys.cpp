@@ -168,7 +168,7 @@ std::optional<curve_key> curve_key::of(std::string_view scalar) {
 }
 
 /// Every Web Push message needs an ephemeral key. Generating it directly is
-/// much faster than calling `of`.
+/// much faster than building it from a scalar with `curve_key::of`.
 curve_key curve_key::random() {
   const std::shared_ptr<EVP_PKEY> key{EVP_EC_gen("P-256"), EVP_PKEY_free};
   need(key != nullptr);

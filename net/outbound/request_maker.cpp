@@ -191,7 +191,8 @@ std::optional<request> request_maker::make(const push_device& device,
   }
   return std::nullopt;
 } catch (const std::exception&) {
-  // For example, OpenSSL rejected the device's key.
+  // The request cannot be built, for example because OpenSSL rejected the
+  // device's public key.
   return std::nullopt;
 }
 

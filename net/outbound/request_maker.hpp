@@ -87,7 +87,8 @@ public:
   /// The VAPID public key, in base64url. Browsers need it to subscribe.
   [[nodiscard]] std::string public_key() const;
 
-  /// Empty if this device cannot be notified.
+  /// Builds the push request. Returns nothing if this device cannot be
+  /// notified.
   [[nodiscard]] std::optional<request>
   make(const push_device& device, const notice& notice, unix_ms now) const;
 

@@ -22,8 +22,8 @@ encode_check_request(const update_conversation& command);
 
 /// Parses a moderation webhook's untrusted response into a verdict or an error.
 /// A rejection with an invalid reason, and a replacement with an invalid body,
-/// both count as rejections. If they were errors, `on_failure` could allow a
-/// message that the webhook objected to.
+/// both count as rejections. If they were errors, the webhook's failure policy
+/// (`on_failure`) could allow a message that the webhook objected to.
 [[nodiscard]] expected<check_verdict>
 decode_check_answer(std::string_view text);
 

@@ -12,27 +12,33 @@ namespace caucus::net {
 enum class close_code : std::uint16_t {
   /// The client closed the connection.
   normal = 1000,
-  /// A binary message on `caucus.v1.json`, or text on `caucus.v1.cbor`.
+  /// The client sent a binary message on the subprotocol `caucus.v1.json`, or a
+  /// text message on `caucus.v1.cbor`.
   unsupported_data = 1003,
-  /// Text that is not UTF-8.
+  /// The client sent a text message that is not valid UTF-8.
   bad_payload = 1007,
-  /// A message above `limits::frame_bytes_max`.
+  /// The client sent a message larger than `limits::frame_bytes_max`.
   too_big = 1009,
   /// The node has an internal error.
   internal = 1011,
-  /// The node is shutting down. Resume after the delay in the `goaway` event.
+  /// The node is shutting down. The client should reconnect after the delay in
+  /// the `goaway` event.
   going_away = 4000,
-  /// The client read nothing for `limits::stalled_reader_timeout`. Resume.
+  /// The client read nothing for `limits::stalled_reader_timeout`. It should
+  /// reconnect and resume.
   stalled = 4001,
-  /// Two pings without a pong. Resume.
+  /// The client did not respond to two pings. It should reconnect and resume.
   ping_timeout = 4002,
-  /// The user has too many connections to this node. Resume later.
+  /// The user has too many connections to this node. The client should
+  /// reconnect later.
   crowded = 4003,
-  /// The client sent no `hello` in time. Start fresh.
+  /// The client did not authenticate with `hello` in time. It should log in
+  /// again and start fresh.
   hello_timeout = 4100,
   /// The token is wrong, expired or revoked. Log in again.
   unauthorized = 4101,
-  /// The client sent too many malformed frames. Do not reconnect: it is broken.
+  /// The client sent too many malformed frames. It is faulty, and should not
+  /// reconnect.
   abusive = 4200,
 };
 

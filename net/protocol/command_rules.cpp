@@ -41,13 +41,15 @@ void refuse_invisible_text(field_reader& in, std::string_view body) {
     in.fail(errc::bad_request, "This message has only invisible characters.");
 }
 
-// A stream's initial text always fits: re-escaping at most triples its size.
+// A streamed message's initial text always fits its size limit: JSON
+// re-escaping at most triples its size.
 static_assert(3 * limits::body_bytes_max < limits::stream_body_bytes_max);
 
 /// Extracts a streamed message's text from its body, so that the state machine
 /// does not need to parse JSON.
 void begin_stream(field_reader& in, frame::msg_send& send) {
-  // Replacing unpaired surrogates would shift the stream offsets.
+  // Reject unpaired surrogates, because replacing them would shift the offsets
+  // at which the client appends text.
   in.reject_lone_surrogates("body");
   auto& body = send.body;
   if (!find_body_text(body))
@@ -129,7 +131,8 @@ void apply_rules(field_reader& in, frame::conv_roles&) {
 }
 
 void apply_rules(field_reader& in, frame::push_register& push) {
-  // The device name is printed in operators' terminals.
+  // Reject control characters, because the device name is printed in operators'
+  // terminals.
   if (disturbs_line(push.device.device))
     in.wrong("device", "has control characters");
   if (push.device.kind == push_kind::apns) // the token becomes part of a URL

@@ -1,5 +1,6 @@
 // Validation that runs after a command's fields are decoded. These rules
-// inspect JSON or Unicode content, which `describe` cannot express.
+// inspect JSON or Unicode content, which the field schema in a command's
+// `describe` method cannot express.
 #pragma once
 
 #include "net/protocol/field_reader.hpp"

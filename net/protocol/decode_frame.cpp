@@ -28,8 +28,8 @@ struct command_entry {
   std::string_view name;
   /// Decodes the command, and records the first error in `in`.
   frame::op (*read)(field_reader& in);
-  /// If set, this command shares its name with the previous entry, and is
-  /// selected when the request contains the field named here.
+  /// If set, this command shares its name with the previous command in the
+  /// table, and is selected when the request contains the field named here.
   std::string_view chosen_by{};
 };
 
@@ -67,7 +67,8 @@ element bad(std::optional<std::uint64_t> rid, errc code, std::string text) {
   return frame::bad_command{rid, code, std::move(text)};
 }
 
-/// Reads only the `rid`, for the error response to a rejected command.
+/// Reads only the request id (`rid`), for the error response to a rejected
+/// command.
 std::optional<std::uint64_t> rid_of(json_value command) {
   std::optional<std::uint64_t> rid;
   for (json_walk walk{command}; walk.next();)
@@ -118,8 +119,9 @@ std::string_view flaw_of(json_value command, std::string_view json,
            : std::string_view{};
 }
 
-/// Rejects a command beyond the per-frame limit. There may be thousands, so
-/// consecutive commands without a `rid` share one error.
+/// Rejects a command beyond the limit on commands per WebSocket message. There
+/// may be thousands, so consecutive commands without a request id (`rid`) share
+/// one error.
 void refuse_further(json_value command, frame::incoming& out) {
   const auto rid = rid_of(command);
   const auto* last = std::get_if<frame::bad_command>(&out.back());

@@ -70,8 +70,8 @@ void write(std::string& out, const tombstone_entry& tombstone) {
     write(put, *tombstone.thread);
 }
 
-/// Writes a conversation log entry. Messages get an `ev` field only if
-/// `as_event`, and not in history pages.
+/// Writes a conversation log entry. Messages get an event type field (`ev`)
+/// only if `as_event`, and not in history pages.
 void write_entry(std::string& out, const conv_id& conv, const conv_entry& entry,
                  bool as_event) {
   visit(
@@ -236,7 +236,8 @@ std::string encode_failure(std::optional<std::uint64_t> rid,
 std::vector<std::string_view> feed_event_names() {
   std::vector<std::string_view> names;
   describe_entry_events<event_namer>([&names](const event_namer& kind) {
-    // Several entry kinds may share an event name.
+    // Skip duplicates: several kinds of conversation entry may share an event
+    // name.
     if (std::ranges::count(names, kind.name) == 0)
       names.push_back(kind.name);
   });

@@ -28,7 +28,8 @@ public:
   }
 
   using visitor::include;
-  /// Encodes an entry for a history page, where messages have no `ev` field.
+  /// Encodes a conversation entry for a history page, where messages have no
+  /// event type field (`ev`).
   void include(const conv_entry& entry);
 
 private:

@@ -325,7 +325,8 @@ std::string field_reader::object(std::string_view name, std::size_t bytes_max) {
                             + " bytes.");
     return {};
   }
-  // Check after sanitising, which can make two distinct keys equal.
+  // Check for duplicate JSON keys after sanitising, which can make two distinct
+  // keys equal.
   if (json_repeats_key(json_root(result)))
     wrong(name, "has a duplicate key");
   return result;

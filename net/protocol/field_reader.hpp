@@ -75,7 +75,8 @@ public:
 
   std::optional<std::uint64_t> number(std::string_view name, need how);
 
-  /// Reads a sequence number. Pass `least = 1` if it must identify an entry.
+  /// Reads a sequence number. Pass `least = 1` if it must identify a message or
+  /// other conversation entry.
   message_seq seq(std::string_view name, std::uint64_t least = 0);
 
   bool flag(std::string_view name);
@@ -90,7 +91,8 @@ public:
   std::vector<user_id> users(std::string_view name, std::size_t max, need how,
                              errc beyond = errc::bad_request);
 
-  /// Pairs of conversation and seq, sorted by conversation, without duplicates.
+  /// Reads the last seq that the client has for each conversation. The result
+  /// is sorted by conversation, without duplicates.
   frame::since_list since(std::string_view name);
 
   /// Returns an object's raw JSON, with unpaired surrogates replaced by U+FFFD.

@@ -17,10 +17,11 @@ namespace caucus::net {
 /// array of objects, and enforces the limits in `model/limits.hpp`. Never
 /// throws.
 ///
-/// An invalid command becomes a `bad_command` with its `rid`, without affecting
-/// the others. An unparsable frame becomes one `bad_command` without a `rid`.
-/// An unknown op fails with `unknown_op`. Unknown top-level fields are ignored
-/// in reads and connection-level commands, and rejected otherwise.
+/// An invalid command becomes a `bad_command` with its request id (`rid`),
+/// without affecting the others. An unparsable frame becomes one `bad_command`
+/// without a `rid`. An unknown op fails with `unknown_op`. Unknown top-level
+/// fields are ignored in reads and connection-level commands, and rejected
+/// otherwise.
 [[nodiscard]] frame::incoming decode_frame(std::string_view text);
 
 /// Returns `{"re":rid,"ok":{...}}`.

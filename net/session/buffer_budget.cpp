@@ -17,7 +17,8 @@ buffer_account_ptr buffer_budget::account_of(const std::string& name) {
 buffer_account::~buffer_account() {
   const std::lock_guard lock{budget_->mutex_};
   auto& accounts = budget_->accounts_;
-  // Another thread may have created a new account with this name already.
+  // Another thread may have created a new `buffer_account` with this name
+  // already.
   if (const auto i = accounts.find(name_);
       i != accounts.end() && i->second.expired())
     accounts.erase(i);

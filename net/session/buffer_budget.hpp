@@ -34,13 +34,15 @@ class buffer_budget : public std::enable_shared_from_this<buffer_budget> {
 public:
   explicit buffer_budget(std::size_t size = SIZE_MAX) : size_(size) {}
 
-  /// Finds or creates a reference-counted account.
+  /// Finds or creates the reference-counted record of one user's or IP prefix's
+  /// buffer usage.
   [[nodiscard]] buffer_account_ptr account_of(const std::string& name);
 
   [[nodiscard]] std::size_t size() const noexcept { return size_; }
   [[nodiscard]] std::size_t used() const noexcept { return usage_.total; }
 
-  /// True if throttling was not enough, and connections must be closed.
+  /// True if socket buffers use so much memory, despite throttling, that
+  /// connections must be closed.
   [[nodiscard]] bool needs_eviction() const noexcept {
     return usage_.sockets > size_ / 100 * limits::buffer_eviction_percent;
   }
@@ -63,11 +65,13 @@ public:
     : budget_(std::move(budget)), name_(std::move(name)) {}
   ~buffer_account();
 
-  /// Whether the account is within `share` of the budget's free bytes.
+  /// Whether this user or IP prefix is within its quota, which `share` defines
+  /// as a fraction of the free buffer memory.
   [[nodiscard]] bool has_room(fair_share share) const noexcept;
 
-  /// Only accounts with at least the average usage lose connections, so an I/O
-  /// thread never evicts a light user in place of another thread's heavy one.
+  /// Only users or IP prefixes with at least the average buffer usage lose
+  /// connections, so an I/O thread never evicts a light user in place of
+  /// another thread's heavy one.
   [[nodiscard]] bool should_be_evicted() const noexcept;
 
   [[nodiscard]] std::size_t socket_bytes() const noexcept {
@@ -84,8 +88,8 @@ private:
   buffer_usage usage_;
 };
 
-/// Counts bytes against an account until destroyed. Without an account, no
-/// limit applies. Not thread safe.
+/// Counts buffered bytes against a user's or IP prefix's `buffer_account` until
+/// destroyed. Without an account, no limit applies. Not thread safe.
 class buffer_charge {
 public:
   explicit buffer_charge(buffer_kind kind) : kind_(kind) {}
@@ -93,7 +97,8 @@ public:
   buffer_charge& operator=(const buffer_charge&) = delete;
   ~buffer_charge() { set(0); }
 
-  /// Rounds down to `limits::buffer_unit_bytes`.
+  /// Sets the number of counted bytes, rounded down to a multiple of
+  /// `limits::buffer_unit_bytes`.
   void set(std::size_t bytes) {
     bytes -= bytes % limits::buffer_unit_bytes;
     if (account_ && bytes != bytes_)

@@ -1,4 +1,5 @@
-// The interface through which actors send frames.
+// The interface through which actors send replies and events (frames) to a
+// client.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -18,14 +19,15 @@ class buffer_account;
 
 /// A frame's traffic class determines how it is handled under backpressure.
 enum class traffic : std::uint8_t {
-  /// Replies and `goaway`. Always queued, since their volume is bounded by the
-  /// client's own commands.
+  /// Replies and the shutdown notice `goaway`. Always queued, since their
+  /// volume is bounded by the client's own commands.
   control = 0,
-  /// Messages and other log entries. If the write queue is full, one `heads`
-  /// event with the latest seq of each conversation replaces them.
+  /// Messages and other conversation entries. If the write queue is full, one
+  /// `heads` event with the latest seq of each conversation replaces them.
   message = 1,
   /// Receipts, typing and presence. If the write queue is full, only the newest
-  /// frame per topic is kept, and frames without a topic are dropped.
+  /// frame per topic (such as one user's typing in one conversation) is kept,
+  /// and frames without a topic are dropped.
   ephemeral = 2,
   last = ephemeral,
 };
@@ -42,8 +44,9 @@ struct outgoing {
   std::uint64_t topic = 0;
 };
 
-/// Tags `conv.added` and `conv.removed`, which are queued even if the write
-/// queue is full. A new `traffic` value would be incompatible with 1.0.0 nodes.
+/// The `topic` value for the events `conv.added` and `conv.removed`, which are
+/// queued even if the write queue is full. A new `traffic` value would be
+/// incompatible with 1.0.0 nodes.
 inline constexpr std::uint64_t membership_topic = 2;
 
 /// The topic of an ephemeral frame, e.g. one user's typing in one conversation.
@@ -79,7 +82,7 @@ public:
   virtual void identified(std::chrono::milliseconds left) = 0;
 
   /// Charges the connection's buffers to this user instead of its IP prefix.
-  /// Returns the user's account, or null if no budget applies.
+  /// Returns the user's buffer usage record, or null if no budget applies.
   virtual std::shared_ptr<buffer_account> charge_user(const user_id&) {
     return nullptr;
   }

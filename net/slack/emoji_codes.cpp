@@ -61,7 +61,8 @@ emoji_match match_emoji(std::string_view text) {
   if (match.size == 0 || !text.starts_with(":skin-tone-"))
     return match;
   if (const auto tone = match_code(text); tone.size > 0) {
-    // The tone follows the first character, in place of a variation selector.
+    // The skin tone modifier follows the first character, in place of a
+    // variation selector.
     constexpr std::string_view selector = "\uFE0F";
     const auto position = first_piece(match.emoji).size;
     const bool has_selector

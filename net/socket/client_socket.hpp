@@ -118,8 +118,9 @@ public:
 
   [[nodiscard]] int descriptor() { return socket_.native_handle(); }
 
-  /// Makes the socket update the buffer usage of `session` as input arrives,
-  /// because Beast may read many times before it invokes the session's handler.
+  /// Makes the socket update the buffer usage of its connection, `session`, as
+  /// input arrives, because Beast may read many times before it invokes the
+  /// session's handler.
   void report_input_to(monitored_connection& session) noexcept {
     session_ = &session;
   }
@@ -164,7 +165,8 @@ public:
         return std::move(last)(error, size);
       }
     }
-    // Also retries a failed immediate write, and reports errors asynchronously.
+    // The asynchronous write also retries a failed immediate write, and passes
+    // any error to the handler.
     write(pieces, std::forward<Handler>(handler));
   }
 
@@ -197,7 +199,8 @@ public:
   void end_output() noexcept;
 
   /// If much output is unsent, the close will reset the connection. Otherwise
-  /// the kernel would keep that output for minutes, outside of any budget.
+  /// the kernel would keep that output for minutes, outside of the node's
+  /// memory limits.
   void discard_backlog_on_close() noexcept;
 
   /// Closes both directions at once and aborts pending operations.

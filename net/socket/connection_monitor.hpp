@@ -47,11 +47,12 @@ protected:
   /// Closes the connection, discards its output, and calls `stop_monitoring`.
   /// Must not destroy any other connection.
   virtual void drop_connection() = 0;
-  /// Called on each monitor sweep, so that a throttled connection can resume.
+  /// Called after each periodic measurement of buffer usage, so that a
+  /// throttled connection can resume.
   virtual void on_buffers_measured() {}
 
-  /// Attributes this connection's buffers to the named budget account, and
-  /// returns the account.
+  /// Attributes this connection's buffers to the user or IP prefix `name`, and
+  /// returns its buffer usage record.
   buffer_account_ptr open_account(const std::string& name);
 
   /// Call this when the kernel has accepted `bytes` of output.
@@ -95,7 +96,8 @@ public:
     return *budget_;
   }
 
-  /// Returns the number of evicted connections.
+  /// Checks the monitored connections, and evicts some if buffer memory is
+  /// exhausted. Returns the number of evicted connections.
   std::size_t sweep();
 
 private:

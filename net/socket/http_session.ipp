@@ -87,8 +87,9 @@ private:
     return boost::beast::bind_front_handler(method, this->shared_from_this());
   }
 
-  /// Exempts chunk data from the input meter, because it is charged as part of
-  /// the body. Chunk framing remains metered.
+  /// Exempts the data of a chunked body from the rate limit on raw socket
+  /// input, because it is charged as part of the request. Chunk framing still
+  /// counts.
   struct chunk_handler {
     input_meter& meter;
 
@@ -127,9 +128,9 @@ private:
     on_shutdown();
   }
 
-  /// Allows large file chunks only while less than half of the buffer budget is
-  /// used. Otherwise many clients, each within its quota, could exhaust the
-  /// budget and be evicted.
+  /// Allows large file chunks only while less than half of the node's memory
+  /// budget for client buffers is used. Otherwise many clients, each within its
+  /// quota, could exhaust the budget and be disconnected.
   bool has_buffer_space() const override {
     const auto& budget = context_.io.monitor().budget();
     return charge().has_room() && budget.used() < budget.size() / 2;
@@ -140,8 +141,8 @@ private:
     update_charge();
   }
 
-  /// The budget account's name cannot collide with a user id, because user ids
-  /// contain no colon.
+  /// Counts this connection's buffers against the client's IP prefix. The name
+  /// `ip:...` cannot collide with a user id, because user ids contain no colon.
   void charge_buffers_to(address_key address) {
     open_account("ip:" + std::to_string(ip_prefix_of(address)));
   }
@@ -337,8 +338,9 @@ private:
     request.if_none_match = header(http::field::if_none_match);
     request.accept_encoding = header(http::field::accept_encoding);
     request.authorization = header(http::field::authorization);
-    // An empty or repeated `Caucus-User` header must fail, not default to the
-    // backend or to the first value. `?` is never a valid user id.
+    // `Caucus-User` names the user that a backend acts for. An empty or
+    // repeated header must fail instead of falling back to the backend or the
+    // first value, so it becomes the invalid user id `?`.
     if (const auto as = message.find("Caucus-User"); as != message.end())
       request.as = as->value().empty() || message.count("Caucus-User") > 1
                      ? "?"
@@ -457,7 +459,8 @@ private:
   void upgrade() {
     if (auto fault = upgrade_fault())
       return respond_and_end(std::move(*fault));
-    // Set only for proxied clients. Direct connections were counted on accept.
+    // Keep a proxied client's WebSocket counted against its per-IP connection
+    // limit. Direct connections were counted on accept.
     if (admitted_.held)
       slot_.count(std::move(admitted_.held));
     if (auto owner = accept())
@@ -575,8 +578,8 @@ private:
     stream_.async_write_some(unsent_, bound(&http_session::on_written));
   }
 
-  /// Charges the metered input now, because the next request on a proxy's
-  /// connection may come from a different client.
+  /// Charges the bytes read so far to the client's rate limit now, because the
+  /// next request on a proxy's connection may come from a different client.
   void settle_input() {
     auto& meter = stream_.meter();
     // Do not charge for the headers of a rejected request. Otherwise a
@@ -651,8 +654,8 @@ private:
     head_.reset();
     transfer_ = nullptr;
     self_ = nullptr;
-    // Close a rate-limited connection immediately. Lingering would let the
-    // client exceed its connection quota.
+    // Close a rate-limited connection immediately. Waiting for the client to
+    // close first would let the client exceed its connection quota.
     if (has_input_ended_ || admitted_.wait_ms != 0)
       return cut();
     if (!keep_alive_)
@@ -700,7 +703,8 @@ private:
       return;
     over_ = true;
     client_.leave();
-    // A cancelled call or transfer never responds, so release `self_` here.
+    // A cancelled command or file transfer never responds, so release the
+    // self-reference here.
     std::shared_ptr<http_session> self;
     if (auto call = std::exchange(call_, nullptr); call && call->abandon())
       self = std::exchange(self_, nullptr);

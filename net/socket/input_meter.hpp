@@ -25,8 +25,8 @@ public:
 
   void add(std::size_t bytes) { unpaid_ += static_cast<std::int64_t>(bytes); }
 
-  /// Exempts bytes that may not have arrived yet. The count is clamped, because
-  /// it can come from a client-supplied length.
+  /// Exempts bytes from this rate limit. They may not have arrived yet. The
+  /// count is clamped, because it can come from a client-supplied length.
   void exempt(std::uint64_t bytes) {
     constexpr std::uint64_t bytes_max = 1ULL << 60;
     unpaid_ -= static_cast<std::int64_t>(std::min(bytes, bytes_max));

@@ -104,7 +104,8 @@ public:
       spare_writes_.push_back(std::move(state));
   }
 
-  /// Starts the timer that advances the wheel every `timer_wheel::step_ms`.
+  /// Starts the timer that advances the timer wheel every
+  /// `timer_wheel::step_ms`.
   void start_ticker() {
     is_ticking_ = true;
     ticker_.expires_after(std::chrono::milliseconds{timer_wheel::step_ms});

@@ -40,7 +40,8 @@ struct server_options {
   allowed_origins origins{};
   /// True if users reach the node over HTTPS, possibly through a reverse proxy.
   bool has_https_url = false;
-  /// The size of the `buffer_budget`.
+  /// The memory limit for all client buffers on this node (see
+  /// `buffer_budget`).
   std::size_t buffered_bytes_max = SIZE_MAX;
 };
 

@@ -13,11 +13,12 @@ namespace caucus::net {
 enum class timer_action : std::uint8_t {
   none,
   ping,
-  /// Close: the client sent no `hello` in time.
+  /// Close the connection: the client did not authenticate with `hello` in
+  /// time.
   hello_timeout,
-  /// Close: the client did not react to two pings.
+  /// Close the connection: the client did not react to two pings.
   ping_timeout,
-  /// Close: the client's token has expired.
+  /// Close the connection: the client's token has expired.
   token_expired,
   /// Abort the connection: the client has read nothing for too long.
   stalled,

@@ -1,5 +1,5 @@
 // Timers for all sockets of one I/O thread, with a precision of a second. A
-// hundred thousand sessions need only one system timer.
+// hundred thousand connections need only one system timer.
 #pragma once
 
 #include "model/time.hpp"
@@ -25,7 +25,8 @@ public:
   /// The timer has expired. The entry is no longer in the wheel.
   virtual void on_timer(mono_ms now) = 0;
 
-  /// Called when the node stops accepting work. Idle entries should close now.
+  /// Called when the node stops accepting work. Idle connections should close
+  /// now.
   virtual void on_drain() {}
 
   /// Called before the I/O thread exits. Must release all resources.

@@ -33,9 +33,9 @@ write_queue::pushed write_queue::keep_head(const outgoing& outgoing) {
   auto& heads = late().heads;
   auto& head = heads[outgoing.conv];
   head = std::max(head, outgoing.seq);
-  // A single `sync` page can fill even a fast client's queue. That page may
-  // lack a recent membership change, so the membership event must still be
-  // sent.
+  // Send `conv.added` and `conv.removed` even though the queue is full. A
+  // single `sync` response can fill even a fast client's queue, and may lack a
+  // recent membership change.
   if (outgoing.topic == membership_topic) {
     late_->membership_bytes += outgoing.frame->size();
     if (late_->membership_bytes <= limits::write_queue_membership_bytes)
@@ -59,8 +59,9 @@ write_queue::pushed write_queue::keep_latest(const outgoing& outgoing) {
   return pushed::latest;
 }
 
-/// Leaves degraded mode: puts a `heads` event into `into`, and queues the
-/// retained ephemeral frames.
+/// Called once a full queue has drained. Puts a `heads` event, with the latest
+/// seq of each conversation that had messages dropped, into `into`. Then queues
+/// the retained ephemeral frames, such as typing indicators.
 void write_queue::catch_up(std::vector<shared_bytes>& into) {
   if (!late_->heads.empty()) {
     frame::heads_event event{{late_->heads.begin(), late_->heads.end()}};

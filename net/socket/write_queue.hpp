@@ -29,13 +29,15 @@ class write_queue {
 public:
   enum class pushed {
     queued,
-    /// The queue is full, and the ephemeral frame has no topic or would exceed
-    /// `limits::write_queue_latest_max` topics.
+    /// The queue is full, and the ephemeral frame was dropped: it has no
+    /// coalescing key (topic), or would exceed `limits::write_queue_latest_max`
+    /// topics.
     dropped,
-    /// The queue is full. The ephemeral frame is kept as the newest of its
-    /// topic.
+    /// The queue is full. The ephemeral frame is held back, and replaces any
+    /// older frame with the same coalescing key (topic).
     latest,
-    /// The queue is full. Only the message's seq was recorded.
+    /// The queue is full. Only the message's seq was recorded, so that the
+    /// client can fetch the message later.
     degraded,
     /// More than `limits::write_queue_heads_max` conversations have missed
     /// messages. The caller must close the connection.
@@ -80,7 +82,8 @@ public:
 private:
   using topic_frame = std::pair<std::uint64_t, shared_bytes>;
 
-  /// State collected in degraded mode, and sent once the queue has drained.
+  /// State collected while the queue is full, and sent once the queue has
+  /// drained.
   struct degraded_state {
     std::unordered_map<conv_id, message_seq> heads;
     std::vector<topic_frame> latest;

@@ -86,8 +86,8 @@ public:
           io_.counters().degraded.add();
         break;
     }
-    // Recipients share an event's buffer, so count it against the buffer budget
-    // only if it is queued behind a pending write.
+    // Recipients share an event's buffer, so count it against the memory limit
+    // for client buffers only if it is queued behind a pending write.
     if (writing_ || outgoing.kind == traffic::control)
       update_charge();
     mark_dirty();
@@ -226,7 +226,8 @@ private:
     filled_ += size;
     io_.counters().bytes_in.add(size);
     if (phase_ == phase::closing) {
-      // Discard messages, but keep reading to receive the client's close frame.
+      // The connection is closing. Discard messages, but keep reading to
+      // receive the client's close frame.
       filled_ = 0;
       return read();
     }
@@ -235,8 +236,8 @@ private:
       close(close_code::unsupported_data);
       return read();
     }
-    // Authenticated input is charged later, to the user's rate limit or through
-    // `charge_ip_prefix`.
+    // Exempt an authenticated client's input from the socket's rate limit. It
+    // is charged later, to the user's rate limit or through `charge_ip_prefix`.
     if (timer_.is_identified())
       meter().exempt(size
                      + (ws_.is_message_done() ? header_bytes(filled_) : 0));
@@ -275,8 +276,9 @@ private:
     read_or_pause(limits::write_queue_pause_bytes);
   }
 
-  /// Applies backpressure: pauses reading if the owner's read limit is reached,
-  /// or if the client is not reading its responses.
+  /// Applies backpressure: pauses reading if the message count from
+  /// `set_read_limit` is reached, or if the client is not reading its
+  /// responses.
   void read_or_pause(std::size_t waiting_bytes_max) {
     const bool is_open = phase_ == phase::open;
     const bool is_busy = is_open
@@ -370,7 +372,8 @@ private:
           response.set(boost::beast::http::field::sec_websocket_protocol,
                        subprotocol);
       }));
-    // Runs during a read, whose handler keeps the session alive.
+    // Capturing `this` is safe: the callback runs during a read, whose handler
+    // keeps this object alive.
     ws_.control_callback([this](websocket::frame_type, auto payload) {
       on_control_frame(payload.size());
     });
@@ -464,7 +467,8 @@ private:
     return static_cast<close_code>(received);
   }
 
-  /// Disables permessage-deflate, which costs hundreds of KB per connection.
+  /// The `false` argument disables permessage-deflate, which costs hundreds of
+  /// KB per connection.
   boost::beast::websocket::stream<Stream, false> ws_;
   io_thread& io_;
   connection_slot slot_;

@@ -25,7 +25,7 @@ public:
   /// If false, buffer memory is low and the transfer must use small chunks.
   [[nodiscard]] virtual bool has_buffer_space() const = 0;
 
-  /// Reserves buffer budget for the response chunk that is about to be read.
+  /// Reserves buffer memory for the response chunk that is about to be read.
   virtual void reserve_piece(std::size_t bytes) = 0;
 
   /// Creates a connection actor for running commands. Null if the node is at
@@ -70,7 +70,8 @@ public:
   virtual void start() = 0;
 
 protected:
-  /// Call once, before the first chunk. If it fails, respond with `no_slot()`.
+  /// Takes one of the limited slots for concurrent file transfers. Call once,
+  /// before the first chunk. If it fails, respond with `no_slot()`.
   [[nodiscard]] bool acquire_slot() {
     slot_ = context_.slots.acquire(context_.request.from.address);
     return slot_ != nullptr;

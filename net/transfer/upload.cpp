@@ -33,7 +33,8 @@ public:
       return describe_server();
     if (field("Tus-Resumable") != tus_version)
       return refuse_version();
-    // Silently ignoring `as` would use the backend's own permissions.
+    // Reject the `as` parameter (the user to act on behalf of). Silently
+    // ignoring it would run the upload with the backend's own permissions.
     if (query_has(context_.request.target, "as"))
       return refuse("use the `Caucus-User` header instead of `as`");
     if (id_.empty())
@@ -219,8 +220,8 @@ private:
       return cancel(unknown_upload());
     auto answer = http_error(errc::unavailable,
                              "the node that holds this upload is unreachable");
-    // Cancel, or a retry with the same idempotency key (`cid`) would return the
-    // lost upload.
+    // Cancel the upload, or a retry with the same idempotency key (`cid`) would
+    // return the lost upload.
     if (method_ == "POST")
       return cancel(std::move(answer));
     respond(std::move(answer));
@@ -277,7 +278,8 @@ private:
   std::string id_;
   std::uint64_t offset_ = 0;
   std::shared_ptr<http_call> call_;
-  // Filled in from the command's response.
+  // The upload's details, from the response to the command that authorised this
+  // request.
   user_id user_;
   std::uint64_t size_ = 0;
   unix_ms expires_ms_ = 0;

@@ -40,13 +40,15 @@ account_task enable_second_factor(account_steps& steps,
   if (!key)
     co_return error_with(errc::bad_request,
                          "`secret` must be 32 base32 characters (A-Z, 2-7)");
-  // Verify `new_otp` first, so that a typo in it does not consume `otp`.
+  // Verify the code for the new secret (`new_otp`) first, so that a typo in it
+  // does not consume the code for the current secret (`otp`).
   const auto confirmed = second_factor_check::of_new_secret(
     steps, credentials.user, *key, request.new_otp);
   if (!confirmed.has_passed())
     co_return confirmed.answer();
-  // If this secret is already stored, the request is a retry and needs no
-  // `otp`: a client that has the secret can compute any code.
+  // If this TOTP secret is already stored, the request is a retry and needs no
+  // separate one-time code (`otp`): a client that has the secret can compute
+  // any code.
   auto proof = confirmed;
   if (!credentials.second_factor
       || credentials.second_factor->secret != confirmed.secret())

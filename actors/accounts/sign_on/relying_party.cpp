@@ -103,8 +103,8 @@ private:
     co_return AWAIT(fetch_userinfo(*checked, tokens->access_token));
   }
 
-  /// A UserInfo failure fails the login: continuing without the claims could
-  /// remove the user's admin role.
+  /// If the OIDC UserInfo request fails, the login fails too: continuing
+  /// without the claims could remove the user's admin role.
   task<oidc::person> fetch_userinfo(oidc::person known, std::string token) {
     const auto answer
       = AWAIT(send({.url = provider_.userinfo_url,
@@ -155,8 +155,8 @@ private:
 
   // -- the provider's endpoints and keys --------------------------------------
 
-  /// Waits for a fresh copy of the provider's endpoints and keys. Concurrent
-  /// logins share one fetch.
+  /// Waits for a fresh copy of the identity provider's endpoints and keys.
+  /// Concurrent logins share one fetch.
   task<> wait_for_provider() {
     const std::chrono::milliseconds pause{
       std::max<mono_ms>(next_fetch_at_ - mono_now(self_), 0)};
@@ -204,8 +204,8 @@ private:
 
   // -- monitoring -------------------------------------------------------------
 
-  /// Probes the provider periodically, to detect an outage before any user logs
-  /// in, and to detect recovery.
+  /// Probes the identity provider periodically, to detect an outage before any
+  /// user logs in, and to detect recovery.
   task<> monitor_provider() {
     for (;;) {
       if (failures_.has_warnings() || mono_now(self_) >= stale_at_)

@@ -19,7 +19,8 @@ namespace {
 
 // -- the first login ----------------------------------------------------------
 
-/// Searches the directory for existing accounts that may belong to this user.
+/// Searches the user directory for existing accounts that may belong to this
+/// user.
 task<std::vector<user_row>> find_similar_accounts(account_steps& steps,
                                                   sign_on_account person) {
   std::vector<user_row> found;
@@ -43,8 +44,9 @@ task<std::vector<user_row>> find_similar_accounts(account_steps& steps,
   co_return found;
 }
 
-/// Creates or claims an account under the first available candidate id, and
-/// consumes one use of `invite`.
+/// Creates an account, or takes over one that was created in advance, under the
+/// first available candidate user id. Consumes one use of the invite link
+/// `invite`.
 task<user_id> take_free_id(account_steps& steps, sign_on_account person,
                            std::optional<found_invite> invite) {
   const auto& services = steps.services();
@@ -69,7 +71,8 @@ task<user_id> take_free_id(account_steps& steps, sign_on_account person,
       co_return created.error();
     if (created && created->fresh && creation.claims)
       steps.announce_profile(user);
-    // For a group invite, the use stays reserved until `invite.accept`.
+    // Confirm or release the reserved use of the invite link. For an invite to
+    // a group, it stays reserved until the new user sends `invite.accept`.
     if (invite && !(created && row.has_group()))
       AWAIT_RESULT(steps.commit(shard_of_invite(row.code),
                                 settle_invite{row.code, use, bool{created}}));
@@ -83,8 +86,8 @@ task<user_id> take_free_id(account_steps& steps, sign_on_account person,
                            "for an activation link with a new username.");
 }
 
-/// Takes the username from the activation link instead of the provider's
-/// claims.
+/// Takes the username from an operator's account activation link instead of the
+/// identity provider's claims.
 task<user_id> admit_by_activation(account_steps& steps,
                                   sign_on_account person) {
   const auto unchecked = auth::decode_jwt(person.activation, {});
@@ -126,7 +129,8 @@ task<user_id> admit_by_claims(account_steps& steps, sign_on_account person) {
 task<user_id> find_bound_account(account_steps& steps, sign_on_account person,
                                  user_id removed) {
   const auto shard = shard_of_identity(person.identity);
-  if (removed.value().empty()) { // binding an empty user is just a lookup
+  // Binding the SSO identity to an empty user id only looks up its account.
+  if (removed.value().empty()) {
     const auto known
       = AWAIT(steps.commit(shard, bind_identity{person.identity, {}, {}}));
     if (const auto* account = known.as<identity_result>())

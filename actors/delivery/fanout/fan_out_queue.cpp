@@ -1,4 +1,5 @@
-// Queues frames, bounds their memory, and measures each queue's delivery rate.
+// Queues outgoing client events, bounds their memory, and measures each queue's
+// delivery rate.
 #include "actors/delivery/fanout/fan_out_queue.hpp"
 
 #include "actors/services/dropped_frames.hpp"
@@ -22,8 +23,9 @@ bool fan_out_queue::push(fan_out frame, mono_ms now) {
     return true;
   const auto bytes_of = [](const auto& one) { return one.second.bytes; };
   auto& longest = std::ranges::max_element(flows_, {}, bytes_of)->second;
-  // Collapse the largest queue only if that frees a useful amount of memory.
-  // Otherwise every push would repeat the linear search above.
+  // Replace the largest queue with a `heads` event, which prompts clients to
+  // sync, but only if that frees a useful amount of memory. Otherwise every
+  // push would repeat the linear search above.
   if (longest.bytes > bytes_ / 1024 && replace_by_heads(longest))
     return true;
   *this = {};
@@ -65,14 +67,16 @@ std::vector<slow_down> fan_out_queue::take_reports(mono_ms now) {
   std::vector<slow_down> reports;
   for (auto& [conv, own] : flows_) {
     const auto span = now - own.measured_from;
-    // Report a flood immediately, without waiting for the report interval.
+    // If the backlog grows very fast, signal backpressure immediately instead
+    // of at the next report interval.
     const bool is_flooded
       = span > 0
         && own.frames.size() > limits::fan_out_flood_frames + 4 * own.served;
     if ((span < in_ms(limits::fan_out_report_interval) && !is_flooded)
         || own.frames.size() < 2)
       continue;
-    // If the flow has not been served yet, optimistically assume one quantum.
+    // If none of this conversation's events was delivered yet, optimistically
+    // estimate the rate from one scheduling round (a quantum).
     const auto served = std::max(own.served, own.next_quantum());
     if (std::exchange(own.served, 0) > 0)
       own.measured_from = now;

@@ -1,4 +1,5 @@
-// Fair queuing of the frames that wait for delivery on one I/O thread.
+// Fair queuing of the client events (frames) that wait for delivery on one I/O
+// thread.
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
@@ -27,8 +28,9 @@ public:
     mono_ms since = 0;
   };
 
-  /// Returns false if the queue overflowed and dropped frames without replacing
-  /// them with a `heads` event. All clients of this thread must then resync.
+  /// Returns false if the queue overflowed and dropped events without replacing
+  /// them with a `heads` event, which prompts their recipients to sync. All
+  /// clients of this thread must then resync.
   [[nodiscard]] bool push(fan_out frame, mono_ms now);
 
   /// Calls `deliver(waiting_frame)` for up to limits::fan_out_quantum frames of
@@ -39,7 +41,8 @@ public:
     auto turn = turns_.extract(turns_.begin());
     auto& own = *turn.mapped();
     virtual_time_ = turn.key().start;
-    // A new flow jumps the queue, so its first round is limited to one frame.
+    // A conversation with no earlier backlog is served ahead of the others, so
+    // its first round is limited to one event.
     auto left = std::exchange(own.is_new, false) ? 1 : own.next_quantum();
     for (; left > 0; --left) {
       turn.key().start += deliver(own.frames.front());
@@ -52,7 +55,7 @@ public:
       turns_.insert(std::move(turn));
   }
 
-  /// Returns a backpressure report for each conversation that produces frames
+  /// Returns a backpressure report for each conversation that produces events
   /// faster than they are delivered.
   [[nodiscard]] std::vector<slow_down> take_reports(mono_ms now);
 
@@ -74,11 +77,12 @@ private:
   };
 
   struct rank {
-    /// The flow's virtual start time: `virtual_time_` when its first frame was
-    /// queued, plus its deliveries since then.
+    /// The conversation's virtual start time for fair queuing: `virtual_time_`
+    /// when its first event was queued, plus its deliveries since then.
     std::uint64_t start = 0;
-    /// Tie-breaker among new flows, which have equal `start`. Fewer recipients
-    /// go first, so a direct message does not wait behind thousands of groups.
+    /// Tie-breaker among newly queued conversations, which have equal `start`.
+    /// Fewer recipients go first, so a direct message does not wait behind
+    /// thousands of groups.
     std::size_t users = 0;
 
     auto operator<=>(const rank&) const = default;
@@ -94,15 +98,17 @@ private:
   std::size_t bytes_ = 0;
 };
 
-/// Limits the deliveries that a relay makes in one turn, before it yields the
-/// I/O thread to connections and sockets. Adapts to the machine's speed.
+/// Limits the events that a relay actor delivers in one uninterrupted run (a
+/// turn), before it yields the I/O thread to connections and sockets. Adapts to
+/// the machine's speed.
 class turn_budget {
 public:
   [[nodiscard]] bool is_spent() const noexcept { return spent_ >= size_; }
   void spend(std::size_t deliveries) noexcept { spent_ += deliveries; }
 
-  /// Call this when queued frames have used the whole budget. The next
-  /// `begin_turn` then resizes the budget based on how long this turn took.
+  /// Call this when queued events have used this turn's whole delivery budget.
+  /// The next `begin_turn` then resizes the budget based on how long this turn
+  /// took.
   void measure() noexcept { is_measured_ = true; }
 
   void begin_turn(mono_ms now) noexcept {

@@ -1,5 +1,5 @@
-// Subscribes to large groups, and verifies local members with the group's
-// shard.
+// Subscribes to the pub/sub channels of large chat groups, and asks each
+// group's shard which of the locally connected users are members.
 #include "actors/delivery/fanout/group_channels.hpp"
 
 #include "actors/delivery/fanout/fan_out_queue.hpp"
@@ -26,8 +26,8 @@ task<> group_channels::add_users(conv_id conv, std::vector<user_id> users,
       newcomers.push_back(user);
     }
   if (actors_.broker) {
-    // Subscribe even to a known group: its first subscription may be
-    // unconfirmed.
+    // Subscribe even if the group is already tracked, because its first pub/sub
+    // subscription may not be confirmed yet.
     const subscribe_channels request{{cluster::members_channel(conv)}};
     AWAIT(ask(self_, actors_.broker, request));
     if (was_known)
@@ -92,7 +92,8 @@ void group_channels::admit(const fan_out& frame) {
   auto& group = i->second;
   if (frame.group)
     group.roster.note_frame(*frame.group, *frame.users);
-  if (frame.leaves) // also the only signal that a group was deleted
+  // An event that removes members is also the only sign of a deleted group.
+  if (frame.leaves)
     group.roster.mark_unverified(*frame.users);
   const bool needs_check
     = (frame.group || frame.leaves) && group.roster.has_unverified();
@@ -109,8 +110,9 @@ void group_channels::admit(const fan_out& frame) {
     release_frames(i->first).detach();
 }
 
-/// Verifies the roster and releases the buffered frames. A frame waits for at
-/// most two checks, however many users connect meanwhile.
+/// Verifies which local users are members of the group, and then delivers its
+/// buffered events. An event waits for at most two such lookups, however many
+/// users connect meanwhile.
 task<> group_channels::release_frames(conv_id conv) {
   auto& group = groups_.at(conv); // `is_checking` keeps it alive
   while (!group.held.empty()) {

@@ -1,4 +1,4 @@
-// The relay component that resolves the recipients of a large group's frames
+// Determines which of an I/O thread's users receive a large chat group's events
 // (docs/internals/decisions/0101-large-groups.md).
 #pragma once
 
@@ -17,11 +17,11 @@
 namespace caucus {
 
 /// Keeps a pub/sub subscription and a roster of local members for each large
-/// group of the relay's users. Buffers a group's frames, in order, while the
-/// roster is being verified against the group's shard.
+/// chat group that has users on this I/O thread. Buffers a group's events, in
+/// order, while the roster is being verified against the group's shard.
 class group_channels : actor_scoped {
 public:
-  /// `pass_on` gets each frame that may be delivered. `resync` is called if
+  /// `pass_on` gets each event that may be delivered. `resync` is called if
   /// clients may have missed some.
   group_channels(caf::scheduled_actor* self, const actor_registry& actors,
                  std::function<void(const fan_out&)> pass_on,
@@ -29,16 +29,17 @@ public:
     : self_(self), actors_(actors), pass_on_(std::move(pass_on)),
       resync_(std::move(resync)) {}
 
-  /// Completes when this node is subscribed to the group. Newly added users
-  /// then get a `heads` event if there are entries after the seq `heard`. Omit
-  /// `heard` if their clients will sync anyway. `users` must not be empty.
+  /// Completes when this node is subscribed to the group's pub/sub channel.
+  /// Newly added users then get a `heads` event, which prompts them to sync, if
+  /// the group has entries after the seq `heard`. Omit `heard` if their clients
+  /// will sync anyway. `users` must not be empty.
   task<> add_users(conv_id conv, std::vector<user_id> users,
                    std::optional<message_seq> heard);
   /// Call this when the user's last connection on this thread closes.
   void remove_user(const user_id& user);
 
-  /// Forwards a frame to `pass_on`: immediately, unless its group's roster
-  /// needs verification.
+  /// Forwards an event to `pass_on`. The event is buffered first if the
+  /// membership of its group's local users needs verification.
   void admit(const fan_out& frame);
   /// Returns null if no user on this thread is in the group.
   [[nodiscard]] const group_roster* find_roster(const conv_id& conv) const;
@@ -68,7 +69,8 @@ private:
   std::function<void()> resync_;
   std::unordered_map<conv_id, local_group> groups_;
   std::set<std::pair<user_id, conv_id>> by_user_;
-  /// Beyond limits::fan_out_bytes_max, all held frames are dropped.
+  /// The size of the events that wait for a membership lookup. Beyond
+  /// limits::fan_out_bytes_max, all of them are dropped.
   std::size_t held_bytes_ = 0;
 };
 

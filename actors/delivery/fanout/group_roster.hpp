@@ -12,8 +12,9 @@
 namespace caucus {
 
 /// Any user can be added as a candidate, but counts as a member only after a
-/// check against the group's stored member rows. A frame must wait until all
-/// users who were unverified (`unverified_`) on its arrival have been checked.
+/// check against the group's stored member rows. An event for the group must
+/// wait until all users who were unverified (`unverified_`) on its arrival have
+/// been checked.
 class group_roster {
 public:
   /// Returns true if the user was not in the roster yet.
@@ -33,8 +34,9 @@ public:
         unverified_.insert(user);
   }
 
-  /// Call this for each frame. If the frame reveals a missed member removal,
-  /// all users must be verified again.
+  /// Call this for each of the group's events. If the event shows that an
+  /// earlier member removal was missed, every user's membership must be
+  /// verified again.
   void note_frame(const group_audience& group,
                   const std::vector<user_id>& named) {
     if (group.last_removal <= last_removal_)
@@ -47,16 +49,17 @@ public:
     last_removal_ = group.last_removal;
   }
 
-  /// Returns the unverified users, sorted. If the check fails, pass them to
-  /// `mark_unverified`.
+  /// Returns the users whose membership must be looked up, sorted. If the
+  /// lookup fails, pass them to `mark_unverified`.
   [[nodiscard]] std::vector<user_id> begin_check() {
     std::vector<user_id> users{unverified_.begin(), unverified_.end()};
     unverified_.clear();
     return users;
   }
 
-  /// Records the result of a check; `members` must be sorted. Returns the
-  /// non-members to remove, except users who may have joined during the check.
+  /// Records the result of a membership lookup; `members` must be sorted.
+  /// Returns the non-members to remove, except users who may have joined during
+  /// the lookup.
   [[nodiscard]] std::vector<user_id>
   finish_check(const std::vector<user_id>& asked,
                const std::vector<member_row>& members) {
@@ -91,7 +94,8 @@ public:
   }
 
 private:
-  /// Maps each user to their `first_seq`, or to nothing for a mere candidate.
+  /// Maps each user to the first seq that they may read, or to nothing if their
+  /// membership is not confirmed yet.
   std::unordered_map<user_id, std::optional<message_seq>> users_;
   std::set<user_id> unverified_;
   message_seq last_removal_;

@@ -16,16 +16,18 @@
 
 namespace caucus {
 
-/// The group watches of one I/O thread, and the presence changes not yet sent
-/// to the watchers (only the latest per member). Changes are batched, so
-/// watchers get at most one event per group per limits::presence_batch_time.
+/// One I/O thread's subscriptions to the presence of group members (watches),
+/// and the presence changes not yet sent to the watchers (only the latest per
+/// member). Changes are batched, so watchers get at most one event per group
+/// per limits::presence_batch_time.
 class group_watches {
 public:
   /// An opaque connection id, chosen by the caller.
   using watcher = std::uint64_t;
 
-  /// Registers a watch, which is inactive until `grant`. Returns false if the
-  /// connection already has limits::group_watches_max watches.
+  /// Registers a subscription to the group's presence (a watch), which is
+  /// inactive until `grant` authorises it. Returns false if the connection
+  /// already has limits::group_watches_max watches.
   bool ask(watcher who, const conv_id& conv) {
     auto& convs = of_watcher_[who];
     if (std::ranges::find(convs, conv) != convs.end())
@@ -37,13 +39,15 @@ public:
     return true;
   }
 
-  /// Returns the groups that the connection watches, including pending watches.
+  /// Returns the groups whose presence the connection subscribes to, including
+  /// subscriptions that are not authorised yet.
   [[nodiscard]] std::vector<conv_id> groups_of(watcher who) const {
     const auto i = of_watcher_.find(who);
     return i == of_watcher_.end() ? std::vector<conv_id>{} : i->second;
   }
 
-  /// Returns the connections that have a granted watch on the group.
+  /// Returns the connections that have an authorised subscription to the
+  /// group's presence.
   [[nodiscard]] std::vector<watcher> watchers_of(const conv_id& conv) const {
     std::vector<watcher> found;
     if (const auto i = groups_.find(conv); i != groups_.end())
@@ -53,7 +57,8 @@ public:
     return found;
   }
 
-  /// Activates a watch, unless it has been dropped since `ask`.
+  /// Activates a presence subscription, unless it has been dropped since `ask`
+  /// registered it.
   void grant(watcher who, const conv_id& conv) {
     if (const auto i = groups_.find(conv); i != groups_.end())
       if (i->second.watchers.contains(who))
@@ -131,8 +136,8 @@ public:
     std::vector<watcher> who;
     std::vector<change> restricted{}; // rows hidden from some viewers
 
-    /// Returns a copy of the event without the rows hidden from `viewer`, or
-    /// nothing if `viewer` may see all rows.
+    /// Returns a copy of the event without the presence changes hidden from
+    /// `viewer`, or nothing if `viewer` may see all of them.
     [[nodiscard]] std::optional<frame::presence_batch_event>
     filter_for(const user_id& viewer) const {
       std::optional<frame::presence_batch_event> own;
@@ -187,8 +192,8 @@ private:
     waiting_.emplace(watched.due, conv);
   }
 
-  /// Builds the next batch. Low user ids go first, because those members are on
-  /// the first page of `conv.members`.
+  /// Builds the next batch of presence changes. Low user ids go first, because
+  /// those members are on the first page of `conv.members`.
   batch take(const conv_id& conv, group& watched) const {
     const auto events_per_second
       = std::min(watched.watchers.size(), limits::presence_batches_per_second);
@@ -208,7 +213,7 @@ private:
 
   std::unordered_map<conv_id, group> groups_;
   std::unordered_map<watcher, std::vector<conv_id>> of_watcher_;
-  /// Groups with queued changes, ordered by due time.
+  /// Groups with queued presence changes, ordered by due time.
   std::multimap<mono_ms, conv_id> waiting_;
 };
 

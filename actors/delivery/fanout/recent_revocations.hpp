@@ -9,10 +9,10 @@
 
 namespace caucus {
 
-/// Closes a race: the user's shard validates the token in `hello` shortly
-/// before the relay registers the connection, so a revocation in between would
-/// find no connection to close. The relay therefore checks new connections
-/// against this cache. Not thread safe.
+/// Closes a race: the user's shard validates the token in a client's `hello`
+/// command shortly before the relay actor registers the connection, so a
+/// revocation in between would find no connection to close. The relay therefore
+/// checks new connections against this cache. Not thread safe.
 class recent_revocations {
 public:
   void add(const revoke_sessions& revocation) {
@@ -25,7 +25,8 @@ public:
     }
   }
 
-  /// Returns the user's most recent revocation rule, or null.
+  /// Returns the rule for which of the user's tokens are valid, as of the
+  /// latest cached revocation. Null if none is cached.
   [[nodiscard]] const token_rule* find(const user_id& user) const {
     const auto i = by_user_.find(user);
     return i == by_user_.end() ? nullptr : &i->second;

@@ -1,4 +1,5 @@
-// The relay actor, which delivers frames to the connections of one I/O thread.
+// The relay actor, which delivers events to the client connections of one I/O
+// thread.
 #include "actors/delivery/fanout/relay.hpp"
 
 #include "actors/delivery/fanout/fan_out_queue.hpp"
@@ -124,8 +125,8 @@ private:
                              .is_active = own.is_active});
   }
 
-  /// Whether the frame comes from a deposed shard leader. Such a frame can
-  /// arrive after the new leader's frames, over a slower cluster link. Dropping
+  /// Whether the event comes from a deposed shard leader. Such an event can
+  /// arrive after the new leader's events, over a slower cluster link. Dropping
   /// it is safe: the new leader republishes the latest seqs
   /// (actors/shard/missed_changes.cpp), and clients fetch what they missed.
   [[nodiscard]] bool is_outdated(const frame_origin& by) {
@@ -145,8 +146,9 @@ private:
       add_to_channel(broadcast);
     if (is_outdated(broadcast.by))
       return;
-    // A relaxed load suffices on this hot path: the event was stored before its
-    // frame was sent, and feed consumers set the flag before they read.
+    // `feed_awaited` flags that event feed consumers are waiting. A relaxed
+    // load suffices on this hot path: the event was stored before it was sent
+    // here, and consumers set the flag before they read.
     if (const auto awaited
         = services_->status.feed_awaited.load(std::memory_order_relaxed);
         awaited != 0)
@@ -158,9 +160,10 @@ private:
   }
 
   void deliver_or_queue(const fan_out& broadcast) {
-    // Frames are queued only when the turn's budget is spent. Presence is never
-    // queued: a stale status could arrive after a newer response, or make an
-    // invisible user's connection visible again.
+    // Events are queued only once this actor has used up its delivery budget
+    // and must yield. Presence is never queued: a stale status could arrive
+    // after a newer response, or make an invisible user's connection visible
+    // again.
     const bool was_spent = budget_.is_spent();
     if (!was_spent || broadcast.content.outgoing.conv.value().empty())
       deliver(broadcast, 0);
@@ -206,8 +209,8 @@ private:
       });
   }
 
-  /// Returns the frame's fair-queuing cost: its recipient connections, plus
-  /// one.
+  /// Delivers an event. Returns its cost for fair queuing: the number of
+  /// recipient connections, plus one.
   std::size_t deliver(const fan_out& broadcast, mono_ms waited) {
     services_->metrics.frames.delay_ms.add(static_cast<std::uint64_t>(waited));
     // All recipients share one message object, to avoid per-recipient copies.
@@ -246,9 +249,9 @@ private:
       static_cast<std::uint64_t>(took_ms), sessions);
   }
 
-  /// Notifies event feed consumers. A stored event triggers a single wake-up.
-  /// Receipt, typing and presence events are forwarded, unless they are private
-  /// to one user.
+  /// Notifies event feed consumers. They read stored events from disk, so those
+  /// only trigger a wake-up. Receipt, typing and presence events are forwarded,
+  /// unless they are private to one user.
   void tell_feed(const fan_out& broadcast, unsigned awaited) {
     constexpr auto stored = node_status::stored_event;
     if (broadcast.content.outgoing.kind != net::traffic::ephemeral) {
@@ -275,8 +278,9 @@ private:
   // -- leader changes ---------------------------------------------------------
 
   /// Reports the connections of a shard's users to its new leader, except for
-  /// `quiet` connections. Later updates also go through the router, so they
-  /// cannot overtake these reports. Each connection also revalidates its token.
+  /// `quiet` connections, which do not count for presence. Later updates also
+  /// go through the router actor, so they cannot overtake these reports. Each
+  /// connection also revalidates its token.
   void on_announce(const announce_sessions& announcement) {
     const auto long_ago
       = mono_now(self_) - in_ms(limits::presence_repeat_age_max);
@@ -416,10 +420,10 @@ private:
 
   // -- pub/sub subscriptions --------------------------------------------------
 
-  /// Reconciles the client's subscriptions with the channels that it needs;
-  /// other nodes forward frames only for subscribed channels. If the current
-  /// message is a request, the response is sent once the subscriptions are
-  /// active.
+  /// Reconciles the client's subscriptions with the pub/sub channels that it
+  /// needs; other nodes forward events only for subscribed channels. If the
+  /// current message is a request, the response is sent once the subscriptions
+  /// are active.
   caf::result<void> update_channels(client& own) {
     if (!services_->actors.broker)
       return {};
@@ -487,15 +491,16 @@ private:
     for (const auto& conv : request.large_groups)
       subscriptions.push_back(groups_.add_users(conv, {request.user}, heard));
     auto promise = self_->make_response_promise<void>();
-    // The broker fails only when the node stops.
+    // Errors are ignored: the pub/sub broker fails only at shutdown.
     when_all_ended(std::move(subscriptions))
       .then([promise](const auto&) mutable { promise.deliver(); });
     return promise;
   }
 
-  /// Subscribes users who have joined a large group. The frame's seq is used
-  /// only if it comes from the conversation actor, whose frames carry a Raft
-  /// term. A frame from the outbox worker may arrive long after the join.
+  /// Subscribes users who have joined a large group to its pub/sub channel.
+  /// They count as up to date at the join event's seq only if the conversation
+  /// actor sent the event, which then carries a Raft term. The outbox worker
+  /// also sends join events, but possibly long after the join.
   void add_to_channel(const fan_out& broadcast) {
     std::vector<user_id> users;
     for (const auto& user : *broadcast.users)
@@ -540,8 +545,9 @@ private:
     return sessions.size();
   }
 
-  /// Skips the user who changed (notified by a separate frame), direct
-  /// recipients of this frame, and users from whom the change is hidden.
+  /// Forwards a presence or profile change to one subscriber. Skips the user
+  /// who changed (notified separately), direct recipients of this event, and
+  /// users from whom the change is hidden.
   void tell_watcher(const client& watcher, const fan_out& broadcast,
                     const caf::message& msg) {
     const auto& user = watcher.user;
@@ -600,7 +606,8 @@ private:
     return update_channels(clients_.at(id));
   }
 
-  /// Forwards a frame to its group's watchers, and returns their number.
+  /// Forwards an event to the connections that subscribe to its group's
+  /// presence and typing indicators, and returns their number.
   std::size_t tell_group_watchers(const fan_out& broadcast,
                                   const caf::message& msg) {
     const auto sessions
@@ -620,8 +627,9 @@ private:
       }
   }
 
-  /// Sends the presence batches that are due. They are sent as ordered frames
-  /// without a seq, so a slow client that misses any gets a `heads` event.
+  /// Sends the batches of presence changes that are due. They are queued like
+  /// messages, but without a seq, so a slow client that misses any is prompted
+  /// to sync by a `heads` event.
   void tell_batches(mono_ms now) {
     const auto encode = [](const frame::presence_batch_event& event) {
       return caf::make_message(delivery{ordered_frame(event, event.conv, {})});
@@ -645,7 +653,8 @@ private:
   turn_budget budget_;
   std::unordered_map<caf::actor_id, client> clients_;
   std::unordered_map<user_id, std::vector<connection_actor>> by_user_;
-  /// Connections between `expect_session` and `session_up`.
+  /// Connections whose token is being validated: they have sent
+  /// `expect_session`, but not yet `session_up`.
   std::set<std::pair<user_id, caf::actor_id>> arriving_;
   group_channels groups_{
     self_, services_->actors,
@@ -653,11 +662,13 @@ private:
     [this] { on_resync(); }};
   /// Authenticated connections, indexed by their user's shard.
   std::array<std::unordered_set<caf::actor_id>, limits::shard_count> by_shard_;
-  /// Presence watches, indexed by watching connection and by watched user.
+  /// Presence subscriptions, indexed by subscribing connection and by watched
+  /// user.
   std::unordered_map<caf::actor_id, people> watching_;
   std::unordered_map<user_id, std::vector<connection_actor>> watchers_;
   group_watches group_watches_;
-  /// The highest Raft term seen in a frame, per shard.
+  /// The highest Raft term seen in an event, per shard. Used to drop events
+  /// from deposed leaders.
   std::array<log_term, limits::shard_count> terms_{};
   recent_revocations revoked_;
   /// Wake-up timers requested by connections, ordered by due time.

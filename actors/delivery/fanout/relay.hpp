@@ -1,4 +1,5 @@
-// The relay actor, which delivers frames to the connections of one I/O thread.
+// The relay actor, which delivers events to the client connections of one I/O
+// thread.
 #pragma once
 
 #include "actors/runtime/pinned.hpp"
@@ -6,7 +7,8 @@
 
 namespace caucus {
 
-/// Starts the relay of the I/O thread that runs `unit`.
+/// Starts the actor that delivers events to the connections of one I/O thread.
+/// It runs on that thread's executor, `unit`.
 relay_actor spawn_relay(io_unit& unit, services_ptr services);
 
 } // namespace caucus

@@ -55,8 +55,8 @@ public:
     tried_at_ = now;
   }
 
-  /// Extends the job to messages up to `seq`. If `seq` is newer than before,
-  /// all devices are notified again.
+  /// Extends this push notification job to messages up to `seq`. If `seq` is
+  /// newer than before, all devices are notified again.
   void cover(message_seq seq) {
     if (seq <= seq_)
       return;
@@ -96,8 +96,8 @@ public:
 
   void asked() { ++open_; }
 
-  /// Records the result of a request, including a request that could not be
-  /// sent.
+  /// Records the result of an HTTP request to a push service, including a
+  /// request that could not be sent.
   template <class Rng>
   void answered(const std::string& device, const outbound::answer& answer,
                 std::string why, mono_ms now, Rng& rng) {
@@ -121,7 +121,8 @@ public:
   [[nodiscard]] step next(F crowded) {
     if (open_ > 0)
       return step::wait;
-    // A device that was due but got no request has been unregistered.
+    // Forget devices for which a push was due but none was sent: they have been
+    // unregistered.
     std::erase_if(device_states_,
                   [this](const auto& one) { return is_due(one.second); });
     std::optional<mono_ms> due;
@@ -141,7 +142,8 @@ public:
     return step::retry;
   }
 
-  /// Returns and clears the abandoned devices, each with its last error.
+  /// Returns and clears the devices that will not be retried, each with its
+  /// last error.
   [[nodiscard]] std::map<std::string, std::string> take_given_up() {
     return std::exchange(given_up_, {});
   }

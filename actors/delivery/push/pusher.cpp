@@ -69,7 +69,7 @@ private:
     auto operator<=>(const job_key&) const = default;
   };
 
-  /// A push job, plus the state that `finish` persists.
+  /// A push notification in progress, plus the state that `finish` persists.
   struct tracked_job : push_job {
     storage::push_row row{}; // as of the last attempt
     pushed_row pushed{};
@@ -104,8 +104,9 @@ private:
 
   struct led_shard {
     std::optional<mono_ms> check_at{};
-    /// Where the last scan of `unpushed` stopped. The next scan resumes there,
-    /// so that busy conversations cannot starve the others.
+    /// Where the last scan of the `unpushed` table (conversations with new
+    /// messages) stopped. The next scan resumes there, so that busy
+    /// conversations cannot starve the others.
     conv_id unpushed_after{};
   };
 
@@ -172,9 +173,10 @@ private:
         tell_members(item).detach();
   }
 
-  /// Queues pushes for a conversation, one page of members at a time. Then
-  /// deletes its `unpushed` row, unless a newer message has arrived, and waits
-  /// for a cooldown proportional to the number of pushes.
+  /// Queues push notifications for a conversation, one page of members at a
+  /// time. Then deletes the conversation from the `unpushed` work table, unless
+  /// a newer message has arrived, and waits for a cooldown proportional to the
+  /// number of pushes.
   task<> tell_members(storage::unpushed_item news) {
     const auto shard = shard_of(news.conv);
     const auto router = deps_.actors.router;
@@ -232,9 +234,10 @@ private:
     return pushes;
   }
 
-  /// Filters out active users; `check_all` covers them when they go away. If
-  /// the presence query fails, all users are kept, which is safe because the
-  /// user's shard checks again before sending.
+  /// Filters out users who are active in a client. `check_all` queues their
+  /// push notifications once they become inactive. If the presence query fails,
+  /// all users are kept, which is safe because the user's shard checks again
+  /// before sending.
   task<std::vector<queue_push>> skip_active(std::vector<queue_push> pushes) {
     if (pushes.empty())
       co_return pushes;
@@ -283,8 +286,9 @@ private:
     }
   }
 
-  /// Starts the row's job if it is due. Returns false if the pusher is at
-  /// capacity. A per-user quota keeps dead devices from blocking other users.
+  /// Starts the job for a queued push notification if it is due. Returns false
+  /// if this actor is at capacity. A per-user quota keeps dead devices from
+  /// blocking other users.
   bool consider(const job_key& key, const storage::push_row& row,
                 user_jobs& held) {
     const auto now = mono_now(self_);
@@ -348,7 +352,9 @@ private:
   /// Queues a push for each of the user's conversations that has a message the
   /// user has not been notified of.
   task<> check_all(job_key key, job_ptr job) {
-    if (!is_upgraded()) // the previous leader saw the upgrade finish first
+    // The previous leader may have queued this job after a cluster upgrade that
+    // this node has not seen yet.
+    if (!is_upgraded())
       co_return postpone(key, job,
                          mono_now(self_) + in_ms(limits::push_recheck));
     for (std::string after; is_current(key, job) && !hold(key, job);) {
@@ -565,7 +571,8 @@ private:
   }
 
   /// Returns nothing if the request cannot be built, for example because the
-  /// device's secret was encrypted with a different `token.key`.
+  /// device's secret was encrypted with a signing key that is not in
+  /// `token.key`.
   std::optional<outbound::request>
   make_request(push_device device, const outbound::notice& notice) const {
     if (device.is_encrypted) {
@@ -610,7 +617,8 @@ private:
       ++deps_.stats->failed;
     if (outcome == push_outcome::gone) {
       ++deps_.stats->gone;
-      // Unregister the device, unless it has since registered a new target.
+      // Unregister the device, unless it has since registered a new push
+      // endpoint or token.
       propose_command(self_, deps_.actors, key.shard,
                       unregister_device{key.user, device.device, device.target},
                       [](const apply_result&) {
@@ -692,8 +700,8 @@ private:
     }
   }
 
-  /// Deletes the job's `push` row. If the row has changed meanwhile, it is
-  /// processed again.
+  /// Deletes the completed notification from the `push` queue table. If its row
+  /// has changed meanwhile, it is processed again.
   void finish(const job_key& key, const job_ptr& job,
               unix_ms paused_until_ms = 0) {
     finish_push command{key.user,      key.conv,       job->row.seq,
@@ -716,7 +724,8 @@ private:
       });
   }
 
-  /// Whether the job is still valid. False if leadership was lost since.
+  /// Whether the push job is still valid. False if this node has lost the
+  /// shard's leadership since the job started.
   [[nodiscard]] bool is_current(const job_key& key, const job_ptr& job) const {
     const auto at = jobs_.find(key);
     return at != jobs_.end() && at->second == job;

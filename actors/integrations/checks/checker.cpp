@@ -24,10 +24,10 @@ expected<check_verdict> read_verdict(const outbound::answer& answer) {
   return net::decode_check_answer(answer.text);
 }
 
-/// Before each call, the checker refetches the moderation webhook definitions,
-/// so that changes and removals take effect immediately. Concurrent calls share
-/// a lookup. If the control group does not respond, the cached definitions are
-/// used.
+/// Before each webhook call, this actor refetches the moderation webhook
+/// definitions, so that changes and removals take effect immediately.
+/// Concurrent calls share a lookup. If the control group (the Raft group that
+/// stores them) does not respond, the cached definitions are used.
 class checker_state {
 public:
   static inline const char* name = "checker";
@@ -79,8 +79,9 @@ private:
     return limits::check_requests.allows(held, used);
   }
 
-  /// Polls the definitions while a failure warning is active, so that the
-  /// warning can clear even if no further message uses that webhook.
+  /// Polls the moderation webhook definitions while a failure warning is
+  /// active, so that the warning can clear even if no further message uses that
+  /// webhook.
   void recheck_warnings() {
     const auto now = mono_now(self_);
     failures_.expire(now);
@@ -127,7 +128,8 @@ private:
           replace_checks(answer);
           finish(true);
         },
-        // Not logged: a leaderless control group is reported elsewhere.
+        // Not logged: if the Raft group that stores the webhooks has no leader,
+        // that is reported elsewhere.
         [finish](const caf::error&) { finish(false); });
   }
 

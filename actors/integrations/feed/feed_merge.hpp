@@ -9,7 +9,7 @@
 
 namespace caucus {
 
-/// Events of one shard, in their order.
+/// A batch of events from one shard's event feed, in feed order.
 template <class Item>
 struct shard_feed {
   shard_id shard;
@@ -18,7 +18,7 @@ struct shard_feed {
   std::size_t taken = 0;
 
   [[nodiscard]] bool is_empty() const noexcept { return taken == items.size(); }
-  /// The position of the first event that was not taken.
+  /// The feed position of the first event that has not been consumed yet.
   [[nodiscard]] feed_position left() const {
     return is_empty() ? next : items[taken].position;
   }

@@ -17,8 +17,8 @@ constexpr std::uint8_t cursor_version = 1;
 constexpr feed_position number_mask
   = (feed_position{1} << feed_number_bits) - 1;
 
-/// A position is a Raft log index plus an event number within that entry. The
-/// event number is usually 0, in which case it is omitted.
+/// An event feed position is a Raft log index plus an event number within that
+/// entry. The event number is usually 0, in which case it is omitted.
 void put_position(encoder& to, feed_position position) {
   const auto number = position & number_mask;
   to.put_number(position >> feed_number_bits << 1 | (number != 0 ? 1 : 0));
@@ -112,8 +112,9 @@ errc feed_pager::check_parts() {
       from_[shard.shard.value()]
         = {.shard = shard.shard, .position = shard.begin};
     }
-  // A cursor needs a concrete position for every shard. Fail if a start of
-  // "now" or a timestamp is unresolved because its shard did not respond.
+  // A cursor needs a concrete position for every shard. Fail if the client
+  // asked to start "now" or at a timestamp, and a shard did not respond with
+  // the matching position.
   const auto is_unknown = [](const feed_start& start) {
     return start.since || start.position == feed_end;
   };

@@ -23,8 +23,8 @@ namespace caucus {
 [[nodiscard]] std::string write_cursor(const std::vector<feed_start>& positions,
                                        cluster_id cluster);
 
-/// Whether the event's type is in `types`. Relies on `ev` being the first
-/// field.
+/// Whether the event's type is in `types`. Relies on the type, `ev`, being the
+/// first JSON field.
 [[nodiscard]] bool has_type(std::string_view json,
                             const std::vector<std::string>& types);
 

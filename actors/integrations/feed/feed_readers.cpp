@@ -16,7 +16,8 @@ namespace caucus {
 namespace {
 
 /// A client's cursor is a `feed_pager` cursor, optionally followed by a dot and
-/// a disk stamp for rollback detection (see cursor_stamp.hpp).
+/// the node's disk write position (a stamp), which reveals a rollback of the
+/// data directory (see cursor_stamp.hpp).
 struct stamped_cursor {
   explicit stamped_cursor(std::string_view text)
     : positions(text.substr(0, text.find('.'))),
@@ -92,9 +93,9 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
 
 /// On a single node, rejects a cursor that is ahead of the Raft log: the data
 /// directory was rolled back, and the cursor would skip new events. This
-/// catches what the disk stamp (cursor_stamp.hpp) cannot: unstamped cursors,
-/// and VM snapshots that resume the same process. Clusters omit the check,
-/// because one leaderless shard would delay all others.
+/// catches what the disk write position in a cursor (cursor_stamp.hpp) cannot:
+/// cursors without one, and VM snapshots that resume the same process. Clusters
+/// omit the check, because one leaderless shard would delay all others.
 task<> feed_readers::verify_and_read(feed_job_ptr job) {
   job->is_reading = true;
   const auto starts = job->pager.from();
@@ -150,8 +151,8 @@ void feed_readers::add_waiting_reader(const feed_job_ptr& job) {
                      });
 }
 
-/// Events stored before the subscription becomes active cause no wake-up, so
-/// long polls reread the feed once it is confirmed.
+/// Events stored before the pub/sub subscription becomes active cause no
+/// wake-up, so long polls reread the feed once the subscription is confirmed.
 void feed_readers::subscribe(std::string_view channel) {
   if (!services_.actors.broker
       || !channels_.insert_or_assign(channel, true).second)
@@ -161,7 +162,7 @@ void feed_readers::subscribe(std::string_view channel) {
               subscribe_channels{{std::string{channel}}})
     .then([this] { note_event(); },
           [](const caf::error&) {
-            // The broker fails only when the node stops.
+            // Errors are ignored: the pub/sub broker fails only at shutdown.
           });
   unsubscribe_when_unused(channel);
 }
@@ -216,7 +217,8 @@ task<> feed_readers::read_feeds(feed_job_ptr job) {
 void feed_readers::finish_feeds(const feed_job_ptr& job) {
   job->found = job->pager.finish();
   const auto& page = job->found.page;
-  // Without `next`, the positions in some shards are not known yet.
+  // Continue only if the page has a `next` cursor. Without one, the feed
+  // positions in some shards are not known yet.
   const bool goes_on = page.events.empty() && !page.next.empty()
                        && job->live.empty() && !job->query.by.has_left()
                        && mono_now(self_) < job->until;
@@ -241,8 +243,9 @@ void feed_readers::answer_reader(feed_job_ptr job) {
     return job->to.deliver(caf::make_error(error));
   for (auto& json : job->live)
     page.events.push_back({std::move(json), page.next});
-  // Webhook cursors need no disk stamp: they are stored in the cluster, so a
-  // disk rollback rewinds them together with the feed.
+  // Add the disk write position, which detects a rollback of the data
+  // directory, to clients' cursors. Webhook cursors (empty `user`) do not need
+  // it: they are stored in the cluster, and roll back with the feed.
   if (!job->query.user.value().empty())
     stamp_cursors(page, stamped_cursor{job->query.request.after},
                   cursor_stamp(services_));

@@ -12,7 +12,8 @@ namespace caucus {
 
 /// The router component that handles `event.list`. Long polls do no work while
 /// the cluster is idle: this node subscribes to the feed's pub/sub channels,
-/// and its relays wake the router when an event arrives.
+/// and the relay actors, which deliver client events, wake the router when an
+/// event arrives.
 class feed_readers : actor_scoped {
 public:
   /// The arguments must outlive this object.
@@ -23,7 +24,8 @@ public:
   /// A long poll fails with errc::overloaded if the API key has used up its
   /// quota of limits::feed_readers.
   caf::result<frame::reply> read(const list_events& query);
-  /// Handles a frame forwarded by a relay.
+  /// Handles a client event that a relay actor has forwarded for the waiting
+  /// long polls.
   void on_event(const delivery& event);
   /// Wakes the long polls, because the feed may have a new event.
   void note_event();

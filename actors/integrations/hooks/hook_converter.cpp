@@ -6,7 +6,8 @@
 
 namespace caucus {
 
-/// Used instead of the worker's mailbox, which is neither fair nor bounded.
+/// The queue of payloads to convert. Used instead of the worker's mailbox,
+/// which is neither fair nor bounded.
 struct hook_converter::queue {
   struct job {
     std::string body;
@@ -27,7 +28,7 @@ struct hook_converter::queue {
   fair_queue<user_id, job> jobs{limits::hook_posts_waiting_max};
 };
 
-/// Gets one tick for each job in the queue.
+/// The worker actor. It receives one tick message for each queued payload.
 struct hook_converter::worker_state {
   static inline const char* name = "hook_converter";
 

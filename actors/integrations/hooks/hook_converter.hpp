@@ -9,7 +9,8 @@
 
 namespace caucus {
 
-/// Serves webhook creators round-robin. Thread safe.
+/// For fairness, payloads are converted round-robin by the user who created the
+/// webhook. Thread safe.
 class hook_converter {
 public:
   /// May be called on any thread. Receives nullopt if the queue is full or the

@@ -83,8 +83,8 @@ private:
   }
 
   account_task post() {
-    // This lookup is unauthenticated, so the reader queues it fairly by IP
-    // prefix.
+    // This lookup is unauthenticated, so the reader actor queues it fairly by
+    // IP prefix.
     const auto reply = AWAIT(ask_router(read_list{
       .query = hooks_query{.token = request_.token},
       .limit = 1,
@@ -188,8 +188,8 @@ private:
     return self_->clock().now().time_since_epoch();
   }
 
-  /// Returns how many milliseconds the creator is throttled for, or 0. The
-  /// per-webhook rate limit is not enough, because users can create more
+  /// Returns how many milliseconds the webhook's creator is throttled for, or
+  /// 0. The per-webhook rate limit is not enough, because users can create more
   /// webhooks.
   std::uint32_t wait_for_quota() {
     if (creator_.role == user_role::service)

@@ -50,7 +50,7 @@ public:
 
   [[nodiscard]] mono_ms due() const noexcept { return due_; }
 
-  // -- read
+  // -- step 1: read events from the feed --------------------------------------
   [[nodiscard]] frame::event_list question() const {
     return {.after = after_,
             .limit = limit_,
@@ -95,7 +95,7 @@ public:
     }
   }
 
-  // -- send
+  // -- step 2: send them to the endpoint --------------------------------------
   [[nodiscard]] outbound::request request(unix_ms wall) const {
     return {.url = definition_.url,
             .headers = outbound::webhook_headers(definition_.secret, id_, wall,
@@ -135,7 +135,7 @@ public:
     return {.error = send_error_};
   }
 
-  // -- save
+  // -- step 3: save the cursor ------------------------------------------------
   [[nodiscard]] const webhook_progress& progress() const noexcept {
     return progress_;
   }
@@ -164,7 +164,7 @@ private:
   static constexpr const char* events_lost
     = "events were lost: they were deleted before they could be delivered";
 
-  /// The part of a page that goes into one request.
+  /// The part of an event feed page that goes into one webhook request.
   struct batch {
     std::string body{};
     std::size_t events = 0;  // the number of events in `body`

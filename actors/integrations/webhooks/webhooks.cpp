@@ -44,10 +44,10 @@ caf::error refuse(errc code, std::string text) {
   return caf::make_error(code, std::move(text));
 }
 
-/// Active only while this node leads the control group, which stores the
-/// webhook definitions and cursors as settings. Each webhook has its own job,
-/// so a slow endpoint does not delay the others. After a failover, the new
-/// leader may redeliver events.
+/// Active only while this node leads the control group, the Raft group that
+/// stores the webhook definitions and cursors as settings. Each webhook has its
+/// own job, so a slow endpoint does not delay the others. After a failover, the
+/// new leader may redeliver events.
 class webhooks_state {
 public:
   static inline const char* name = "webhooks";
@@ -103,8 +103,9 @@ private:
       load_webhooks();
   }
 
-  /// Reads a setting, and calls `f` with it if this node still leads. A setting
-  /// that is missing or damaged counts as empty.
+  /// Reads a cluster setting, and calls `f` with it if this node is still the
+  /// Raft leader for settings. A setting that is missing or damaged counts as
+  /// empty.
   template <class T, class F>
   void load(std::string setting, F f) {
     ++loading_;
@@ -154,8 +155,8 @@ private:
     return caller;
   }
 
-  /// Handles calls one at a time, because each change is a read-modify-write of
-  /// the stored webhook list.
+  /// Handles webhook admin requests one at a time, because each change is a
+  /// read-modify-write of the stored webhook list.
   void answer_next() {
     while (loading_ == 0 && !writes_ && !waiting_.empty()) {
       auto [call, caller] = std::move(waiting_.front());
@@ -202,8 +203,9 @@ private:
       change.all.push_back(call.definition);
       change.all.back().secret = outbound::new_webhook_secret();
     }
-    // Encrypt legacy secrets only on `put`. Encryption makes the setting
-    // larger, and a removal must never exceed the size limit.
+    // Encrypt old plaintext secrets only when a webhook is added or updated.
+    // Encryption makes the stored list larger, and removing a webhook must
+    // never fail on the size limit.
     if (call.op == webhook_op::put)
       encrypt_secrets(change.all);
     if (change.all.size() > limits::webhooks_max
@@ -224,8 +226,8 @@ private:
       merge_keys(stored.provenance, given.provenance);
   }
 
-  /// Handles `rotate` and `retire`. Rotation also replaces a secret that can no
-  /// longer be decrypted.
+  /// Rotates a webhook's signing secret, or retires its previous secrets.
+  /// Rotation also replaces a secret that can no longer be decrypted.
   caf::error change_secrets(webhook& stored, const webhook_call& call) const {
     if (deps_.services->settings.cluster_version() < version_1_0)
       return refuse(errc::upgrade_pending, {});
@@ -256,17 +258,18 @@ private:
         definition.secret = deps_.tokens->encrypt(definition.secret);
   }
 
-  /// The returned secret is empty if it was encrypted with a different
-  /// `token.key`.
+  /// The returned secret is empty if it was encrypted with a signing key that
+  /// is not in `token.key`.
   [[nodiscard]] webhook decrypt_secret(webhook definition) const {
     if (std::exchange(definition.is_encrypted, false))
       definition.secret = deps_.tokens->decrypt(definition.secret).value_or("");
     return definition;
   }
 
-  /// Stops the old job first, so that it cannot overwrite the cursor later. The
-  /// cursor is written before the definition and deleted after it, so that a
-  /// crash never leaves a webhook without its cursor.
+  /// Applies a webhook change. Stops the old delivery job first, so that it
+  /// cannot overwrite the event feed cursor later. The cursor is written before
+  /// the definition and deleted after it, so that a crash never leaves a
+  /// webhook without its cursor.
   void begin(const std::shared_ptr<change_job>& change) {
     writes_ = true;
     failures_.clear(change->name);
@@ -281,7 +284,8 @@ private:
                    });
     store(progress_setting(change->name), to_bytes(change->progress),
           [this, change](errc error) {
-            // After a leader change, `all` may be stale, so do not write it.
+            // After a leader change, the webhook list `all` may be stale, so do
+            // not write it.
             if (error != errc::none || change->term != term_)
               return finish(*change, error);
             store(std::string{setting_webhooks}, to_bytes(change->all),
@@ -373,7 +377,8 @@ private:
     deps_.services->metrics.webhooks.caught_up_ms = oldest;
   }
 
-  /// Returns false if the job has since been replaced or stopped.
+  /// Returns false if the webhook's delivery job has since been replaced or
+  /// stopped.
   [[nodiscard]] bool is_current(const job_ptr& job) const {
     const auto found = jobs_.find(job->job.definition().name);
     return found != jobs_.end() && found->second == job;

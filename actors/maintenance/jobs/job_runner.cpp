@@ -8,8 +8,9 @@ namespace caucus {
 
 namespace {
 
-/// Proposes job steps, regardless of the job type. The state machine executes
-/// each step and stores the progress.
+/// Advances long-running background jobs of any type, by proposing one Raft
+/// command per step. The state machine executes each step and stores the
+/// progress.
 class job_runner : public shard_task {
 public:
   using shard_task::shard_task;
@@ -40,9 +41,9 @@ private:
     return std::nullopt;
   }
 
-  /// Whether the shard's directory index needs a backfill: it has users or
-  /// groups that were indexed before mid-word matching was added, and no
-  /// backfill has started.
+  /// Whether the shard's name search index (the directory) needs a backfill: it
+  /// has users or groups that were indexed before mid-word matching was added,
+  /// and no backfill has started.
   bool lacks_directory(shard_id shard) {
     auto& checked = directory_checked_[shard.value()];
     const auto applied = store_.applied(shard);
@@ -63,8 +64,8 @@ private:
     return false;
   }
 
-  /// Per shard, the Raft log index up to which `start_directory` was not
-  /// needed.
+  /// Per shard, the Raft log index up to which the name search index is known
+  /// to need no backfill (`start_directory`).
   std::array<log_index, limits::shard_count> directory_checked_{};
   std::array<unix_ms, limits::shard_count> purge_started_ms_{};
 };

@@ -1,4 +1,5 @@
-// Tracks the progress of an operator-requested purge.
+// Tracks the progress of an operator-requested purge, which erases deleted data
+// from every node's disk.
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -12,9 +13,11 @@
 
 namespace caucus {
 
-/// First, each shard commits a `start_purge` command. A node is done when:
+/// A purge erases deleted data from disk. First, each shard commits a
+/// `start_purge` command. A node is done when:
 /// - its replicas have applied these commands and have no purge pending,
-/// - all files released before these commands have been deleted, and
+/// - all files that became unreferenced before these commands have been
+///   deleted, and
 /// - it has rechecked its partial uploads.
 class purge_call {
 public:
@@ -76,7 +79,8 @@ public:
     nodes_[node] = {node, purge_outcome::away};
   }
 
-  /// Returns the final report, or nothing while the purge is in progress.
+  /// Returns the purge's result for the operator, or nothing while it is in
+  /// progress.
   [[nodiscard]] std::optional<purge_report> report(mono_ms now) const {
     purge_report found{.missing = missing()};
     for (const auto& [node, row] : nodes_) {
@@ -89,9 +93,10 @@ public:
   }
 
 private:
-  /// Checks the node's partial uploads. An upload's row may be on any node, and
-  /// a job may release it late, so only a recheck made after all nodes have
-  /// finished purging counts.
+  /// Decides whether the node has deleted its obsolete partial uploads. An
+  /// upload's database row may be on any node, and a background job may mark it
+  /// for deletion late. So the node must have rechecked its uploads after all
+  /// nodes finished purging.
   [[nodiscard]] node_purge evaluate_parts(node_id node, mono_ms unchecked_ms,
                                           mono_ms now) const {
     if (unchecked_ms == 0 || (purged_at_ && now - unchecked_ms > *purged_at_))
@@ -113,8 +118,8 @@ private:
   mono_ms since_;
   std::set<node_id> purging_;        // nodes that are still purging text
   std::optional<mono_ms> purged_at_; // when `purging_` became empty
-  // The last file deletion error. Only shard leaders report it, but it blocks
-  // their followers too.
+  // The last file deletion error. Only shard leaders report it, but their
+  // followers cannot complete the purge either.
   std::string file_problem_;
   std::map<shard_id, log_index> entries_;
   std::map<node_id, node_purge> nodes_;

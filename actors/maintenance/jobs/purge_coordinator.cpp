@@ -1,4 +1,5 @@
-// Purges all shards immediately, at an operator's request.
+// Immediately erases deleted data from the disks of all nodes (a purge), at an
+// operator's request.
 #include "actors/maintenance/jobs/purge_coordinator.hpp"
 
 #include "actors/maintenance/jobs/purge_call.hpp"
@@ -31,8 +32,8 @@ private:
     removal_wait removals;
     caf::typed_response_promise<purge_report> caller;
     std::optional<purge_call> progress{}; // empty until account deletions end
-    /// The call is advanced or erased only while this is 0, so response
-    /// handlers can safely hold a reference to it.
+    /// The number of in-flight requests for this purge. This struct is advanced
+    /// or erased only at 0, so response handlers can safely refer to it.
     std::size_t open_requests = 0;
   };
 
@@ -40,8 +41,8 @@ private:
     if (calls_.size() >= limits::purge_calls_max)
       return caf::make_error(errc::unavailable,
                              std::string{"too many purges are queued"});
-    // Always include this node: a new single node is not in the cluster map
-    // yet.
+    // Always include this node: a new single node is not in the cluster's node
+    // list yet.
     std::vector nodes{services_->actors.node};
     if (const auto map = services_->settings.map.get())
       for (const auto& row : map->nodes)
@@ -65,7 +66,7 @@ private:
       timer_.arm(self_, now + in_ms(limits::purge_poll));
   }
 
-  /// Returns true once the final report has been sent.
+  /// Advances a purge. Returns true once its result was sent to the operator.
   bool advance(waiting_call& call, mono_ms now) {
     if (call.removals.begin_round(now)) {
       ask_nodes(call.nodes, call);
@@ -108,7 +109,7 @@ private:
           if (result.error == errc::none)
             call.progress->started(shard, result.as<purge_result>()->index);
         },
-        // The next tick tries again.
+        // Errors are ignored, because the next timer tick retries.
         [&call](const caf::error&) { --call.open_requests; });
   }
 
@@ -124,7 +125,8 @@ private:
           else
             call.removals.heard(node, answer);
         },
-        // The next tick asks again, or finds that the link is down.
+        // Errors are ignored: the next timer tick polls the node again, or
+        // finds that it is unreachable.
         [&call](const caf::error&) { --call.open_requests; });
   }
 

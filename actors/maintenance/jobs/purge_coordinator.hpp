@@ -1,11 +1,13 @@
-// Purges all shards immediately, at an operator's request.
+// Immediately erases deleted data from the disks of all nodes (a purge), at an
+// operator's request.
 #pragma once
 
 #include "actors/services/services.hpp"
 
 namespace caucus {
 
-/// Only starts and monitors the purges, which continue if this node stops.
+/// The actor only starts and monitors the erasure of deleted data, which
+/// continues if this node stops.
 [[nodiscard]] purge_coordinator_actor
 spawn_purge_coordinator(caf::actor_system& system, services_ptr services);
 

@@ -31,9 +31,9 @@ private:
   /// The time until the next tick.
   using pause = std::chrono::milliseconds;
 
-  /// Starts the purge once no further shard has become ready since the last
-  /// tick. Shards share database files, so purging them together is much
-  /// cheaper.
+  /// Starts erasing deleted text from disk (a purge) once no further shard has
+  /// become ready since the last tick. Shards share database files, so purging
+  /// them together is much cheaper.
   pause prepare() {
     const auto tasks = store_->tasks();
     const auto before = std::exchange(ready_, {}).size();
@@ -46,8 +46,8 @@ private:
     if (!ready_.empty() && ready_.size() <= before) {
       if (const auto status = store_->begin(ready_); !status.ok())
         return fail(status.error);
-      // Purge the search index first: the store's last step marks the purge as
-      // done.
+      // Erase deleted text from the search index before the database, because
+      // the database's last step marks the whole purge as done.
       for (const auto& task : ready_)
         if (index_ != nullptr
             && !index_->purge(task.shard, store_->stale_messages(task.shard),

@@ -1,4 +1,5 @@
-// Delays an operator-requested purge until account deletions have finished.
+// Delays an operator-requested purge, which erases deleted data from disk,
+// until account deletions have finished.
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
@@ -9,13 +10,16 @@
 namespace caucus {
 
 /// Account deletion erases messages in the background, long after its response,
-/// and the purge must start afterwards. The caller polls all nodes in rounds.
+/// and the purge of deleted data from disk must start afterwards. The caller
+/// polls all nodes in rounds.
 class removal_wait {
 public:
   explicit removal_wait(mono_ms now) : since_(now) {}
 
-  /// Returns false when the wait is over. Two idle rounds are required, because
-  /// a deletion can move from a shard not yet polled to a shard already polled.
+  /// Starts a round of polling the nodes, or returns false if all account
+  /// deletions have finished or the wait timed out. Two consecutive rounds must
+  /// find none, because a deletion can move from a shard not yet polled to a
+  /// shard already polled.
   [[nodiscard]] bool begin_round(mono_ms now) {
     if (quiet_rounds_ == 2 || now - since_ >= in_ms(limits::purge_removal_wait))
       return false;

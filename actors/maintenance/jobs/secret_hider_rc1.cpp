@@ -1,6 +1,6 @@
 // A migration task that hashes and encrypts the incoming webhook tokens and
 // invite codes that 1.0.0-rc.1 stored in plaintext. The state machine cannot do
-// this itself, because it has no access to `token.key`.
+// this itself, because it has no access to the signing keys in `token.key`.
 #include "actors/maintenance/shard_task.hpp"
 #include "auth/stored_secrets.hpp"
 

@@ -7,9 +7,9 @@
 
 namespace caucus {
 
-/// Detects stalled streams in one shard by watching their append counters, so
-/// it never compares clocks across nodes. A restart resets every stream's
-/// timeout.
+/// Detects stalled streamed messages in one shard by watching their append
+/// counters, so it never compares clocks across nodes. A restart resets every
+/// stream's timeout.
 class stream_timeouts {
 public:
   /// Returns the streamed messages that have had no append for `silence` ms. A

@@ -10,8 +10,9 @@ namespace caucus {
 
 namespace {
 
-/// Whether the entry still contains a reaction or a poll vote to erase.
-/// Approval decisions are kept, because other users have acted on them.
+/// Whether the conversation entry still contains a reaction or a poll vote to
+/// erase. Responses to approval requests are kept, because other users have
+/// acted on them.
 bool has_opinion(const conv_entry& entry) {
   if (const auto* click = entry.as<click_entry>())
     return !click->is_once && !click->action.empty();
@@ -67,8 +68,8 @@ sweep_work shard_sweep::take_step(unix_ms now, bool is_disk_full) {
   return work;
 }
 
-/// In the user's own shard, deletes the contacts and then starts a sweep in
-/// every other shard.
+/// In the deleted user's own shard, deletes the contacts, and then starts the
+/// cleanup of the user's data in every other shard.
 void shard_sweep::sweep_account(sweep_work& work) {
   const auto next = people_.upper_bound(user_id{position_});
   if (next == people_.end())
@@ -101,8 +102,8 @@ void shard_sweep::find_conversation() {
   begin_phase(phase::members);
 }
 
-/// Removes the users from a group. Direct conversations keep both members, so
-/// that the remaining user can still read them.
+/// Removes the deleted users from a group. Direct conversations keep both
+/// members, so that the remaining user can still read them.
 void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
   const auto next = people_.upper_bound(user_id{position_});
   if (next == people_.end() || is_direct(conv_))
@@ -110,7 +111,8 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
   const auto& user = next->first;
   const auto member = store_->member(conv_, user);
   const auto group = member ? store_->conversation(conv_) : std::nullopt;
-  // Transfer sole ownership, except in groups that a backend manages.
+  // If the deleted user is the only owner, choose a new owner. Groups whose id
+  // an application backend chose (`is_named`) need none.
   if (group && member->role == member_role::owner && group->owner_count == 1
       && !is_named(conv_) && !is_disk_full)
     if (const auto heir = find_heir(*group, work))
@@ -120,8 +122,8 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
                                         .role = member_role::owner});
   if (!work.candidates.empty())
     return;
-  // For a former member, a repeated `conv.leave` erases the leftover `mute`
-  // row.
+  // A former member may still have a moderation time-out in the `mute` table.
+  // Leaving the group again erases it.
   const storage::key_range mutes{storage::data_table::mute,
                                  conv_.value() + '\0', user.value()};
   if (member
@@ -131,9 +133,10 @@ void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
 }
 
 /// Chooses a new group owner. Prefers admins, then the highest read position.
-/// Timed-out members rank last, and disabled accounts are skipped. In a public
-/// group only admins qualify, because anyone can join. Returns nothing while
-/// the accounts added to `work.candidates` still need to be read.
+/// Members whom a moderator has timed out rank last, and disabled accounts are
+/// skipped. In a public group only admins qualify, because anyone can join.
+/// Returns nothing while the accounts added to `work.candidates` still need to
+/// be read.
 std::optional<user_id> shard_sweep::find_heir(const conversation_row& group,
                                               sweep_work& work) const {
   auto members = store_->members(conv_, {}, limits::members_max.after);
@@ -239,15 +242,16 @@ void shard_sweep::sweep_report(sweep_work& work) {
                               close_reports{report->conv, report->seq, now_});
 }
 
-/// Revokes the users' incoming webhooks. This runs after the messages phase,
-/// because `find_author` needs the webhook rows.
+/// Revokes the deleted users' incoming webhooks. This runs after their messages
+/// are erased, because `find_author` needs the webhooks to attribute messages.
 void shard_sweep::sweep_hook(sweep_work& work) {
   const auto found
     = store_->positions(shard_, {storage::data_table::hook}, position_, 1);
   if (found.empty())
     return begin_phase(phase::noting);
   position_ = found.front();
-  // Skip a group that was lost in a repair: the command would always fail.
+  // Skip the webhook if its group was lost in a data repair, because revoking
+  // it would always fail.
   if (const auto hook = store_->hook(position_);
       hook && people_.contains(hook->creator)
       && store_->conversation(hook->conv))
@@ -255,8 +259,9 @@ void shard_sweep::sweep_hook(sweep_work& work) {
       shard_, revoke_hook{hook->conv, position_, hook->creator, true});
 }
 
-/// Reports completion to each user's shard, then deletes the sweep rows. In
-/// this order, a crash can repeat the completion report but never lose it.
+/// Reports completion to each deleted user's own shard, then deletes this
+/// shard's records of the pending cleanup. In this order, a crash can repeat
+/// the completion report but never lose it.
 void shard_sweep::conclude(sweep_work& work) {
   const bool is_noted = phase_ == phase::finishing;
   for (const auto& [user, row] : people_)
@@ -285,7 +290,8 @@ void shard_sweep::add_call(sweep_work& work, const user_id& user,
 }
 
 /// Attributes an incoming webhook's message to the webhook's creator. Messages
-/// from cluster version 2 record only the webhook, so they need a lookup.
+/// in the format of 1.0.0-rc.1 (cluster version 2) record only the webhook, so
+/// they need a lookup.
 user_id shard_sweep::find_author(const conv_entry& entry,
                                  sweep_work& work) const {
   const auto author = entry.author().from;

@@ -8,7 +8,8 @@
 
 namespace caucus {
 
-/// Idempotent commands that may run in any order.
+/// One batch of account cleanup commands. They are idempotent, and may run in
+/// any order.
 struct sweep_work {
   std::vector<conv_call> calls{}; // for conversations of the swept shard
   std::vector<std::pair<shard_id, command>> commits{};
@@ -27,8 +28,8 @@ struct sweep_work {
 /// over, and finds less left to delete.
 class shard_sweep {
 public:
-  /// Selects a batch of pending deletions, starting after the user id `after`
-  /// and wrapping around.
+  /// Selects a batch of pending account deletions, starting after the user id
+  /// `after` and wrapping around.
   shard_sweep(storage::state_store& store, shard_id shard,
               const user_id& after = {});
 
@@ -44,7 +45,8 @@ public:
   [[nodiscard]] bool has_ended() const noexcept {
     return phase_ == phase::ended;
   }
-  /// Pass this as `after` to the next sweep, so that no deletion is starved.
+  /// Pass this as `after` to the next `shard_sweep`, so that no account
+  /// deletion is starved.
   [[nodiscard]] user_id last_swept_user() const { return last_swept_user_; }
 
 private:

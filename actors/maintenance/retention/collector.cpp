@@ -8,8 +8,8 @@ namespace caucus {
 
 namespace {
 
-/// Deletes a file's object, refunds its owner's storage quota, then deletes its
-/// row.
+/// Deletes an unreferenced file from the file store, refunds its owner's
+/// storage quota, then deletes its database row.
 class collector : public shard_task {
 public:
   using shard_task::shard_task;

@@ -1,4 +1,5 @@
-// Finds the entries that are older than their conversation's retention period.
+// Finds the messages and other entries that are older than their conversation's
+// retention period.
 #include "actors/maintenance/retention/expiry_scan.hpp"
 
 #include "model/limits.hpp"
@@ -11,8 +12,8 @@ namespace caucus {
 
 unix_ms sent_time_of(const conv_entry& entry, unix_ms now) {
   const auto id_time = snowflake::time_of(entry.id);
-  // Prefer the time embedded in the id: ids never decrease, even if a leader's
-  // clock is behind. Ignore that time if it is in the future.
+  // Prefer the time embedded in the message id: ids never decrease, even if a
+  // leader's clock is behind. Ignore that time if it is in the future.
   if (const auto* message = entry.as<message_entry>();
       message != nullptr && !message->imported && id_time <= now)
     return id_time;

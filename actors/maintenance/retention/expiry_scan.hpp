@@ -1,4 +1,5 @@
-// Finds the entries that are older than their conversation's retention period.
+// Finds the messages and other entries that are older than their conversation's
+// retention period.
 #pragma once
 
 #include "model/log/command.hpp"
@@ -10,7 +11,8 @@
 
 namespace caucus {
 
-/// Returns the timestamp from which an entry's retention period is measured.
+/// Returns the timestamp from which a conversation entry's retention period is
+/// measured.
 [[nodiscard]] unix_ms sent_time_of(const conv_entry& entry, unix_ms now);
 
 struct expiry_work {
@@ -21,9 +23,9 @@ struct expiry_work {
 /// One pass over a shard's conversations, in bounded steps. Reads the disk.
 class expiry_scan {
 public:
-  /// `keep` is `--keep-messages`. If it is 0, only groups with their own
-  /// retention period are scanned. `now` is fixed for the whole pass, so the
-  /// pass terminates under any write load.
+  /// `keep` is the server's retention period, `--keep-messages`. If it is 0,
+  /// only groups with their own retention period are scanned. `now` is fixed
+  /// for the whole pass, so the pass terminates under any write load.
   expiry_scan(storage::state_store& store, shard_id shard,
               std::chrono::seconds keep, unix_ms now)
     : store_(store), shard_(shard), keep_(keep), now_(now) {}

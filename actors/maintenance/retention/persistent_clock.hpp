@@ -24,8 +24,8 @@ public:
     }
   }
 
-  /// Also runs on followers, which must detect a clock jump before becoming
-  /// leader.
+  /// Watches for jumps of the system clock. Also runs on Raft followers, which
+  /// must detect a clock jump before becoming leader.
   void tick(mono_ms steady) {
     if (!has_past_)
       follow_shards(steady);
@@ -50,10 +50,10 @@ public:
 private:
   static constexpr std::string_view fact = "retention_clock";
 
-  /// Seeds the clock from the newest entry timestamp when no time is stored: on
-  /// a new node, after a restore, or with rc.1 data. Repeats as replicas
-  /// arrive, until this node leads a shard. From then on, new entries carry
-  /// this node's own time and cannot validate its clock.
+  /// Initialises the retention clock from the newest timestamp in the shards'
+  /// data when no time is stored: on a new node, after a restore, or with rc.1
+  /// data. Repeats as replicas arrive, until this node leads a shard. From then
+  /// on, new writes carry this node's own time and cannot validate its clock.
   void follow_shards(mono_ms steady) {
     unix_ms newest = 0;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
@@ -69,7 +69,8 @@ private:
       store();
   }
 
-  /// Write errors are ignored: an older stored time only delays retention.
+  /// Write errors are ignored: an older stored time only delays the deletion of
+  /// expired data.
   void store() {
     const auto& state = context_.clock.current();
     if (context_.services->status.space_level != disk_space_level::exhausted)

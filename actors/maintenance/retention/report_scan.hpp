@@ -8,11 +8,11 @@
 
 namespace caucus {
 
-/// Cycles through one shard's reports in bounded steps. Reads from disk.
+/// Cycles through one shard's abuse reports in bounded steps. Reads from disk.
 class report_scan {
 public:
-  /// Returns a command that closes one message's expired reports, if any. Later
-  /// calls return the same command until it has been applied.
+  /// Returns a command that closes one message's expired abuse reports, if any.
+  /// Later calls return the same command until it has been applied.
   [[nodiscard]] std::optional<close_reports>
   find_expired(storage::state_store& store, shard_id shard, unix_ms now) {
     for (std::size_t i = 0; i < limits::report_scan_max; ++i) {
@@ -24,8 +24,8 @@ public:
         after_.clear();
         break;
       }
-      // Strip the reporter id from the key, to find all reports of this
-      // message.
+      // Strip the reporter id from the database key, to find all abuse reports
+      // of this message.
       const auto message = next.front().substr(0, next.front().rfind('\0') + 1);
       const auto of_message
         = store.positions(shard, {storage::data_table::report, {}, message}, {},

@@ -45,7 +45,7 @@ public:
     return now;
   }
 
-  /// As of the last `read`.
+  /// Returns the clock's state as of the last call to `read`.
   [[nodiscard]] const state& current() const noexcept { return state_; }
 
 private:

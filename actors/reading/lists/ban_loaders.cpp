@@ -7,7 +7,8 @@ list_ranges ranges_of(const bans_query& query) {
   return {{storage::data_table::mute, query.conv.value() + '\0'}};
 }
 
-/// Every former member has a row, so skip those who are free to rejoin.
+/// The table has a row for every former member, so skip those who are not
+/// banned.
 std::optional<frame::ban_info> load_row(list_source source,
                                         const bans_query& query,
                                         const std::string& position) {

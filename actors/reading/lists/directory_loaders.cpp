@@ -10,7 +10,8 @@ namespace {
 
 using storage::directory_section;
 
-/// Reading this many neighbouring keys costs about as much as one random row.
+/// Reading this many consecutive index keys costs about as much as one random
+/// row lookup.
 constexpr std::size_t keys_per_row = 4;
 
 list_ranges matching_terms(std::initializer_list<directory_section> sections,
@@ -28,9 +29,9 @@ list_ranges matching_user_terms(std::string_view text) {
     {directory_section::people, directory_section::other_users}, text);
 }
 
-/// Whether to list the row at this index position, so that it appears only
-/// once. False if an earlier search term also matches, or after a concurrent
-/// rename.
+/// A user or group is indexed under several search terms, but must be listed
+/// only once. Returns true if `position` is its first matching index key, and
+/// false for later keys or after a concurrent rename.
 bool is_shown_at(const std::string& position,
                  const storage::listing_row& listing, std::string_view text) {
   return position
@@ -48,8 +49,8 @@ std::vector<std::string> ids_in_shard(const std::vector<user_id>& users,
   return ids;
 }
 
-/// Finds matches among `ids` through the directory index. Returns nothing if so
-/// many other users match that `match_by_rows` is cheaper.
+/// Finds matches among `ids` through the name search index. Returns nothing if
+/// so many other users match that `match_by_rows` is cheaper.
 std::optional<std::vector<std::string>>
 match_by_index(list_source source, const std::vector<std::string>& ids,
                std::string_view text) {
@@ -129,7 +130,8 @@ list_ranges ranges_of(const people_query& query) {
   return matching_terms({directory_section::people}, query.text);
 }
 
-/// The cost depends on the size of `among`, not on the total number of users.
+/// If `query.among` limits the search to certain users, the cost depends on
+/// their number, not on the total number of users.
 std::vector<std::string> find_positions(list_source source,
                                         const people_query& query) {
   if (!query.among)

@@ -15,7 +15,8 @@ std::optional<user_role> find_role_to_download(list_source source,
   if (file.conv.value().empty()) // profile images are visible to all users
     return user_role::member;
   source.work.rows += 4;
-  // A job may still be releasing the files of a deleted conversation.
+  // The conversation may have been deleted: a background job cleans up its
+  // files only later.
   const auto conv = source.store.conversation(file.conv);
   if (!conv || file.seq <= conv->start)
     return std::nullopt;

@@ -23,8 +23,8 @@ std::optional<frame::hook_info> load_row(list_source source,
   const bool is_active
     = hook->is_backed_by(creator ? &*creator : nullptr)
       && !source.store.is_fenced(source.shard, hook->provenance);
-  // Only the creator sees the token. Another admin could otherwise keep using
-  // it after losing their permissions.
+  // Only the incoming webhook's creator sees its token. Another admin could
+  // otherwise keep using it after losing their permissions.
   if (hook->creator != query.viewer) {
     hook->token = hook->id();
     hook->secret.reset();

@@ -42,12 +42,13 @@ std::optional<frame::invite_info> load_row(list_source source,
     info.title = group->title;
     info.members = group->member_count;
   }
-  // Omit other users' reservations, to keep the page small.
+  // Omit the uses of the invite link that are reserved for other users, to keep
+  // the response small.
   std::erase_if(invite->reservations, [&query](const invite_reservation& held) {
     return held.user != query.viewer;
   });
-  // Hide the code from other users, who could otherwise keep using it after
-  // losing their permissions.
+  // Hide the invite code from other users, who could otherwise keep using it
+  // after losing their permissions.
   if (invite->creator != query.viewer && invite->code != query.code)
     invite->code = invite_id(invite->code);
   if (invite->creator != query.viewer)

@@ -37,7 +37,8 @@ std::vector<shard_id> shards_of_ids(const std::vector<Id>& ids) {
   return {shards.begin(), shards.end()};
 }
 
-/// A k-way merge of a list's positions in all requested shards, ascending.
+/// A k-way merge of a list's sort keys (positions) in all requested shards,
+/// ascending.
 class position_merge {
 public:
   template <class Query>
@@ -174,8 +175,8 @@ bool lacks_matches(const read_list& request,
             });
 }
 
-/// Returns the lowest position at which a node stopped; later rows may be
-/// missing. Empty if all nodes reached the end of the list.
+/// Returns the lowest sort key at which any node stopped reading; later rows
+/// may be missing. Empty if all nodes reached the end of the list.
 std::string first_stop(const std::vector<list_part>& parts) {
   std::string stop;
   for (const auto& part : parts)

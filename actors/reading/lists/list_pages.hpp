@@ -20,13 +20,15 @@ namespace caucus {
                                          std::vector<shard_id> shards);
 
 /// Reads the next page of rows from `request.shards`. Costs one seek per key
-/// range per shard, then one key and one row per position. Blocks. If `index`
-/// is null, a message search returns an empty page marked `incomplete`.
+/// range per shard, then one index key and one row per list item. Blocks on
+/// disk I/O. If `index` is null, a message search returns an empty page marked
+/// `incomplete`.
 [[nodiscard]] list_part load_list_part(storage::state_store& store,
                                        const read_list& request,
                                        search::node_index* index = nullptr);
 
-/// Merges the nodes' parts into one page, and sums their rate-limit costs.
+/// Merges the nodes' partial results into one page, and sums their rate-limit
+/// costs.
 [[nodiscard]] frame::reply merge_list_parts(const read_list& request,
                                             std::vector<list_part> parts);
 

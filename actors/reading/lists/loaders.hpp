@@ -19,8 +19,8 @@ namespace caucus {
 
 using list_ranges = std::vector<storage::key_range>;
 
-/// The shard that a loader reads. Each `load_row` call is already charged for
-/// one row; add any further reads to `work`.
+/// The shard that a list query reads. The rate-limit cost already includes one
+/// row per `load_row` call; add any further reads to `work`.
 struct list_source {
   storage::state_store& store;
   shard_id shard;

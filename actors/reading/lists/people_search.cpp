@@ -1,5 +1,5 @@
-// Co-member search: reads a user's conversations, then their members, then the
-// matching profiles.
+// Searches the users who share a conversation with the caller: reads the
+// caller's conversations, then their members, then the matching profiles.
 #include "actors/reading/lists/people_search.hpp"
 
 #include "actors/services/requests.hpp"
@@ -14,7 +14,8 @@ struct co_member_search {
   user_id user;
   std::vector<conv_id> convs{}; // conversations whose members are read next
   std::size_t pages_left = 0;   // conversation list pages still to read
-  /// The users not found yet, sorted. If absent, all co-members are collected.
+  /// The users not found yet, sorted. If absent, all users who share a
+  /// conversation with `user` are collected.
   std::optional<std::vector<user_id>> missing{};
   std::vector<user_id> co_members{};
   std::string after{}; // cursor in the user's conversation list
@@ -32,7 +33,8 @@ struct co_member_search {
   void add_members(const std::vector<user_id>& members) {
     const auto count = std::exchange(convs, {}).size();
     work.rows += 2 * count;
-    // Charge for the worst case, where each user is in every conversation.
+    // Charge the rate limit for the worst case, where each user is in every
+    // conversation.
     work.members += std::min(count * (missing ? *missing : members).size(),
                              limits::shared_members_max);
     for (const auto& member : members)
@@ -76,8 +78,8 @@ task<co_member_search> collect_co_members(caf::scheduled_actor* self,
   co_return search;
 }
 
-/// Searches a group that has too many members to read: queries the directory
-/// first, then checks which matches are members.
+/// Searches a group that has too many members to read: queries the server-wide
+/// user directory first, then checks which matches are members.
 task<co_member_search> add_matching_members(caf::scheduled_actor* self,
                                             const actor_registry& actors,
                                             co_member_search search,
@@ -118,7 +120,8 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
   search = AWAIT(collect_co_members(self, actors, std::move(search)));
   if (search.co_members.empty()) // the caller is not a member
     co_return error_with(errc::conv_not_found);
-  // In a direct conversation without messages, the peer is not a member yet.
+  // In a direct conversation without messages, the other user is not a member
+  // yet.
   for (const auto& person : people_in(request.conv))
     search.note_co_member(person);
   const bool with_disabled = has_conv && request.with_disabled;

@@ -1,4 +1,5 @@
-// Sequences the processing of one shard's outbox, without I/O.
+// Sequences the processing of one shard's outbox (its table of pending
+// cross-shard updates), without I/O.
 #pragma once
 
 #include "model/conversations/message.hpp"
@@ -28,9 +29,9 @@ struct sweep_step {
   std::vector<std::uint64_t> done{};
 };
 
-/// Processes the outbox one page at a time. Failed rows stay in the outbox
-/// without blocking later rows, and are retried by the next pass from the
-/// start.
+/// Processes the outbox, a table of pending cross-shard updates, one page at a
+/// time. Failed rows stay in the outbox without blocking later rows, and are
+/// retried by the next pass from the start.
 class outbox_sweep {
 public:
   /// Call this when the outbox has new rows.
@@ -59,7 +60,7 @@ public:
     return finished(false);
   }
 
-  /// Records the result for one row. A failed row is retried later.
+  /// Records the result for one outbox row. A failed row is retried later.
   [[nodiscard]] sweep_step row_done(std::uint64_t row, bool ok) {
     if (ok)
       done_.push_back(row);
@@ -88,7 +89,7 @@ public:
     return read();
   }
 
-  /// Whether a page of rows is being read or processed.
+  /// Whether a page of outbox rows is being read or processed.
   [[nodiscard]] bool is_busy() const noexcept { return state_ == state::busy; }
 
 private:
@@ -108,7 +109,7 @@ private:
   }
 
   state state_ = state::resting;
-  /// The id of the last row read in the current pass.
+  /// The id of the last outbox row read in the current pass.
   std::uint64_t cursor_ = 0;
   bool again_ = false; // rows may have been added since the last read
   /// Some rows up to the cursor have failed, and are still in the outbox.

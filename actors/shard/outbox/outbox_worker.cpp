@@ -51,7 +51,8 @@ private:
     backoff delay{limits::outbox_worker_retry_min,
                   limits::outbox_worker_retry_max};
     std::optional<mono_ms> retry_at{};
-    /// New members by conversation, from the current window.
+    /// New members to notify, by conversation, from the current batch of outbox
+    /// rows.
     std::map<conv_id, std::vector<user_id>> fresh{};
     mono_ms trim_at = 0; // when to look for old events in the feed
   };
@@ -127,11 +128,12 @@ private:
     self_->delayed_send(self_, limits::feed_trim_interval, caf::tick_atom_v);
   }
 
-  /// Trims old events from the shard's feed, or enables or disables the feed
-  /// according to the `keep_events` setting.
+  /// Trims old events from the shard's event feed, or enables or disables the
+  /// feed according to the `keep_events` setting.
   ///
-  /// Event age is measured by the Raft log's clock, so a node whose wall clock
-  /// is days ahead does not delete events that backends have not read.
+  /// Event age is measured by the timestamps in the Raft log, so a node whose
+  /// wall clock is days ahead does not delete events that backends have not
+  /// read.
   task<> trim_one_feed(shard_epoch at) {
     const bool off = keep_events_.count() == 0;
     const feed_start oldest{.shard = at.shard,
@@ -141,7 +143,8 @@ private:
       ask_reader(read_feed{.user = {}, .from = {oldest}, .limit = 0}));
     if (!found)
       co_return retry_trim(at);
-    // The result is empty for the control group, which has no event feed.
+    // The result is empty for the control group (the Raft group for cluster
+    // metadata), which has no event feed.
     if (find(at) == nullptr || found->shards.empty())
       co_return;
     const auto& feed = found->shards.front();
@@ -153,8 +156,8 @@ private:
       retry_trim(at);
   }
 
-  /// A new leader's first attempt can fail because the router is not yet
-  /// updated.
+  /// Retries deleting old events from the feed. A new leader's first attempt
+  /// can fail because the router actor has not seen the leader change yet.
   void retry_trim(shard_epoch at) {
     auto* work = find(at);
     if (work == nullptr)
@@ -163,8 +166,8 @@ private:
     self_->delayed_send(self_, limits::feed_trim_retry, caf::tick_atom_v);
   }
 
-  /// Feed long polls normally wake on client frames. Events that produce no
-  /// frame need this explicit wake-up.
+  /// Long polls on the event feed normally wake when an event is sent to
+  /// clients. Events that no client receives need this explicit wake-up.
   void wake_feed_readers() {
     send_to_users(self_, services_->actors, feed_wake_up());
   }
@@ -191,7 +194,7 @@ private:
     }
   }
 
-  /// Returns how many rows each busy shard may have in flight.
+  /// Returns how many outbox rows each busy shard may have in flight.
   [[nodiscard]] std::size_t window() const {
     const auto busy = std::ranges::count_if(
       led_, [](const auto& one) { return one.second.sweep.is_busy(); });
@@ -210,8 +213,8 @@ private:
       });
   }
 
-  /// Repeatedly adding and removing a push device leaves many rows that each
-  /// update all of the user's conversations. Only the newest such row is
+  /// Repeatedly adding and removing a push device leaves many outbox rows that
+  /// each update all of the user's conversations. Only the newest such row is
   /// processed.
   void work_on_all(shard_epoch at, const std::vector<outbox_row>& rows) {
     const auto concerns_all = [](const outbox_row& row) {
@@ -229,7 +232,8 @@ private:
         work_on(at, row);
   }
 
-  /// If `put` fails, the row is tried again.
+  /// Applies one cross-shard update from the outbox. If that fails, the row
+  /// stays in the outbox and is retried.
   void work_on(shard_epoch at, const outbox_row& row) {
     std::visit([&](const auto& work) { return put(at, row, work); }, row.work)
       .then([this, at, id = row.row](const caf::expected<void>& result) {
@@ -270,7 +274,7 @@ private:
   }
 
   /// Adds a new user to the default groups. Skips full or deleted groups, so
-  /// that they cannot block the outbox.
+  /// that they cannot make this update retry forever.
   task<> put(shard_epoch, outbox_row row, newcomer) {
     const auto welcome = services_->settings.welcome.get();
     for (const auto& conv : welcome.default_groups) {
@@ -291,8 +295,8 @@ private:
     }
   }
 
-  /// Propagates a block or unblock. Both users then see each other as offline,
-  /// or with their real presence again.
+  /// Propagates that one user has blocked or unblocked another. Both users then
+  /// see each other as offline, or with their real presence again.
   task<> put(shard_epoch, outbox_row row, block_change change) {
     AWAIT(copy_block(self_, services_->actors.router,
                      {row.user, change.blocked, change.on, row.row}));
@@ -300,8 +304,9 @@ private:
     AWAIT(show_if_co_member(row.user, change.blocked, change.on));
   }
 
-  /// A viewer without the `find` permission gets presence only for co-members,
-  /// because the event would reveal that the other user exists.
+  /// A viewer without permission to search for users (`find`) gets the presence
+  /// event only if the two share a conversation, because the event would reveal
+  /// that the other user exists.
   task<> show_if_co_member(user_id viewer, user_id user, bool is_blocked) {
     const auto account = AWAIT_RESULT(
       ask_router(user_call{viewer, {}, frame::user_info{viewer}}));
@@ -368,8 +373,9 @@ private:
       notify_new_members(conv, std::move(users)).detach();
   }
 
-  /// Sends `conv.added`, or forces a resync if that fails. Connections need one
-  /// or the other to subscribe to a large group.
+  /// Sends `conv.added` to new members, or makes all clients resync if that
+  /// fails. Without either, their connections would not subscribe to a large
+  /// group's events.
   task<> notify_new_members(conv_id conv, std::vector<user_id> users) {
     const read_conversation query{conv, true};
     auto found = AWAIT_RESULT(ask_reader(query));
@@ -385,8 +391,9 @@ private:
       resync_all_clients(self_, services_->actors);
   }
 
-  /// Sends `conv.removed`, even if the list was already updated: the previous
-  /// leader may have crashed before notifying. Skips a user who has rejoined.
+  /// Sends `conv.removed`, even if the user's conversation list was already
+  /// updated: the previous leader may have crashed before notifying. Skips a
+  /// user who has rejoined.
   task<> tell_gone(shard_epoch at, outbox_row row) {
     const auto& membership = std::get<membership_row>(row.work);
     const auto found
@@ -405,7 +412,8 @@ private:
   void tell_added(const conv_snapshot& conv,
                   std::shared_ptr<const std::vector<user_id>> users) {
     // Skip direct conversations without messages: the creator was already
-    // notified, and `row` could reveal that the peer created it first.
+    // notified, and the event could reveal that the other user opened the
+    // conversation first.
     if (!conv.row || conv.row->unannounced)
       return;
     const auto frame

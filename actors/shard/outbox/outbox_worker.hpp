@@ -13,8 +13,8 @@ namespace caucus {
 /// - trims the event feed.
 ///
 /// Delivery is at-least-once: after a crash, the next leader repeats the
-/// remaining rows, so every step is idempotent. Each shard has one window of
-/// rows in flight. Windows shrink when many shards are busy, so that a few
+/// remaining rows, so every step is idempotent. Each shard has one batch of
+/// rows in flight. Batches shrink when many shards are busy, so that a few
 /// large groups cannot delay client commands.
 ///
 /// `seed` seeds the retry jitter.

@@ -20,8 +20,9 @@ namespace {
 class router_state {
   using promise = caf::typed_response_promise<frame::reply>;
 
-  // Local receivers are resolved lazily, only if the message stays on this
-  // node. `reader()` is round-robin, so an unused call would skip a reader.
+  // Returns a function, so that the local actor is looked up only if the
+  // message stays on this node. Reader actors are assigned round-robin, so an
+  // unused lookup would skip one.
   [[nodiscard]] auto shard_here(shard_id shard) const {
     return [this, shard]() -> const shard_actor& {
       return services_->actors.shards.at(shard.value());
@@ -130,10 +131,10 @@ private:
     return forward(self_, target, message);
   }
 
-  /// At startup, authentication is unavailable until the cluster map arrives,
-  /// because settings may have changed during the downtime. After
-  /// limits::map_lease, the node proceeds without it, as a partitioned node
-  /// would.
+  /// At startup, authentication is unavailable until the current cluster
+  /// metadata (the map) arrives, because settings may have changed during the
+  /// downtime. After limits::map_lease, the node proceeds without it, as a
+  /// partitioned node would.
   template <class R, class Message>
   caf::result<R> ask_about_login(const Message& message) {
     if (services_->settings.map_lease_end == 0
@@ -148,8 +149,8 @@ private:
   }
 
   /// Drops the message if the shard has no leader. That is safe: a new leader
-  /// collects all connections anew, and relays repeat their backpressure
-  /// reports.
+  /// asks all nodes for their client connections, and backpressure reports are
+  /// repeated.
   template <class Message>
   void post_to_shard(shard_id shard, const Message& message) {
     if (const auto target = find_receiver<void, Message>(
@@ -172,8 +173,9 @@ private:
     return std::nullopt;
   }
 
-  /// Serves history from the local replica if it has every entry that this
-  /// node's clients may have seen. All other calls go to the shard's leader.
+  /// Serves history from the local replica if it has every committed write that
+  /// this node's clients may have seen. All other requests go to the shard's
+  /// leader.
   caf::result<frame::reply> on_conversation(const conv_call& call) {
     const auto shard = shard_of(call.conv);
     auto query = history_query(call);
@@ -243,7 +245,8 @@ private:
   void on_report(const leader_report& report) {
     if (report.node == services_->actors.node)
       return;
-    // Avoid a duplicate of the resync below.
+    // Clients are asked to resync below if this peer's events were missed.
+    // Clear the other resync triggers, so that they are asked only once.
     if (missed_.contains(report.node)) {
       unserved_.clear();
       cut_off_ = false;
@@ -257,9 +260,9 @@ private:
     for (const auto& change : report.led)
       on_leader_change(change);
     count_served();
-    // Resync after a lost cluster link, and on first contact with a peer that
-    // already leads shards: clients that connected earlier may have missed its
-    // frames.
+    // Make clients resync after a lost connection to the peer node, and on
+    // first contact with a peer that already leads shards: clients that
+    // connected earlier may have missed its events.
     const bool first = known_.insert(report.node).second;
     if (missed_.erase(report.node) > 0 || (first && !report.led.empty()))
       resync();
@@ -288,10 +291,10 @@ private:
                     shard_moved{change.shard});
   }
 
-  /// Updates the count of available shards, and resyncs clients after a long
-  /// gap. After a quick failover, the new leader republishes the latest seqs
-  /// instead. A long gap may be a partition, during which the old leader kept
-  /// committing.
+  /// Updates the count of available shards, and resyncs clients if a shard had
+  /// no known leader for a long time. After a quick failover, the new leader
+  /// republishes the latest seqs instead. A long outage may be a network
+  /// partition, during which the old leader kept committing.
   void count_served() {
     services_->status.shards_ready.store(leaders_.served(),
                                          std::memory_order_relaxed);
@@ -307,7 +310,7 @@ private:
 
   // -- cluster links ----------------------------------------------------------
 
-  /// The peer may have crashed with unsent receipts or presence changes.
+  /// The peer node may have crashed with unsent receipts or presence changes.
   /// Clients therefore resync when it returns, or after limits::resync_absence.
   void note_missing(node_id peer) {
     if (missed_.insert(peer).second)
@@ -330,9 +333,9 @@ private:
     self_->send(services_->actors.rebalancer, change);
     if (!change.up)
       return;
-    // Send this after notifying the shard actors. The peer responds with its
-    // client connections, which must not arrive before the link-up
-    // notification.
+    // Report which shards this node leads, but only after notifying the shard
+    // actors that the peer is connected. The peer responds with its client
+    // connections, which must not reach them before that notification.
     if (const auto link = services_->actors.links.find(change.peer))
       self_->send(link, leader_report{services_->actors.node,
                                       leaders_.led_by(services_->actors.node)});
@@ -340,13 +343,14 @@ private:
 
   // -- reporting connections to a new leader ----------------------------------
 
-  /// Asks the relays to report their connections to the shard's new leader.
+  /// Asks each I/O thread's relay actor to report its client connections to the
+  /// shard's new leader.
   void request_sessions(shard_id shard, log_term term) {
     if (shard == control_shard)
       return; // the control group has no users
-    // After a cluster link reconnects, a second round can start in the same
-    // term. Responses to the two rounds are indistinguishable, so wait for all
-    // of them.
+    // After the leader's node reconnects, the client connections can be
+    // requested a second time in the same Raft term. Responses to the two
+    // requests are indistinguishable, so wait for all of them.
     auto& round = session_rounds_[shard];
     if (round.term != term)
       round = {term};
@@ -365,7 +369,8 @@ private:
       confirm_sessions(told.shard, told.term);
   }
 
-  /// Notifies the leader that all relays have reported their connections.
+  /// Notifies the shard's new leader that this node has reported all its client
+  /// connections.
   void confirm_sessions(shard_id shard, log_term term) {
     session_rounds_.erase(shard);
     if (const auto leader = find_receiver<void, sessions_told>(
@@ -379,15 +384,15 @@ private:
   scatter_gather scatter_gather_{self_, services_->actors, leaders_};
   feed_readers feed_{self_, *services_, leaders_};
   const mono_ms started_at_ = mono_now(self_);
-  /// Counts the relays that have yet to report their connections to a new
-  /// leader.
+  /// Counts the relay actors (one per I/O thread) that have yet to report their
+  /// client connections to a new shard leader.
   struct session_round {
     log_term term;
     std::size_t missing = 0;
   };
   std::map<shard_id, session_round> session_rounds_;
   std::set<node_id> known_; // peers that have reported which shards they lead
-  /// Peers whose frames for our clients may have been lost.
+  /// Peer nodes whose events for our clients may have been lost.
   std::set<node_id> missed_;
   /// Shards without a known leader, and the time at which each lost its leader.
   std::map<shard_id, mono_ms> unserved_;

@@ -22,11 +22,11 @@ public:
   caf::result<std::vector<user_id>> ask(const read_members& query);
   caf::result<std::vector<frame::conv_summary>>
   ask(const read_summaries& query);
-  /// If the query has cursor `positions`, skips unavailable shards instead of
-  /// failing.
+  /// If the `sync` query has a cursor (`positions`), skips unavailable shards
+  /// instead of failing.
   caf::result<sync_rows> ask(const read_sync& query);
-  /// Queries the shard actors rather than the readers, because live presence is
-  /// held in their memory.
+  /// Queries the shard actors rather than the disk readers, because shard
+  /// actors hold live presence in memory.
   caf::result<presence_rows> ask(const presence_query& query);
 
 private:

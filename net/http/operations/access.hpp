@@ -10,7 +10,7 @@
 
 namespace caucus::http_ops {
 
-// -- keys and reset links -----------------------------------------------------
+// -- API keys and password reset links ----------------------------------------
 
 struct key_list {
   static constexpr declaration declared{"key.list", access::operators,
@@ -193,8 +193,8 @@ struct reset_create {
   }
 
   void audit(audit_line& line) const {
-    // Use the name of the equivalent command, so that one log search finds
-    // both.
+    // Log this under the name of the equivalent client command, so that one
+    // audit log search finds both.
     line.text = "op=user.reset";
     line.add("user", user.value());
   }
