@@ -16,7 +16,7 @@ struct raft_group_copy {
   log_index applied{};
   log_term term{}; // the replica's term when the snapshot was taken
   /// True if, when the snapshot was taken, the replica was the leader and had
-  /// applied every acknowledged entry.
+  /// applied every acknowledged Raft log entry.
   bool leads = false;
 
   bool operator==(const raft_group_copy&) const = default;
@@ -24,11 +24,12 @@ struct raft_group_copy {
 
 /// The database snapshot from which a backup reads a shard.
 struct best_copy {
-  /// Index into `copies`. Empty if no snapshot contains the shard.
+  /// The snapshot's position in the list passed to `best_copies`. Empty if no
+  /// snapshot contains the shard.
   std::optional<std::size_t> from{};
   log_index applied{};
   /// True if the snapshot has every write that was acknowledged before the
-  /// backup began. False if the newest entries may be missing.
+  /// backup began. False if the newest writes may be missing.
   bool current = false;
 };
 

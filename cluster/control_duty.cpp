@@ -1,4 +1,5 @@
-// Picks the next Raft command that the control group's leader proposes.
+// Picks the next Raft command that the leader of the control group (the Raft
+// group for cluster metadata) proposes.
 #include "cluster/control_duty.hpp"
 
 #include "cluster/key_rules.hpp"
@@ -11,9 +12,10 @@ namespace caucus::cluster {
 
 namespace {
 
-/// An rc.1 cluster is upgraded without waiting for `upgrade finish`, because
-/// rc.1 lacks rules that protect data and accounts. rc.1 was never published,
-/// so no downgrade path is needed.
+/// Whether to raise the version of a cluster created by 1.0.0-rc.1 now. This
+/// does not wait for the operator's `upgrade finish`, because rc.1 lacks rules
+/// that protect data and accounts. rc.1 was never published, so no downgrade
+/// path is needed.
 bool may_leave_rc1(const cluster_map& map, const duty_facts& facts) {
   const auto is_up
     = [&facts](node_id node) { return facts.plan.reachable.contains(node); };

@@ -1,4 +1,5 @@
-// Picks the next Raft command that the control group's leader proposes.
+// Picks the next Raft command that the leader of the control group (the Raft
+// group for cluster metadata) proposes.
 #pragma once
 
 #include "cluster/placement_planner.hpp"
@@ -25,15 +26,17 @@ struct node_address {
                                         const std::string& zone);
 
 /// Returns the command that stores a node's advertised addresses and zone.
-/// Returns nullopt if the map is up to date, or the node is removed or unknown.
+/// Returns nullopt if the cluster map is up to date, or the node is removed or
+/// unknown.
 [[nodiscard]] std::optional<set_node_address>
 find_address_change(const cluster_map& map, node_id node, node_address said);
 
-/// The inputs to `next_duty` other than the cluster map.
+/// The inputs, besides the cluster map, from which `next_duty` picks the next
+/// change to the cluster's metadata.
 struct duty_facts {
   node_id self{};
   std::uint64_t attempt = 0;              // id of this node's join request
-  std::map<node_id, node_address> said{}; // advertised; includes `self`
+  std::map<node_id, node_address> said{}; // each node's advertised address
   plan_facts plan{};
   unix_ms now = 0;
   std::vector<service_key> used_keys{}; // API key use reported by nodes

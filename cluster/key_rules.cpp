@@ -14,9 +14,9 @@ std::string setting_of(const std::string& name) {
   return std::string{setting_key_prefix} + name;
 }
 
-/// Updates are a compare-and-swap on the stored bytes. A key without old
-/// secrets must therefore encode exactly as in 1.0.0-rc.1, without the last
-/// field.
+/// Encodes an API key. Updates are a compare-and-swap on the stored bytes, so a
+/// key without `old_secrets` must encode exactly as in 1.0.0-rc.1, which lacked
+/// that last field.
 std::string encode_key(const service_key& key) {
   std::string fields;
   encoder{fields}.put_last(key);
@@ -52,8 +52,8 @@ set_setting change_key(admin_op op, const service_key& given,
                        const cluster_map& map) {
   const auto& stored
     = *std::ranges::find(map.keys, given.name, &service_key::name);
-  // Keep `created_ms`, which credentials issued with this key use to identify
-  // it.
+  // Start from the stored API key to preserve its `created_ms`. Credentials
+  // that were issued with the key identify it by that time.
   auto key = stored;
   if (op == admin_op::retire_key) {
     key.old_secrets.clear();
@@ -94,7 +94,8 @@ std::optional<command> next_key_use(const cluster_map& map,
                                     unix_ms now) {
   for (const auto& key : map.keys)
     for (const auto& report : used) {
-      // The clock of the reporting node may be days ahead.
+      // Cap the last-used day at today, because the clock of the reporting node
+      // may be days ahead.
       const auto day = std::min(report.used_ms, day_of(now));
       const bool is_same
         = report.hash == key.hash

@@ -10,14 +10,15 @@
 
 namespace caucus::cluster {
 
-/// Stores a new key, unless one with its name exists.
+/// Builds the Raft command that stores a new API key, unless a key with that
+/// name exists.
 [[nodiscard]] set_setting store_key(const service_key& key);
 
 [[nodiscard]] set_setting remove_key(const std::string& name);
 
-/// Builds the command for a `rotate_key` or `retire_key` that has passed
-/// `validate_key_change`. A rotation uses `given.hash`, and `given.expires_ms`
-/// unless it is 0.
+/// Builds the Raft command that rotates an API key or retires its old secrets.
+/// The request must have passed `validate_key_change`. A rotation uses
+/// `given.hash`, and `given.expires_ms` unless it is 0.
 [[nodiscard]] set_setting change_key(admin_op op, const service_key& given,
                                      const cluster_map& map);
 

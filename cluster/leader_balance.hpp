@@ -14,9 +14,10 @@ namespace caucus::cluster {
 /// transfer by limits::leader_settle to prevent flapping:
 ///
 /// - The target node has just reconnected. It may fail again, or may not yet
-///   have all its cluster links.
-/// - This node has already tried to transfer the group under the same cluster
-///   map version. Either that transfer failed, or the target's map differs.
+///   have connections to all other nodes.
+/// - This node has already tried to transfer this Raft group under the same
+///   cluster map version. Either that transfer failed, or the target's map
+///   differs.
 class leader_balance {
 public:
   void link_changed(node_id peer, bool up, mono_ms now) {
@@ -26,7 +27,8 @@ public:
     steady_at_[peer] = has_returned ? now + in_ms(limits::leader_settle) : now;
   }
 
-  /// `to` must be reachable.
+  /// Whether the Raft group's leadership may move to the node `to` now. The
+  /// caller must have checked that `to` is reachable.
   [[nodiscard]] bool may_transfer(shard_id group, node_id to,
                                   std::uint64_t map_version,
                                   mono_ms now) const {

@@ -26,8 +26,8 @@ bool wants(const step_facts& facts, node_id node) {
   return std::ranges::count(facts.wanted, node) > 0;
 }
 
-/// True if the member's node is not in the placement, or already hosts another
-/// member of this group.
+/// Whether a member should leave the Raft group: its node is not assigned to
+/// the group, or already hosts another member of the group.
 bool surplus(const raft_group_view& group, const step_facts& facts,
              const raft_group_member& one) {
   const auto node = node_of(one.id);
@@ -58,7 +58,8 @@ bool can_lose(const raft_group_view& group, const step_facts& facts,
   return alive * 2 > voters;
 }
 
-/// Removes a surplus standby, or a surplus voter whose node was removed.
+/// Removes a member that the Raft group no longer needs, if it is a standby
+/// (non-voter) or its node was removed from the cluster.
 std::optional<step> remove_unneeded(const raft_group_view& group,
                                     const step_facts& facts) {
   for (const auto& one : group.members) {
@@ -77,8 +78,9 @@ bool caught_up(const raft_group_view& group, const raft_group_member& one) {
               >= group.last.value();
 }
 
-/// Removes a voter as soon as the group has one too many. With four voters in
-/// three zones, a zone failure could take out two voters and thus the quorum.
+/// Removes a voter as soon as the Raft group has one too many. With four voters
+/// in three zones, a zone failure could take out two voters and thus the
+/// quorum.
 std::optional<step> remove_replaced(const raft_group_view& group,
                                     const step_facts& facts) {
   std::vector<node_id> voters;
@@ -115,7 +117,7 @@ step bring_in(const raft_group_view& group, const step_facts& facts,
   const auto* found = on_node(group.members, node);
   if (const auto i = facts.opened.find(node);
       i != facts.opened.end() && (found == nullptr || found->id != i->second)) {
-    if (found != nullptr) // this standby no longer exists
+    if (found != nullptr) // the node's earlier replica no longer exists
       return without(group, found->id);
     auto next = group.members;
     next.push_back({i->second, false, {}});
@@ -134,8 +136,9 @@ step bring_in(const raft_group_view& group, const step_facts& facts,
   return {.action = kind::catching_up, .node = node};
 }
 
-/// Adds the target nodes one at a time, starting with existing standbys.
-/// Returns nullopt if all target nodes are voters.
+/// Adds the nodes assigned to the Raft group one at a time, starting with those
+/// that are already standbys (non-voters). Returns nullopt if all assigned
+/// nodes are voters.
 std::optional<step> add_wanted_nodes(const raft_group_view& group,
                                      const step_facts& facts) {
   std::optional<step> waits;

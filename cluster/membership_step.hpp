@@ -32,7 +32,8 @@ struct raft_group_view {
 /// The inputs to `next_step` other than the Raft group itself.
 struct step_facts {
   const cluster_map& map;
-  /// The target nodes of the group, with the preferred leader first. Not empty.
+  /// The nodes that should host the Raft group, with the preferred leader
+  /// first. Never empty.
   std::span<const node_id> wanted;
   std::function<bool(node_id)> reachable;
   /// Replicas that other nodes have created at this leader's request.
@@ -47,7 +48,8 @@ struct step {
     blocked,     // the next step needs a node that cannot be reached
     catching_up, // a standby (non-voter) is still copying the data
     open,        // create a replica on `node`
-    /// Propose `members`, which adds, removes or promotes exactly one member.
+    /// Propose `members` as the new Raft configuration. It adds, removes or
+    /// promotes exactly one member.
     change,
     transfer, // transfer leadership to `to`: this node should not lead
   };

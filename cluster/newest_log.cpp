@@ -12,9 +12,9 @@ std::optional<std::size_t> find_newest_log(std::span<const log_tail> logs) {
   std::pair<log_term, log_index> newest_end;
   for (std::size_t i = 0; i < logs.size(); ++i) {
     const auto last = logs[i].last_index();
-    // Skip logs that lack an applied entry. Without a quorum, a higher last
-    // term does not prove that a log has all committed entries (Raft, figure
-    // 8).
+    // Skip a Raft log that lacks an entry which some replica has applied.
+    // Without a quorum, a higher last term does not prove that a log has all
+    // committed entries (Raft, figure 8).
     if (last < committed->applied
         || logs[i].term_at(committed->applied) != committed->applied_term)
       continue;

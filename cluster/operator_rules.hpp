@@ -44,15 +44,16 @@ constexpr auto added_values(admin_op) {
 
 namespace caucus::cluster {
 
-/// The control group leader's view of the node that an operation targets.
+/// What the cluster knows about the node that an operator wants to drain,
+/// undrain or remove.
 struct operator_facts {
   const cluster_map& map;
   node_id node{};
   bool up = false; // the node is currently reachable
-  /// The node's replica count. Empty if the node has not reported since the
-  /// last control group leader change, or since its cluster link came up.
+  /// The number of replicas on the node. Empty if the node has not reported it
+  /// since it connected, or since the control group's leader changed.
   std::optional<std::size_t> replicas{};
-  /// If unset, all other nodes count as reachable.
+  /// Whether another node is reachable. If unset, all other nodes are.
   std::function<bool(node_id)> reachable{};
   /// Whether the Raft group has a reachable leader. If unset, all groups do.
   std::function<bool(shard_id)> led{};

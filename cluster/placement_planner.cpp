@@ -72,9 +72,9 @@ private:
     return std::min(max, active_.size());
   }
 
-  /// Whether the control group can have five replicas. With three or more
-  /// zones, no zone may hold a quorum of the five, or the group would be less
-  /// fault-tolerant than with three replicas.
+  /// Whether the control group (the Raft group for cluster metadata) can have
+  /// five replicas. With three or more zones, no zone may hold a quorum of the
+  /// five, or the group would be less fault-tolerant than with three replicas.
   [[nodiscard]] bool has_room_for_large_control() const {
     nodes counted;
     std::size_t zones = 0;
@@ -119,8 +119,8 @@ private:
       row, [this](node_id node) { return active(node); }));
   }
 
-  /// Drops removed nodes from the row, and draining nodes that have no clients
-  /// left or have been down too long.
+  /// Drops removed nodes from `row`, a Raft group's node list. Also drops
+  /// draining nodes that have no clients left or have been down too long.
   void clear_out(nodes& row) const {
     std::erase_if(row, [this](node_id node) {
       const auto* found = find_node(now_, node);
@@ -131,8 +131,9 @@ private:
     });
   }
 
-  /// Adds replicas until there are enough. Draining nodes count as replicas,
-  /// unless the row has no active node that could lead.
+  /// Adds nodes to `row`, a Raft group's node list, until it has `want`
+  /// replicas. Draining nodes count as replicas, unless the list has no active
+  /// node that could lead.
   void fill(nodes& row, std::size_t want) {
     const auto have = active_in(row) == 0 ? 0 : row.size();
     for (auto missing = want - std::min(want, have); missing > 0; --missing) {
@@ -154,8 +155,8 @@ private:
     }
   }
 
-  /// Returns the best active node to drop from the row. The row must contain an
-  /// active node.
+  /// Picks the active node to drop from `row`, a Raft group's node list. The
+  /// list must contain an active node.
   [[nodiscard]] node_id find_worst(const nodes& row) const {
     std::optional<node_id> worst;
     const auto rank = [&](node_id node) {
@@ -168,7 +169,7 @@ private:
     return worst.value();
   }
 
-  /// The best active node to add to the row.
+  /// Picks the best active node to add to `row`, a Raft group's node list.
   [[nodiscard]] std::optional<node_id> find_target(const nodes& row) const {
     std::optional<node_id> best;
     const auto rank = [&](node_id node) {
@@ -189,8 +190,9 @@ private:
 
   // -- self-healing -----------------------------------------------------------
 
-  /// Whether the group is being re-replicated. A target node that cannot accept
-  /// a replica is ignored, so that it does not block the other groups.
+  /// Whether the Raft group is being copied to an assigned node that is not a
+  /// voter yet. A node that cannot accept a replica is ignored, so that it does
+  /// not block the repair of other groups.
   [[nodiscard]] bool is_copying(shard_id group) const {
     return std::ranges::any_of(rows_.at(group.value()), [&](node_id node) {
       return can_take_copy(node) && !has(facts_.led.at(group).voters, node);
@@ -202,15 +204,16 @@ private:
     for (const auto& entry : facts_.led)
       if (is_copying(entry.first))
         copying.insert(entry.first);
-    // Iterate backwards to repair the control group first, because all
-    // self-healing depends on it.
+    // Iterate backwards to repair the control group first. It stores the
+    // replica placement, so all self-healing depends on it.
     for (auto i = facts_.led.rbegin(); i != facts_.led.rend(); ++i)
       if (copying.size() < limits::heals_at_a_time
           && replace_overdue(rows_.at(i->first.value())))
         copying.insert(i->first);
   }
 
-  /// Replaces at most one dead node in the row. Returns whether it did.
+  /// Replaces at most one dead node in `row`, a Raft group's node list. Returns
+  /// whether it did.
   bool replace_overdue(nodes& row) {
     const auto lost = find_worst(row);
     if (is_reachable(lost) || !is_overdue(lost))
@@ -265,7 +268,8 @@ private:
     return false;
   }
 
-  /// Prefers a follower, which is cheaper to move than a leader.
+  /// Moves one replica between the two nodes. Prefers a follower, which is
+  /// cheaper to move than a leader.
   bool move_replica(node_id from, node_id to) {
     nodes* best = nullptr;
     for (auto* row : shard_rows())
@@ -279,9 +283,9 @@ private:
     return best != nullptr;
   }
 
-  /// The first node of a row is the preferred leader, so draining nodes go
-  /// last. If the preferred leader is down, the elected leader takes its place,
-  /// which avoids a leadership transfer.
+  /// The first node in a Raft group's node list is its preferred leader, so
+  /// draining nodes go last. If the preferred leader is down, the elected
+  /// leader takes its place, which avoids a leadership transfer.
   void choose_leader(shard_id group) {
     auto& row = rows_[group.value()];
     std::stable_partition(row.begin(), row.end(),
@@ -323,8 +327,8 @@ private:
 
 using row_list = std::vector<nodes*>;
 using counts = std::map<node_id, std::size_t>;
-/// Maps each node that can receive a shard's leadership to that shard's
-/// placement row.
+/// Maps each node that can receive a shard's leadership to that shard's node
+/// list.
 using paths = std::map<node_id, nodes*>;
 
 /// Finds all nodes to which `from` can shift leadership, directly or through a
@@ -346,7 +350,7 @@ paths reach(const row_list& all, const counts& led, node_id from) {
   return seen;
 }
 
-/// Passes leadership along the path that ends at `to`.
+/// Shifts leadership along the chain of transfers in `seen` that ends at `to`.
 void follow_back(const paths& seen, node_id to) {
   for (auto* row = seen.at(to); row != nullptr; row = seen.at(to)) {
     const auto from = row->front();

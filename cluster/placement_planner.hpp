@@ -42,11 +42,11 @@ struct plan_facts {
 [[nodiscard]] std::vector<placement_row>
 plan_placement(const cluster_map& now, const plan_facts& facts);
 
-/// Balances shard leaders over the `active` nodes. The first node of a row is
-/// its leader. Changes as few rows as possible, until the leader counts differ
-/// by at most one or no change helps. Each step moves leadership along a
-/// shortest path from a node with many leaders to a node with few (augmenting
-/// paths, as in the Edmonds-Karp maximum-flow algorithm).
+/// Balances shard leaders over the `active` nodes. Each row lists the nodes of
+/// one shard, with the leader first. Changes as few rows as possible, until the
+/// leader counts differ by at most one or no change helps. Each step moves
+/// leadership along a shortest path from a node with many leaders to a node
+/// with few (augmenting paths, as in the Edmonds-Karp maximum-flow algorithm).
 void spread_leaders(const std::vector<std::vector<node_id>*>& rows,
                     const std::vector<node_id>& active);
 

@@ -19,9 +19,10 @@ namespace caucus::cluster {
 /// no slot (limits::small_move_entries_max).
 class move_slots {
 public:
-  /// Acquires or renews a slot, and returns whether the group holds one. Call
-  /// this before each step of a move, and while waiting. `mark` is any number
-  /// that changes when the move makes progress.
+  /// Acquires or renews one of the limited slots for replica moves, and returns
+  /// whether the Raft group holds one. Call this before each step of a move,
+  /// and while waiting. `mark` is any number that changes when the move makes
+  /// progress.
   [[nodiscard]] bool enter(shard_id group, std::uint64_t mark, mono_ms now) {
     const auto own = inside_.find(group);
     if (own != inside_.end()) {
@@ -43,8 +44,8 @@ public:
     return true;
   }
 
-  /// Releases the slot when the move has finished or is blocked, or the leader
-  /// has changed. Returns false if the group held no slot.
+  /// Releases the slot when the replica move has finished or is blocked, or the
+  /// leader has changed. Returns false if the Raft group held no slot.
   bool leave(shard_id group) {
     end_waiting(group);
     return inside_.erase(group) > 0;
@@ -64,7 +65,8 @@ private:
     mono_ms asked_at = 0;
   };
 
-  /// Queues the group, and drops groups that no longer request a slot.
+  /// Queues the Raft group for a replica move slot, and drops groups that no
+  /// longer request a slot.
   void note_waiting(shard_id group, mono_ms now) {
     if (const auto i = std::ranges::find(waiting_, group, &waiter::group);
         i != waiting_.end())
@@ -91,7 +93,8 @@ private:
 /// limits::leadership_transfer_timeout.
 class leadership_transfer_slots {
 public:
-  /// Takes a slot. Returns false if none is free or the group already has one.
+  /// Takes a slot for a leadership transfer. Returns false if none is free or
+  /// the Raft group already has one.
   [[nodiscard]] bool enter(shard_id group, mono_ms now) {
     std::erase_if(begun_,
                   [now](const auto& one) { return too_late(one.second, now); });
@@ -99,8 +102,8 @@ public:
            && begun_.emplace(group, now).second;
   }
 
-  /// Releases the slot when the transfer completes or fails. Returns false if
-  /// the group held no slot.
+  /// Releases the slot when the leadership transfer completes or fails. Returns
+  /// false if the Raft group held no slot.
   bool leave(shard_id group) { return begun_.erase(group) > 0; }
 
   [[nodiscard]] bool has(shard_id group, mono_ms now) const {

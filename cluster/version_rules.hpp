@@ -22,7 +22,7 @@ struct link_end {
 [[nodiscard]] std::string find_link_refusal(link_end one, link_end other);
 
 /// The formats that each node's binary supports. Contains only the nodes that
-/// have reported since their cluster link came up.
+/// have reported since they last connected.
 using node_formats = std::map<node_id, program_format>;
 
 /// The highest cluster version that any of these nodes supports.

@@ -13,7 +13,7 @@ namespace {
 constexpr std::int64_t activity_step_ms = in_ms(limits::activity_step);
 
 /// Merges the fields that are aggregated in the same way across nodes and over
-/// time. `part` is a sample or a point.
+/// time. `part` is one node's `activity_sample`, or another chart point.
 void join_activity(activity_point& point, const auto& part) {
   point.messages += part.messages;
   point.errors += part.errors;
@@ -57,7 +57,7 @@ void activity_history::add(const activity_sample& sample, unix_ms now) {
   }
   auto& step = steps_.back();
   join_activity(step, sample);
-  // Count a node's connections once per step: a delayed sample may arrive
+  // Count a node's connections once per time step: a delayed sample may arrive
   // together with the next sample.
   if (senders_.insert(sample.node).second)
     step.connections += sample.connections;

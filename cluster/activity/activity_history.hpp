@@ -15,7 +15,7 @@ namespace caucus::cluster {
 struct activity_point {
   unix_ms begin_ms = 0;
   std::int64_t duration_ms = 0; // time covered by samples
-  std::uint64_t nodes = 0;      // fewest reporting nodes in any step
+  std::uint64_t nodes = 0;      // fewest reporting nodes in any time step
   std::uint64_t messages = 0;
   std::uint64_t errors = 0;
   std::vector<std::uint64_t> deliveries{}; // latency histogram
@@ -28,7 +28,8 @@ struct activity_point {
   [[nodiscard]] std::optional<double> delivery_ms(double quantile) const;
 };
 
-/// Keeps one point per limits::activity_step, for limits::activity_time.
+/// Keeps one chart point for each time step (limits::activity_step), and drops
+/// points older than limits::activity_time.
 class activity_history {
 public:
   /// Adds the sample to the time step that ends nearest to `now`. Only the

@@ -104,8 +104,9 @@ bootstrap_step bootstrap::end_round(greeting& self,
 }
 
 /// Returns the address of a recently seen node that did not respond in this
-/// round, or an empty string. Bootstrap waits for such a node, so that a lost
-/// response cannot shrink the quorum and a restart cannot hide a cluster.
+/// discovery round, or an empty string. Bootstrap waits for such a node, so
+/// that a lost response cannot shrink the quorum and a restart cannot hide a
+/// cluster.
 std::string bootstrap::find_missing(const std::vector<greeting>& answers,
                                     mono_ms now) {
   std::erase_if(seen_, [now](const auto& item) {
@@ -151,8 +152,9 @@ bootstrap_step bootstrap::cast_vote(founding_vote& own, const voter_map& voters,
     majority_lost_since_.reset();
   else if (!majority_lost_since_)
     majority_lost_since_ = now;
-  // The unreachable initial members may have formed a cluster already, or may
-  // be permanently lost. Wait for them, but only until a timeout.
+  // Too many nodes of the proposed cluster are unreachable. They may have
+  // formed that cluster already, or may be permanently lost. Wait for them, but
+  // only until a timeout.
   if (majority_lost_since_
       && now < *majority_lost_since_ + in_ms(limits::bootstrap_member_timeout))
     return wait_for("the nodes that started this bootstrap");

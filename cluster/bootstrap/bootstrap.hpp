@@ -36,7 +36,8 @@ find_initial_member(const initial_cluster& initial, std::uint64_t folder);
 /// only its own.
 class bootstrap {
 public:
-  /// Fills in the cluster id, signing key and settings of a new proposal.
+  /// Fills in the cluster id, signing key and settings of a newly proposed
+  /// cluster.
   using proposal_completer = std::function<void(initial_cluster&)>;
 
   /// The node does not vote before `listen_until`, which gives discovery time
@@ -52,7 +53,8 @@ public:
                                          bool has_silent_node, mono_ms now);
 
 private:
-  /// Keyed by data directory id.
+  /// The discovery messages of the nodes that vote in the bootstrap, keyed by
+  /// the id of each node's data directory.
   using voter_map = std::map<std::uint64_t, greeting>;
 
   struct sighting {
@@ -68,7 +70,8 @@ private:
   mono_ms listen_until_;
   proposal_completer complete_;
   std::map<std::uint64_t, sighting> seen_; // by data directory id
-  /// When a quorum of the newest proposal's initial members became unreachable.
+  /// The time since which the most recently proposed cluster has had too few
+  /// reachable nodes for a quorum.
   std::optional<mono_ms> majority_lost_since_;
 };
 

@@ -1,5 +1,5 @@
-// The discovery messages that nodes exchange before they have a cluster link:
-// the node's identity and its bootstrap vote.
+// The discovery messages that nodes exchange before they belong to the same
+// cluster: the node's identity and its bootstrap vote.
 #pragma once
 
 #include "model/cluster/cluster.hpp"
@@ -14,8 +14,8 @@ namespace caucus::cluster {
 
 /// The state that the initial members of a new cluster must agree on.
 struct initial_cluster {
-  /// The first cluster map. Its nodes are the initial members, which are voters
-  /// in every Raft group.
+  /// The first cluster map (the node list and replica placement). Its nodes are
+  /// the initial members, which are voters in every Raft group.
   cluster_map map{};
   /// The data directory id of each node, in the order of `map.nodes`.
   std::vector<std::uint64_t> folders{};
@@ -42,8 +42,9 @@ struct founding_vote {
   std::uint64_t folder = 0;
   ballot promised{}; // the node rejects lower ballots
   ballot accepted{};
-  /// The proposal of the `accepted` ballot. Members keep it after bootstrap, so
-  /// that initial members that are late can learn the outcome.
+  /// The initial cluster that this node accepted in the Paxos ballot
+  /// `accepted`. The node keeps it after bootstrap, so that slower nodes can
+  /// learn the outcome.
   initial_cluster proposal{};
 
   static constexpr version_number added_in = 3;
@@ -54,7 +55,7 @@ struct founding_vote {
 struct greeting {
   std::string cluster_name{};
   cluster_id cluster{}; // 0 until the node belongs to a cluster
-  node_row row{};       // the node id is not set
+  node_row row{};       // the node's details, without a node id
   founding_vote vote{};
   /// The value of `--bootstrap-expect`. If 0, the node does not vote.
   std::uint16_t expected = 0;

@@ -12,7 +12,7 @@
 namespace caucus::cluster {
 
 struct absence_facts {
-  /// Nodes with a cluster link to this node, direct or through a third node.
+  /// Nodes that are connected to this node, directly or through a third node.
   std::set<node_id> reachable{};
   /// True if this node is in contact with the control group's leader, and thus
   /// on the majority side of any partition.

@@ -72,8 +72,8 @@ private:
                                                               : found->zone;
   }
 
-  /// Counts the zone failures that the group survives in the worst case, in
-  /// which the zones with the most ready voters fail first.
+  /// Counts the zone failures that the Raft group survives in the worst case,
+  /// in which the zones with the most ready voters fail first.
   [[nodiscard]] std::uint32_t
   count_spare_zones(const group_condition& group) const {
     std::map<std::string, std::ptrdiff_t> ready;
@@ -179,8 +179,9 @@ private:
       }));
   }
 
-  /// A quarantined node has no cluster links, so the quarantine is known only
-  /// from its peers' reports.
+  /// Whether the node was barred from the cluster after a disk rollback or a
+  /// Raft log conflict. Such a node is disconnected, so this is known only from
+  /// the problems that its peers report.
   [[nodiscard]] bool is_quarantined(node_id node) const {
     for (const auto& peer : facts_.nodes)
       for (const auto& problem : peer.problems)
@@ -191,7 +192,7 @@ private:
 
   [[nodiscard]] std::string describe_healing(node_id node) const {
     if (is_quarantined(node))
-      return {}; // the peer's report has the advice
+      return {}; // the problem that a peer reported includes the advice
     const auto name = node_label(node);
     if (!has_voter(node, voter_state::down))
       return "start " + name
@@ -341,7 +342,8 @@ private:
     advise(advice);
   }
 
-  /// Writes one problem per finding, with all nodes that have it.
+  /// Adds each collected problem to the health report once, together with the
+  /// names of all nodes that have it.
   void flush_findings() {
     for (const auto& [finding, hosts] : std::exchange(findings_, {})) {
       std::string names;

@@ -62,7 +62,7 @@ struct failure_margin {
 struct health_report {
   health_level level = health_level::ok;
   failure_margin survives{};
-  // Human-readable text:
+  // The remaining fields are human-readable text.
   std::string summary{};               // `survives` in words
   std::vector<std::string> problems{}; // most severe first
   std::vector<std::string> advice{};   // what to do, in the same order

@@ -27,8 +27,8 @@ std::string find_readiness_obstacle(const readiness_facts& facts) {
     return "draining";
   if (is_cut_off(facts))
     return "partitioned from most nodes";
-  // A single node has no peers to catch up with, so it need not wait for the
-  // replica status poll.
+  // A single-node cluster has no peers to catch up with, so it is ready as soon
+  // as it leads every shard.
   const bool leads_all = facts.nodes == 1 && facts.has_heard_controller
                          && facts.shards_led == limits::shard_count;
   if (facts.has_caught_up || leads_all)
@@ -48,6 +48,7 @@ readiness evaluate_readiness(const readiness_facts& facts) {
     return {false,
             "log output is blocked: check the process that reads stderr"};
   auto text = find_readiness_obstacle(facts);
+  // A stalled disk counts only if a peer is healthy, or there are no peers.
   // Overload can stall all disks at once, which must not take every node out of
   // the load balancer.
   const bool is_stalled_alone
@@ -77,8 +78,8 @@ bool catch_up_watch::update(const readiness_facts& facts,
     return false;
   }
   in_touch_since_ = in_touch_since_.value_or(now);
-  // Shortly after startup, a peer may appear dead only because its cluster link
-  // is not up yet.
+  // Shortly after startup, a peer may appear dead only because the connection
+  // to it is not up yet.
   const bool is_early = now - *in_touch_since_ < in_ms(limits::startup_grace);
   const bool awaits_plan = is_empty_ && placed_on(map, self_) == 0;
   bool waits
@@ -98,8 +99,9 @@ bool catch_up_watch::update(const readiness_facts& facts,
     } else if (is_empty_) {
       waits |= std::ranges::count(nodes_of(map, shard), self_) > 0;
     }
-    // A voter that is down may be this machine's old identity, from before it
-    // lost its disk. Wait until that voter returns or is replaced.
+    // If this node started with an empty disk, a voter that is down may be this
+    // same machine under its old node id. Wait until that voter returns or is
+    // replaced.
     waits |= is_empty_ && group.count(voter_state::down) > 0;
   }
   return !waits;

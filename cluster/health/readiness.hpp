@@ -26,7 +26,8 @@ struct readiness_facts {
   bool has_stalled_disk = false; // see limits::disk_stalled
   /// Another active node is reachable, and reports no problem with its disk.
   bool has_healthy_peer = false;
-  /// Log output is blocked, which blocks logins and audited commands.
+  /// True if the process cannot write its log output. This blocks logins and
+  /// the commands that must be written to the audit log.
   bool has_stalled_log = false;
 };
 
@@ -61,8 +62,8 @@ private:
   node_id self_;
   bool is_empty_;
   std::optional<mono_ms> in_touch_since_;
-  /// The groups that have caught up at least once. Under load, there may be no
-  /// single moment at which all groups are up to date.
+  /// The Raft groups whose local replica has caught up at least once. Under
+  /// load, there may be no single moment at which all groups are up to date.
   std::set<shard_id> caught_up_;
 };
 

@@ -24,7 +24,7 @@ enum class voter_state : std::uint8_t {
 struct voter_condition {
   node_id node{};
   voter_state state = voter_state::ready;
-  /// True if the voter lags or its group is stalled, and the voter's node
+  /// True if the voter lags or its Raft group is stalled, and the voter's node
   /// reports slow disk writes.
   bool waits_for_disk = false;
 };
@@ -43,7 +43,7 @@ struct group_condition {
   }
 
   /// Counts the ready voters in excess of a quorum. A negative result means
-  /// that the group cannot commit.
+  /// that the Raft group cannot commit.
   [[nodiscard]] std::ptrdiff_t count_spare() const {
     if (is_stalled)
       return -1;
@@ -55,7 +55,7 @@ struct group_condition {
     return 2 * count(voter_state::down) >= std::ssize(voters);
   }
 
-  /// Returns null if the node is not a voter in this group.
+  /// Returns null if the node is not a voter in this Raft group.
   [[nodiscard]] const voter_condition* find_voter(node_id node) const {
     const auto found = std::ranges::find(voters, node, &voter_condition::node);
     return found == voters.end() ? nullptr : &*found;

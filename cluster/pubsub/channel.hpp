@@ -9,10 +9,10 @@
 
 namespace caucus::cluster {
 
-/// A channel name: a user id (frames for that user's connections), a group id
-/// (its members' presence and typing events), or one of the names below. Names
-/// cannot collide, because user ids contain no `:` and group ids have their own
-/// prefix.
+/// A pub/sub channel name: a user id (events for that user's connections), a
+/// chat group id (its members' presence and typing events), or one of the names
+/// below. Names cannot collide, because user ids contain no `:` and group ids
+/// have their own prefix.
 using channel = std::string;
 
 inline constexpr std::string_view presence_prefix = "presence:";
@@ -23,18 +23,20 @@ inline constexpr std::string_view members_prefix = "members:";
   return channel{presence_prefix} + user.value();
 }
 
-/// Carries a large group's frames to its members' connections.
+/// The pub/sub channel that carries a large chat group's events to its members'
+/// connections.
 [[nodiscard]] inline channel members_channel(const conv_id& group) {
   return channel{members_prefix} + group.value();
 }
 
-/// Wakes readers of the event feed when an event was stored.
+/// The pub/sub channel that wakes readers of the event feed (the event stream
+/// for backends) when an event was stored.
 inline constexpr std::string_view stored_events_channel = "feed:stored";
-/// Carries all receipts, typing and presence events to the event feed readers
-/// that requested them.
+/// The pub/sub channel that carries all receipts, typing and presence events to
+/// the backends that requested them through the event feed.
 inline constexpr std::string_view live_events_channel = "feed:live";
 
-/// The shard of the user or group that the channel is about.
+/// The shard of the user or chat group that the pub/sub channel is about.
 [[nodiscard]] inline shard_id shard_of_channel(std::string_view name) noexcept {
   if (name.starts_with(presence_prefix))
     name.remove_prefix(presence_prefix.size());

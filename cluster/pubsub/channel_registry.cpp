@@ -1,4 +1,4 @@
-// Records subscriptions and lookups.
+// Records which nodes subscribe to, and which publish on, each pub/sub channel.
 #include "cluster/pubsub/channel_registry.hpp"
 
 #include <algorithm>
@@ -33,8 +33,9 @@ publisher_list channel_registry::set(node_id from,
 void channel_registry::list(node_id from, const list_subscriptions& part) {
   for (const auto& name : part.names)
     (void)set(from, {part.number, name, true});
-  // Drop stale subscriptions only after the last chunk. If they were cleared up
-  // front, a lookup between two chunks would miss a subscription.
+  // Drop stale subscriptions only after the last chunk of the node's
+  // subscription list. If they were cleared up front, a lookup between two
+  // chunks would miss a subscription.
   if (part.is_last)
     change_all([&](entry& one) {
       std::erase_if(one.subscribers, [&](const auto& row) {

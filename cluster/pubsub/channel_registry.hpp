@@ -22,7 +22,7 @@ public:
                                       const lookup_channels& request);
   void forget(node_id from, const forget_channels& request);
 
-  /// Drops all subscriptions and lookups of the node.
+  /// Removes the node from all channels, both as subscriber and as publisher.
   void forget_node(node_id node);
 
   [[nodiscard]] std::size_t size() const noexcept { return channels_.size(); }
@@ -43,7 +43,8 @@ private:
   };
 
   static void remove_subscriber(entry& from, node_id node);
-  /// Calls `change` for each entry, and drops the entries that become empty.
+  /// Calls `change` for each channel, and drops the channels that are left
+  /// without subscribers and publishers.
   template <class F>
   void change_all(F change);
 

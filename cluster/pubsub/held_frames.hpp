@@ -1,4 +1,5 @@
-// Keeps frames in order while their route is being looked up.
+// Queues frames (events for clients) in order, while this node looks up which
+// other nodes subscribe to them.
 #pragma once
 
 #include "cluster/pubsub/pubsub_node.hpp"
@@ -10,13 +11,15 @@
 
 namespace caucus::cluster {
 
-/// Sends each frame to the subscribed peers. Frames from one source are sent in
-/// order, and never block other sources. A frame is never dropped: if its
-/// subscriber lookup times out, it is broadcast to all peers.
+/// Sends each frame (an event for clients) to the subscribed nodes. Frames from
+/// one source are sent in order, and never block other sources. A frame is
+/// never dropped: if its subscriber lookup times out, it is broadcast to all
+/// peers.
 template <class Frame>
 class held_frames {
 public:
-  /// A caller-chosen id for the producer of a frame.
+  /// A caller-chosen id for a producer of events. Each producer's events are
+  /// sent in order.
   using source_id = std::uint64_t;
   using send_function = std::function<void(node_id, const Frame&)>;
 
@@ -24,8 +27,8 @@ public:
     : node_(node), send_(std::move(send)) {}
 
   void publish(source_id source, audience receivers, Frame frame, mono_ms now) {
-    // Start the lookup even if the frame must queue behind other frames, so
-    // that their lookups run concurrently.
+    // Start the subscriber lookup even if this event must queue behind earlier
+    // ones, so that their lookups run concurrently.
     const auto found = node_.find_route(receivers);
     const bool is_first = !queues_.contains(source);
     if (is_first && found.lookup == 0)
@@ -37,14 +40,16 @@ public:
       release(source, now);
   }
 
-  /// Call this for each lookup in `pubsub_node::effects::finished`.
+  /// Sends the events that waited for this subscriber lookup. Call it for each
+  /// id in `pubsub_node::effects::finished`.
   void on_finished(std::uint64_t lookup) {
     if (const auto woken = waiting_.extract(lookup))
       for (const auto source : woken.mapped())
         release(source, std::nullopt);
   }
 
-  /// Sends the frames that have waited for limits::lookup_timeout.
+  /// Sends the queued events that have waited for limits::lookup_timeout, even
+  /// if their subscribers are still unknown.
   void expire(mono_ms now) {
     const auto overdue = now - in_ms(limits::lookup_timeout);
     std::vector<source_id> late;
@@ -64,8 +69,8 @@ private:
     mono_ms since = 0;
   };
 
-  /// Sends the source's queued frames whose route is known. Frames without a
-  /// route are broadcast if they were queued at or before the time `overdue`.
+  /// Sends the source's queued events whose subscribers are known. Other events
+  /// are broadcast if they were queued at or before the time `overdue`.
   void release(source_id source, std::optional<mono_ms> overdue) {
     const auto i = queues_.find(source);
     if (i == queues_.end())

@@ -1,4 +1,4 @@
-// Fills the subscriber cache and keeps it up to date.
+// Caches which nodes subscribe to each pub/sub channel.
 #include "cluster/pubsub/publisher.hpp"
 
 #include "model/limits/pubsub.hpp"
@@ -78,16 +78,17 @@ void publisher::receive(node_id from, const set_subscription& change) {
   std::erase(i->second.subscribers, from);
   if (change.is_on)
     i->second.subscribers.push_back(from);
-  // The in-flight lookup response may be older or newer than this notification,
-  // so drop the entry to force a new lookup.
+  // A subscriber lookup is in flight, and its response may be older or newer
+  // than this notification. Evict the channel to force a new lookup.
   if (i->second.lookup != 0) {
     cache_.erase(i);
     shared_.tray.send(registry_->node, shard_, forget_channels{{change.name}});
   }
 }
 
-/// A peer that registers its full subscription list sends no per-channel
-/// notifications, so a cache filled from that registry is now stale.
+/// Handles a peer's announcement that it has sent its full subscription list to
+/// a registry node. The peer sends no per-channel notifications for that list,
+/// so a cache filled from the same registry is now stale.
 void publisher::receive(node_id from, const registry_notice& notice) {
   announced_.erase(from);
   if (notice.registry)
@@ -107,7 +108,8 @@ void publisher::use_registry(std::optional<registry_id> next) {
 void publisher::on_link_changed(node_id peer) {
   announced_.erase(peer);
   find_unlisted();
-  // The peer's registry may still hold lookups from before the link broke.
+  // The peer may still list this node as a publisher from before the connection
+  // broke, so ask it to drop those records.
   shared_.tray.send(peer, shard_, forget_channels{});
 }
 

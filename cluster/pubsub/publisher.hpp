@@ -1,4 +1,5 @@
-// Tracks which nodes subscribe to the frames that this node publishes.
+// Tracks which nodes subscribe to the pub/sub channels that this node publishes
+// on.
 #pragma once
 
 #include "cluster/pubsub/pubsub_mail.hpp"
@@ -12,8 +13,9 @@ namespace caucus::cluster {
 /// Caches the subscribers of one shard's channels. Subscribers push updates to
 /// the cache, like AFS callbacks (Howard et al., 1988).
 ///
-/// The cache is valid for a peer only while that peer announces the same
-/// registry that the cache was filled from. All other peers get every frame.
+/// The cache is valid for a peer only while that peer announces that its
+/// subscriptions are in the `channel_registry` that the cache was filled from.
+/// All other peers get every event.
 class publisher {
 public:
   /// State shared by the publishers of all shards.
@@ -21,13 +23,13 @@ public:
     pubsub_outbox& tray;
     const std::set<node_id>& peers; // reachable peers
     std::uint64_t last_number = 0;
-    /// Lookups that have completed or were abandoned.
+    /// The ids of the subscriber lookups that have completed or were abandoned.
     std::vector<std::uint64_t> finished{};
   };
 
   publisher(context& shared, shard_id shard) : shared_(shared), shard_(shard) {}
 
-  /// Adds the peers that must receive the channel's frames to the sorted
+  /// Adds the peers that must receive the channel's events to the sorted
   /// `nodes`. Returns false on a cache miss; the caller must then call `ask`.
   [[nodiscard]] bool find(const channel& name, std::vector<node_id>& nodes);
 
@@ -35,12 +37,15 @@ public:
   [[nodiscard]] std::uint64_t ask(const channel& name);
   void send_lookup();
 
-  /// Evicts the channels that have had no frame since the last call.
+  /// Evicts the cached channels on which nothing was published since the last
+  /// call.
   void sweep();
 
-  /// Call this when the registry changes. Pass nullopt if none is reachable.
+  /// Call this when the shard's subscription registry moves or restarts. Pass
+  /// nullopt if no registry is reachable.
   void use_registry(std::optional<registry_id> next);
-  /// Call this after `context::peers` has changed.
+  /// Call this when a peer connects or disconnects, after updating
+  /// `context::peers`.
   void on_link_changed(node_id peer);
 
   void receive(const lookup_answer& answer);
@@ -63,7 +68,7 @@ private:
   shard_id shard_;
   std::optional<registry_id> registry_;
   std::map<node_id, registry_id> announced_;
-  std::vector<node_id> unlisted_; // peers that bypass the cache
+  std::vector<node_id> unlisted_; // peers that are sent every event
   std::unordered_map<channel, entry> cache_;
   lookup_channels unsent_;
   std::map<std::uint64_t, std::vector<channel>> sent_; // lookups in flight

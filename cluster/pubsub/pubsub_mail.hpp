@@ -12,8 +12,9 @@
 
 namespace caucus::cluster {
 
-/// Identifies a registry by node and process run. Registries exist only in
-/// memory, so a restarted node has a different registry.
+/// Identifies a subscription registry (`channel_registry`) by node and process
+/// run. Registries exist only in memory, so a restarted node has a different
+/// registry.
 struct registry_id {
   node_id node;
   boot_id boot;
@@ -51,15 +52,16 @@ struct publisher_list {
 
 // -- from a subscriber to a publisher -----------------------------------------
 
-/// Notifies a publisher of a `set_subscription`. Response: `notice_ack`.
+/// Notifies a publishing node that the sender has subscribed to a channel or
+/// unsubscribed from it. Response: `notice_ack`.
 struct subscription_notice {
   static constexpr unsigned wire_id = 4;
   set_subscription change;
 };
 
-/// Announces which registry holds all of the sender's subscriptions for the
-/// shard. If `registry` is empty, the sender must be sent every frame.
-/// Response: `notice_ack`.
+/// Announces which node's `channel_registry` holds all of the sender's
+/// subscriptions for the shard. If `registry` is empty, the sender must be sent
+/// every event of the shard. Response: `notice_ack`.
 struct registry_notice {
   static constexpr unsigned wire_id = 5;
   std::uint64_t number = 0;
@@ -87,8 +89,9 @@ struct lookup_answer {
   std::vector<std::vector<node_id>> subscribers; // one list per channel name
 };
 
-/// The sender has evicted these channels from its cache. An empty list means
-/// all channels of the shard.
+/// Notifies the subscription registry that the sender no longer caches the
+/// subscribers of these channels. An empty list means all channels of the
+/// shard.
 struct forget_channels {
   static constexpr unsigned wire_id = 9;
   std::vector<channel> names;

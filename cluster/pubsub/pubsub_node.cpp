@@ -57,7 +57,8 @@ route pubsub_node::find_route(const audience& receivers) {
   return found;
 }
 
-/// Returns early once the route includes all peers.
+/// Finds the nodes that subscribe to these users' channels or to the channels
+/// in `others`. Stops early once the result includes all peers.
 route pubsub_node::find_subscribers(const std::vector<user_id>& users,
                                     const std::vector<channel>& others) {
   route found;

@@ -1,5 +1,6 @@
 // One node's side of the pub/sub protocol, which determines the nodes that
-// receive a frame (docs/internals/decisions/0049-pub-sub.md).
+// receive an event for their clients
+// (docs/internals/decisions/0049-pub-sub.md).
 #pragma once
 
 #include "cluster/pubsub/channel_registry.hpp"
@@ -12,31 +13,33 @@
 
 namespace caucus::cluster {
 
-/// The channels on which one frame is published.
+/// The pub/sub channels on which one event is published.
 struct audience {
   std::shared_ptr<const std::vector<user_id>> users{}; // may be null
   std::vector<channel> others{};
   /// A channel that the receiving nodes are about to subscribe to, or empty.
-  /// They are sent its frames while their subscriptions are being set up.
+  /// This node sends them that channel's events even while their subscriptions
+  /// are being set up.
   channel joined{};
 };
 
-/// The peers that get a frame.
+/// The other nodes to which a published event must be sent.
 struct route {
   std::vector<node_id> nodes{}; // sorted
-  /// If non-zero, `nodes` is incomplete: retry when this lookup has finished.
+  /// If non-zero, `nodes` is incomplete: retry when the subscriber lookup with
+  /// this id has finished.
   std::uint64_t lookup = 0;
 };
 
 /// Holds a subscriber, a publisher and a registry for each shard.
 ///
-/// Cluster links must deliver messages in order, and may lose them only by
-/// going down. The caller must report a link as up before passing on that
-/// peer's messages, and must use `resync` to recover frames lost on a broken
-/// link.
+/// The connections between nodes (links) must deliver messages in order, and
+/// may lose them only by going down. The caller must report a link as up before
+/// passing on that peer's messages, and must use `resync` to recover events
+/// lost on a broken link.
 class pubsub_node {
 public:
-  /// What the caller must do after any call.
+  /// The work that the caller must do after calling any `pubsub_node` function.
   struct effects {
     std::vector<pubsub_mail> mail{};              // to send to reachable peers
     std::vector<subscription_ticket> confirmed{}; // completed `subscribe` calls
@@ -47,22 +50,25 @@ public:
   pubsub_node(const pubsub_node&) = delete;
   pubsub_node& operator=(const pubsub_node&) = delete;
 
-  /// `ticket` is confirmed once every reachable peer sends this node the frames
-  /// of all these channels. Each `subscribe` needs a matching `unsubscribe`.
+  /// Subscribes to the channels. `ticket` appears in `effects::confirmed` once
+  /// every reachable peer forwards their events to this node. Each `subscribe`
+  /// needs a matching `unsubscribe`.
   void subscribe(const std::vector<channel>& names, subscription_ticket ticket);
   void unsubscribe(const std::vector<channel>& names);
 
-  /// Returns the peers that must receive a frame, and starts lookups for the
-  /// channels that are not cached.
+  /// Returns the peers that must receive an event, and starts subscriber
+  /// lookups for the channels that are not cached.
   [[nodiscard]] route find_route(const audience& receivers);
 
-  /// A shard's registry is hosted by the shard's most recent leader.
+  /// Records a shard's new Raft leader. The most recent leader hosts the
+  /// registry of the shard's subscriptions.
   void set_leader(shard_id shard, node_id node);
   void link_up(registry_id peer);
   void link_down(node_id peer, mono_ms now);
   void receive(const pubsub_mail& mail);
 
-  /// Call this every limits::channel_sweep_interval.
+  /// Evicts idle channels from the caches. Call this every
+  /// limits::channel_sweep_interval.
   void sweep(mono_ms now);
 
   [[nodiscard]] effects take_effects();
@@ -100,10 +106,12 @@ private:
   publisher::context publishers_{tray_, peers_};
   std::vector<shard_parts> shards_;
   std::size_t next_swept_ = 0;
-  /// The number of unconfirmed channels per `subscribe` call.
+  /// For each pending `subscribe` call, the number of channels whose
+  /// subscription the other nodes have yet to acknowledge.
   std::map<subscription_ticket, std::size_t> open_tickets_;
-  /// Nodes that are about to subscribe (see `audience::joined`), for the
-  /// current and the previous sweep interval.
+  /// By channel, the nodes that are about to subscribe (see
+  /// `audience::joined`). There is one map for the current interval between
+  /// `sweep` calls, and one for the previous interval.
   std::array<std::map<channel, std::set<node_id>>, 2> joining_;
 };
 

@@ -52,9 +52,10 @@ void subscriber::receive(const publisher_list& answer) {
     notify_publishers(i, answer.nodes);
 }
 
-/// Unreachable publishers are skipped, because they start afresh when their
-/// link is back. A peer in `unsure_` acknowledges this notification only after
-/// it has processed the preceding `registry_notice`.
+/// Notifies the publishing nodes of a subscription change. Unreachable nodes
+/// are skipped, because they start afresh when they reconnect. Peers that have
+/// yet to acknowledge our `registry_notice` (`unsure_`) are notified too, and
+/// process that notice first.
 void subscriber::notify_publishers(changes::iterator position,
                                    const std::vector<node_id>& publishers) {
   auto& own = position->second;
@@ -114,8 +115,9 @@ void subscriber::use_registry(std::optional<registry_id> next) {
   leave_old_registries();
 }
 
-/// Sends an empty subscription list to former registries to free their memory.
-/// This must wait until no publisher relies on those registries.
+/// Sends an empty subscription list to the nodes that used to host the shard's
+/// subscription registry, to free their memory. This must wait until no
+/// publisher relies on those registries.
 void subscriber::leave_old_registries() {
   if (!unsure_.empty())
     return;
@@ -150,7 +152,7 @@ void subscriber::announce_to(node_id peer) {
 }
 
 void subscriber::on_link_up(node_id peer) {
-  old_registries_.insert(peer); // the broken link may have lost our last list
+  old_registries_.insert(peer); // it may still hold old subscriptions
   announce_to(peer);
 }
 

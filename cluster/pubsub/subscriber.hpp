@@ -1,4 +1,4 @@
-// Ensures that other nodes send this node the frames that it subscribes to.
+// Ensures that other nodes send this node the events that it subscribes to.
 #pragma once
 
 #include "cluster/pubsub/pubsub_mail.hpp"
@@ -14,12 +14,13 @@ using subscription_ticket = std::uint64_t;
 
 /// This node's subscriptions to the channels of one shard.
 ///
-/// A new subscription is sent to the registry, and then to each publisher that
-/// the registry returns. It is confirmed when all of them have acknowledged it.
-/// From then on, every reachable node sends the channel's frames to this node.
+/// A new subscription is sent to the shard's `channel_registry`, and then to
+/// each publisher that the registry returns. It is confirmed when all of them
+/// have acknowledged it. From then on, every reachable node sends the channel's
+/// events to this node.
 ///
 /// While no registry holds the full subscription list, the node asks its peers
-/// to send it every frame of the shard.
+/// to send it every event of the shard.
 class subscriber {
 public:
   /// State shared by the subscribers of all shards.
@@ -27,7 +28,8 @@ public:
     pubsub_outbox& tray;
     const std::set<node_id>& peers; // reachable peers
     std::uint64_t last_number = 0;
-    /// A request's ticket is appended once for each confirmed channel.
+    /// The ids of `subscribe` requests. An id is appended once for each of the
+    /// request's channels whose subscription has been acknowledged.
     std::vector<subscription_ticket> confirmed{};
   };
 
@@ -39,9 +41,11 @@ public:
   void subscribe(const channel& name, subscription_ticket ticket);
   void unsubscribe(const channel& name);
 
-  /// Call this when the registry changes. Pass nullopt if none is reachable.
+  /// Call this when the shard's subscription registry moves or restarts. Pass
+  /// nullopt if no registry is reachable.
   void use_registry(std::optional<registry_id> next);
-  /// Call these after `context::peers` has changed.
+  /// Call these when a peer connects or disconnects, after updating
+  /// `context::peers`.
   void on_link_up(node_id peer);
   void on_link_down(node_id peer);
 
@@ -81,15 +85,16 @@ private:
 
   context& shared_;
   shard_id shard_;
-  /// Includes channels whose unsubscribe is in flight.
+  /// This node's subscriptions, including those whose unsubscribe is in flight.
   std::unordered_map<channel, subscription> wanted_;
   changes changes_;
   std::optional<registry_id> registry_;
   std::uint64_t list_number_ = 0; // `list_subscriptions` in flight, or 0
   std::optional<registry_id> announced_;
-  /// Peers that have not acknowledged the latest `registry_notice`, with its
-  /// number. They may still use an older registry, so they are notified of
-  /// every change directly.
+  /// Peers that have not acknowledged our latest announcement of which registry
+  /// holds our subscriptions, each with the announcement's request number. They
+  /// may still use an older registry, so they are notified of every
+  /// subscription change directly.
   std::map<node_id, std::uint64_t> unsure_;
   std::set<node_id> old_registries_; // may still list this node
 };

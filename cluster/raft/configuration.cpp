@@ -62,7 +62,7 @@ decode_configuration(std::string_view bytes) {
   for (auto& one : who) {
     one.id = replica_id{in.u64()};
     while (in.u8() != 0) {
-      // skips the address
+      // Skip the server's address.
     }
     one.voter = in.u8() == voter_role;
   }

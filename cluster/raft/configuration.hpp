@@ -18,10 +18,11 @@ struct member {
   bool voter = true;
 };
 
-/// Encodes the members as the payload of a `change` entry.
+/// Encodes the members as the payload of a Raft configuration change entry.
 [[nodiscard]] std::string encode_configuration(const std::vector<member>& who);
 
-/// Decodes the payload of a `change` entry. Returns nullopt if it is malformed.
+/// Decodes the payload of a Raft configuration change entry. Returns nullopt if
+/// it is malformed.
 [[nodiscard]] std::optional<std::vector<member>>
 decode_configuration(std::string_view bytes);
 

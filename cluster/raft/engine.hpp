@@ -57,12 +57,13 @@ struct engine_update {
 };
 
 /// One Raft server. Aborts if a leader contradicts committed entries or memory
-/// runs out (G9). `now` must never decrease.
+/// runs out (G9 in docs/internals/raft_engine.md). `now` must never decrease.
 class engine {
 public:
   explicit engine(const peer_options& options);
 
-  /// `entries` has no gaps. If it is empty, the log starts after the snapshot.
+  /// Starts the Raft server from its stored state. `entries` must have no gaps.
+  /// If it is empty, the log starts after the snapshot.
   engine_update start(const hard_state& state, const snapshot_meta* snapshot,
                       std::span<const log_entry> entries, mono_ms now);
   engine_update submit(std::span<const log_entry> entries, mono_ms now);

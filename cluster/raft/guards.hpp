@@ -58,9 +58,9 @@ struct change_context {
 /// Whether the leader may propose this membership now.
 ///
 /// Workaround G5: only one member may change at a time (Ongaro, 4.1). A new
-/// server starts as a standby, and is promoted when it has nearly caught up. A
-/// quorum of the new voters must have the previous change. A leader never
-/// demotes or removes itself; it transfers leadership first.
+/// server starts as a standby (non-voter), and is promoted when it has nearly
+/// caught up. A quorum of the new voters must have the previous change. A
+/// leader never demotes or removes itself; it transfers leadership first.
 ///
 /// Workaround G12: C-Raft tracks follower progress by list position, and keeps
 /// it across a change that preserves the member count. Remaining members must
@@ -84,10 +84,10 @@ in_order(const std::vector<member>& now, const std::vector<member>& wanted);
                                      log_index commit, log_index last);
 
 /// Workaround G5: returns the configuration with `self` marked as a voter. A
-/// server must grant votes even if its own log lists it as a standby (Ongaro,
-/// 4.1), but C-Raft does not. A new voter that has not yet received its
-/// promotion would block every election. A standby still cannot be elected,
-/// because raft_peer drops its vote requests.
+/// server must grant votes even if its own log lists it as a standby, or
+/// non-voter (Ongaro, 4.1), but C-Raft does not. A new voter that has not yet
+/// received its promotion would block every election. A standby still cannot be
+/// elected, because raft_peer drops its vote requests.
 [[nodiscard]] std::string with_vote_of(replica_id self,
                                        std::string_view configuration);
 

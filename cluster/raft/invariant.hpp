@@ -1,5 +1,5 @@
-// Assertions that stay enabled in release builds (guard G9). C-Raft's own
-// assertions are compiled out.
+// Assertions that stay enabled in release builds (G9 in
+// docs/internals/raft_engine.md). C-Raft's own assertions are compiled out.
 #pragma once
 
 #include <cstdio>

@@ -1,6 +1,6 @@
 // The Raft messages between a shard's replicas, and their encoding. They are
-// never stored. Both ends use the version negotiated in the cluster link's
-// handshake.
+// never stored. Both ends use the version negotiated when the two nodes
+// connected.
 #pragma once
 
 #include "model/log/log.hpp"
@@ -36,7 +36,7 @@ struct message {
   /// that the follower has. request_vote, timeout_now: the sender's last
   /// entry. install_snapshot: the last entry in the snapshot.
   log_index index{};
-  /// The term of `index`; not in append_result.
+  /// The term of the Raft log entry at `index`. Unused in append_result.
   log_term index_term{};
   /// append_entries: the leader's commit index.
   log_index commit{};
@@ -48,7 +48,7 @@ struct message {
   bool pre_vote = false;
   /// request_vote: the election is part of a leadership transfer.
   bool disrupt_leader = false;
-  /// append_entries: contiguous from `index + 1`.
+  /// append_entries: the Raft log entries, contiguous from `index + 1`.
   std::vector<log_entry> entries{};
   /// install_snapshot: the members, and the index of the entry that set them.
   log_index configuration_index{};

@@ -12,8 +12,8 @@ namespace caucus::replication {
 
 namespace {
 
-/// The highest term on the disk. A new shard has its first entry before it has
-/// a hard state.
+/// Returns the highest Raft term on disk. The stored term and vote (hard state)
+/// are not enough, because a new shard has its first log entry before them.
 log_term found_term(const shard_log& found) {
   auto term = found.state.term;
   if (found.snapshot)
@@ -107,7 +107,8 @@ output raft_peer::start(const shard_log& found, mono_ms now) {
           "a snapshot at index 1 has replaced entry 1");
   require(applied_ <= trail_.last(),
           "the applied index is beyond the end of the Raft log");
-  // Entry 1 is the same on every replica, so it counts as committed.
+  // Raft log entry 1, the initial configuration, is the same on every replica,
+  // so it counts as committed.
   configurations_.apply(std::max(applied_, log_index{1}));
   durable_ = trail_.last();
 
@@ -119,8 +120,8 @@ output raft_peer::start(const shard_log& found, mono_ms now) {
     state = {log_term{state.term.value() + 1}, self_};
   output out;
   absorb(engine_.start(state, snapshot, found.entries, at(now)), {}, out);
-  // The caller will not apply this configuration again, so report it to C-Raft
-  // here.
+  // This configuration was applied before the restart and will not be applied
+  // again, so report it to C-Raft here.
   if (configurations_.applied().index.value() > 1)
     absorb(engine_.configure(configurations_.applied().index,
                              configurations_.applied().bytes, now_),
@@ -189,7 +190,8 @@ output raft_peer::finish(output out) {
     engine_.last() == trail_.last(),
     "the Raft engine and the term index disagree about the last log index");
   auto state = engine_.state();
-  // A leader has voted for itself, even if there was no election (G11).
+  // A leader has voted for itself, even if there was no election (C-Raft skips
+  // the election for a sole voter; workaround G11).
   if (engine_.current_role() == role::leader)
     state.voted_for = self_;
   if (mutated(mutant::votes_forgotten))
@@ -293,7 +295,8 @@ output raft_peer::cut_log(log_index through, mono_ms now) {
   require(!installing_ && through < snapshot_.index,
           "log compaction would remove entries that no snapshot covers");
   output out;
-  // Report the same snapshot again, with fewer trailing entries.
+  // To shorten the log, report the current snapshot to C-Raft again, with fewer
+  // entries to keep before it (`trailing`).
   const auto trailing = snapshot_.index.value() - through.value();
   absorb(engine_.compact(snapshot_, trailing, at(now)), {}, out);
   trail_.compact(snapshot_.index, trailing);
@@ -391,7 +394,7 @@ bool raft_peer::acceptable(replica_id from, const message& message) const {
     case message_kind::timeout_now:
       // Workaround G11: `timeout_now` would make a sole voter the leader
       // without a new term, so it waits for its own timer instead. Workaround
-      // G5: a standby must not stand for election.
+      // G5: a standby (non-voter) must not stand for election.
       return votes() && (!sole_voter() || mutated(mutant::g11_told_to_lead));
     case message_kind::append_result: return true;
   }
@@ -440,8 +443,8 @@ engine_update raft_peer::receive_vote_request(replica_id from,
     engine_.forget_silent_leader(now_);
   auto update = engine_.receive(from, message, now_);
   // Workaround G16: to avoid a split vote, the lower-ranked of two simultaneous
-  // candidates yields. Cluster links preserve order, so the rival's request
-  // arrives before its response to our request.
+  // candidates yields. Connections between nodes preserve order, so the rival's
+  // request arrives before its response to our request.
   if (message.pre_vote && election_rank(from) > election_rank(self_))
     for (const auto& each : update.messages)
       stands_aside_ = stands_aside_ || each.content.granted;
@@ -517,7 +520,8 @@ std::vector<log_entry> raft_peer::read(log_index from, log_index to) const {
 
 std::vector<log_entry> raft_peer::entries_for(log_index from, log_index to,
                                               const output& out) const {
-  // The caller does not have the entries of this step yet: they are in `out`.
+  // The Raft log entries that were just appended are not in the caller's log
+  // yet, so take them from `out`.
   auto fresh = out.entries.empty() ? log_index{to.value() + 1}
                                    : out.entries.front().index;
   std::vector<log_entry> result;
@@ -576,8 +580,9 @@ void raft_peer::send(const engine_update::addressed& one, output& out) {
     send_entries(one, out);
     return;
   }
-  // Workaround G5: a standby's C-Raft instance is configured as a voter, so it
-  // becomes a candidate when the leader times out. Drop its vote requests.
+  // Workaround G5: C-Raft treats the local server as a voter even if it is a
+  // standby (non-voter), so it becomes a candidate when the leader times out.
+  // Drop its vote requests.
   if (one.content.kind == message_kind::request_vote && !votes()
       && !mutated(mutant::g5_standby_candidate))
     return;

@@ -40,7 +40,8 @@ struct output {
   std::optional<log_index> truncate_from;
   std::vector<log_entry> entries;
   std::vector<outgoing_message> messages;
-  /// Apply entries up to here. All of them are on this server's own disk.
+  /// The caller may apply Raft log entries up to this index. All of them are on
+  /// this server's own disk.
   log_index commit;
   role now = role::follower;
   log_term term;
@@ -78,7 +79,7 @@ using snapshot_source = std::function<snapshot_meta()>;
 offered_snapshot(std::string_view message);
 
 /// One Raft server. Not thread safe, but it may move between threads. Aborts
-/// the process on corrupt state (guard G9).
+/// the process on corrupt state (G9 in docs/internals/raft_engine.md).
 class raft_peer {
 public:
   raft_peer(const peer_options& options, log_reader reader);
@@ -94,13 +95,14 @@ public:
   /// the old term that this server has lost.
   output start(const shard_log& found, mono_ms now);
 
-  /// Appends an entry and assigns its index and term. The entry is rejected if
-  /// this server is not the leader, is transferring leadership, or has
-  /// `limits::raft_uncommitted_max` uncommitted entries (G6).
+  /// Appends a Raft log entry and assigns its index and term. The entry is
+  /// rejected if this server is not the leader, is transferring leadership, or
+  /// has `limits::raft_uncommitted_max` uncommitted entries (G6).
   ///
-  /// A `change` is also rejected during another change, before an entry of this
-  /// term is committed (G7: submit a barrier first), or if it changes more than
-  /// one member or a voter has not caught up (G5).
+  /// A membership change is also rejected during another change, before an
+  /// entry of this term is committed (G7: submit a no-op entry first), or if it
+  /// changes more than one member or a voter has not caught up (G5). The G
+  /// numbers refer to docs/internals/raft_engine.md.
   output submit(entry_kind kind, shared_bytes payload, mono_ms now);
 
   /// Reports that the log is on disk up to the entry with `index` and `term`.
@@ -120,7 +122,7 @@ public:
   /// `next_timeout` again afterwards.
   void suspect_leader(mono_ms now);
 
-  /// Call it when a committed `change` entry was applied.
+  /// Call it when a committed membership change was applied.
   output configuration_applied(log_index index, std::string_view configuration,
                                mono_ms now);
 
@@ -161,12 +163,14 @@ public:
   [[nodiscard]] log_index last_index() const noexcept { return trail_.last(); }
   [[nodiscard]] log_index durable_index() const noexcept { return durable_; }
   [[nodiscard]] log_index commit_index() const noexcept { return commit_; }
-  /// Whether this server has the entry, in its log or in a snapshot. If so, a
-  /// snapshot up to this entry need not be fetched.
+  /// Whether this server has the Raft log entry with this index and term, in
+  /// its log or in a snapshot. If so, a snapshot up to this entry need not be
+  /// fetched.
   [[nodiscard]] bool has(log_index index, log_term term) const noexcept {
     return index <= trail_.snapshot() || trail_.term_at(index) == term;
   }
-  /// Returns 0 unless the entry is in the log or is the snapshot's last entry.
+  /// Returns the term of a Raft log entry, or 0 if the entry is neither in the
+  /// log nor the snapshot's last entry.
   [[nodiscard]] log_term term_at(log_index index) const noexcept {
     return trail_.term_at(index);
   }
@@ -203,17 +207,17 @@ private:
   /// Advances C-Raft's clock, which must never go backwards.
   mono_ms at(mono_ms now) { return now_ = std::max(now_, now + skipped_); }
 
-  // leader only
+  // These functions run only on the leader.
   [[nodiscard]] bool may_submit(const log_entry& entry) const;
   [[nodiscard]] bool may_submit_change(const log_entry& entry) const;
 
-  // messages from other replicas
+  // These functions handle messages from other replicas.
   [[nodiscard]] bool acceptable(replica_id from, const message& message) const;
   [[nodiscard]] bool contradicts_commit(const message& message) const;
   void receive_entries(replica_id from, message message, output& out);
   engine_update receive_vote_request(replica_id from, const message& message);
 
-  // messages to other replicas
+  // These functions send messages to other replicas.
   void send(const engine_update::addressed& one, output& out);
   void send_entries(const engine_update::addressed& one, output& out);
   [[nodiscard]] std::vector<log_entry> entries_for(log_index from, log_index to,
@@ -234,9 +238,10 @@ private:
   log_index applied_;      // applied index at startup or at the last install
   snapshot_meta snapshot_; // the last one taken or installed
   bool installing_ = false;
-  /// Yields to a rival candidate until the next timeout (G16).
+  /// True if this candidate yields to a rival until the next timeout, to avoid
+  /// a split vote (workaround G16).
   bool stands_aside_ = false;
-  mono_ms now_ = 0;        // the engine's clock
+  mono_ms now_ = 0;        // C-Raft's clock
   mono_ms skipped_ = 0;    // how far `now_` is ahead of the caller's clock
   mono_ms not_before_ = 0; // earliest next timeout, on the caller's clock
 };

@@ -12,7 +12,8 @@
 namespace caucus::replication {
 
 /// The terms of a log without its entries. It stores one record for each term,
-/// so a long log costs only a few bytes. Aborts on corrupt state (G9).
+/// so a long log costs only a few bytes. Aborts on corrupt state (G9 in
+/// docs/internals/raft_engine.md).
 class term_index {
 public:
   /// Resets the index to an empty log after the given snapshot. Pass 0, 0 if
@@ -70,7 +71,8 @@ public:
     return first();
   }
 
-  /// Returns 0 unless the entry is in the log or is the snapshot's last entry.
+  /// Returns the term of a Raft log entry, or 0 if the entry is neither in the
+  /// log nor the snapshot's last entry.
   [[nodiscard]] log_term term_at(log_index index) const noexcept {
     auto at = index.value();
     if (at > offset_ && at <= last_)

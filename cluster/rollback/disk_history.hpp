@@ -21,7 +21,7 @@ struct disk_run {
 
 /// Identifies the synced writes of one data directory, much as index and term
 /// identify Raft log entries. After a rollback, the directory reuses the same
-/// sequence numbers, but under a different run id.
+/// sequence numbers, but in a different process run (`disk_run`).
 struct disk_history {
   static constexpr version_number added_in = 4;
 
@@ -34,7 +34,8 @@ struct disk_history {
   bool operator==(const disk_history&) const = default;
 };
 
-/// Why a node is quarantined, which permanently bars it from cluster links.
+/// Why a node is quarantined, which permanently bars it from connecting to
+/// other nodes.
 enum class quarantine_cause : std::uint8_t {
   none = 0,
   rolled_back = 1,  // its disk has lost writes that it had acknowledged
@@ -42,8 +43,9 @@ enum class quarantine_cause : std::uint8_t {
   last = contradicted,
 };
 
-/// The disk histories known to one node. The node persists the report and sends
-/// it in every cluster link handshake.
+/// How far this node and its peers have synced their disks, as far as this node
+/// knows. The node persists this report and sends it whenever it connects to a
+/// peer, so that a disk rollback is detected.
 struct disk_report {
   static constexpr version_number added_in = 4;
 

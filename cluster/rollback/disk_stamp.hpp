@@ -15,10 +15,11 @@ namespace caucus::cluster {
 /// an empty string if the detector has not started.
 [[nodiscard]] std::string make_stamp(const rollback_detector& detector);
 
+/// Validates `stamp`, the disk write position embedded in a client's cursor.
 /// Returns errc::cursor_expired if this data directory has lost writes that
 /// `stamp` covers, and errc::bad_request if the stamp is malformed. Stamps that
 /// cannot be verified are accepted: those that are empty, come from another
-/// data directory, or predate all recorded runs.
+/// data directory, or predate all recorded process runs.
 [[nodiscard]] errc check_stamp(const rollback_detector& detector,
                                std::string_view stamp);
 

@@ -19,8 +19,8 @@ constexpr const char* advice_after_lost_commits
     "with the directory whose messages you want to keep "
     "(docs/guides/recover.md)";
 
-/// Returns the id of the run that wrote `sequence`, or 0 if it predates all
-/// recorded runs.
+/// Returns the id of the server process run that wrote this RocksDB sequence
+/// number, or 0 if it predates all recorded runs.
 std::uint64_t find_writing_run(const disk_history& history,
                                std::uint64_t sequence) {
   std::uint64_t id = 0;
@@ -34,7 +34,8 @@ bool is_same_folder(const disk_history& first, const disk_history& second) {
   return first.node == second.node && first.folder == second.folder;
 }
 
-/// Whether neither history is a prefix of the other one.
+/// Whether two write histories of one data directory have diverged, meaning
+/// that neither is a prefix of the other.
 bool are_forked(const disk_history& first, const disk_history& second) {
   if (!is_same_folder(first, second))
     return false;
@@ -44,8 +45,8 @@ bool are_forked(const disk_history& first, const disk_history& second) {
   return one != 0 && other != 0 && one != other;
 }
 
-/// The result is at least `begin + 1`, because every run starts by syncing its
-/// `disk_report`.
+/// Returns the last synced RocksDB sequence number. It covers at least the
+/// first write of this process, which syncs its `disk_report` at startup.
 std::uint64_t last_synced(const rollback_detector& detector,
                           const disk_history& own) {
   return std::max(own.runs.back().begin + 1, detector.synced());
@@ -175,8 +176,9 @@ rollback_detector::check_peer(const disk_report& peer) {
   const auto forked = find_fork(make_report(), peer);
   if (forked == peer.own.node)
     return describe_quarantine(*forked, quarantine_cause::rolled_back);
-  // This node and the peer may each have formed a quorum with the rolled-back
-  // node. If they connected, Raft would overwrite one side's commits.
+  // A third node's disk was rolled back, and this node and the peer may each
+  // have formed a quorum with that node. If they connected, Raft would
+  // overwrite one side's commits.
   if (forked)
     return node_problem{
       node_label(std::min(own_.node, peer.own.node)) + " and "

@@ -7,8 +7,9 @@ namespace caucus::storage {
 std::string_view refusal_of_reset(const user_row& row,
                                   const credentials_row& credentials,
                                   bool by_operator) {
-  // The owner cannot log in to such an account, so a takeover would go
-  // unnoticed.
+  // If an account was never activated or has lost its login method, its owner
+  // cannot log in and would not notice a takeover. So only operators may reset
+  // its password.
   const bool awaits_owner = row.unclaimed || credentials.reset_ms != 0;
   if (awaits_owner && !by_operator)
     return "only operators may grant access to an account that has no login "

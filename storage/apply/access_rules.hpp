@@ -16,7 +16,8 @@ inline constexpr std::string_view reset_link_is_gone
 // Each `refusal_of_*` function returns the message for a `forbidden` error, or
 // an empty string if the action is allowed.
 
-/// Checked when a password reset link is created, and again when it is used.
+/// Checks whether this user's password may be reset. Runs when a password reset
+/// link is created, and again when it is used.
 [[nodiscard]] std::string_view
 refusal_of_reset(const user_row& row, const credentials_row& credentials,
                  bool by_operator);
@@ -25,7 +26,8 @@ refusal_of_reset(const user_row& row, const credentials_row& credentials,
 refusal_of_logout(const user_row& row, const credentials_row& credentials,
                   bool by_operator);
 
-/// Checks only promotions, and changes to an operator's account.
+/// Checks whether an account update is allowed. Only promotions, and changes to
+/// an operator's account, can be rejected here.
 [[nodiscard]] std::string_view
 refusal_of_put(const user_row& row, const credentials_row& credentials,
                const put_user& command, bool sets_password);

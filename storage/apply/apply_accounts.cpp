@@ -26,8 +26,8 @@ struct account_rows {
   bool loses_devices = false;
   /// Set by `end_all_tokens` if the user's session list must be deleted.
   bool had_logins = false;
-  /// True if no token has been issued in the current epoch, because the account
-  /// is new or all its tokens were just revoked.
+  /// True if the user has no valid tokens, because the account is new or all
+  /// its tokens were just revoked (by incrementing the token epoch).
   bool has_new_epoch = true;
   /// True if the account had already been activated before this command.
   bool was_claimed = false;
@@ -44,7 +44,7 @@ struct account_rows {
     has_new_epoch = true;
     tokens.since_ms = std::max(tokens.since_ms, now_ms);
     if (tokens.issuer == 0)
-      tokens.ended.clear(); // the new epoch already revokes these tokens
+      tokens.ended.clear(); // all tokens are revoked: no deny list is needed
     erase_grants(row.grants, grant_kind::tokens);
     erase_grants(row.grants, grant_kind::device);
     loses_devices = true;
@@ -56,16 +56,18 @@ struct account_rows {
     erase_grants(row.grants, grant_kind::reset);
   }
 
-  /// Also matches an imported hash that has since been rehashed, so that a
-  /// backend that sends the same hash again does not revoke all tokens.
+  /// Whether `hash` is the account's password hash. Also matches an imported
+  /// hash that has since been rehashed, so that a backend that sends the same
+  /// hash again does not revoke all tokens.
   [[nodiscard]] bool has_password(const std::string& hash) const {
     return hash == credentials.password_hash
            || (credentials.rehash_mark != 0
                && credentials.rehash_mark == mark_of(hash));
   }
 
-  /// Fingerprints a replaced hash. The result is useless for password cracking,
-  /// because the salt of `old_hash` is not stored.
+  /// Fingerprints a password hash that was replaced by rehashing. The result is
+  /// useless for password cracking, because the salt of `old_hash` is not
+  /// stored.
   [[nodiscard]] std::uint64_t mark_of(const std::string& old_hash) const {
     return stable_hash(old_hash + credentials.password_hash);
   }
@@ -84,8 +86,9 @@ struct account_rows {
     erase_grants(row.grants, grant_kind::role);
   }
 
-  /// Also drops the API key grants for the role and the enabled state, so that
-  /// revoking a key never locks out an operator.
+  /// Makes the user an operator. Also forgets which API keys promoted or
+  /// re-enabled the account, so that revoking such a key never locks out an
+  /// operator.
   void make_operator() {
     set_role(user_role::admin);
     row.is_operator = true;
@@ -114,7 +117,8 @@ struct account_rows {
   }
 
   /// Records that these API keys gave the user a way to log in; `kind` is
-  /// `tokens` or `password`. Returns false if the account has too many grants.
+  /// `tokens` or `password`. Returns false if the account has too many such
+  /// records (grants).
   [[nodiscard]] bool grant_login(const key_list& provenance, grant_kind kind,
                                  unix_ms now_ms) {
     credentials.reset_ms = 0;
@@ -124,9 +128,10 @@ struct account_rows {
     return add_grants(row.grants, provenance, kind, now_ms);
   }
 
-  /// Whether a registration may claim this existing account. An account can be
-  /// claimed once. If its password is removed, only a newer activation link
-  /// reopens it, because an older link may have been used or leaked.
+  /// Whether a registration may take ownership of (claim) this existing
+  /// account, such as one that a backend created. This is possible only once.
+  /// If the account's password is removed, only a newer activation link reopens
+  /// it, because an older link may have been used or leaked.
   [[nodiscard]] bool is_open_to(const create_user& command) const {
     const bool is_invited_again
       = credentials.reset_ms != 0
@@ -152,8 +157,10 @@ apply_result too_many_grants() {
 }
 
 struct account_commands : state_machine {
-  /// Returns false if either row is missing, so a corrupt account's username
-  /// appears to be free. Only `reserve_lost_names` prevents its registration.
+  /// Loads the user's profile and credentials. Returns false if either is
+  /// missing, so a corrupt account's username appears to be free. Only
+  /// `reserve_lost_names` (storage/restore/reconcile.cpp) stops another user
+  /// from registering that name.
   bool load(const user_id& user, account_rows& account) {
     const bool exists
       = view_.read(keys_.user(user), account.row)
@@ -163,7 +170,8 @@ struct account_commands : state_machine {
     return exists;
   }
 
-  /// Writes the account's rows. Returns the number of outbox rows added.
+  /// Writes the account's rows. Returns the number of tasks queued in the
+  /// cross-shard outbox.
   std::uint32_t store(const user_id& user, account_rows& account) {
     auto& epoch = account.credentials.tokens.epoch;
     if (setting_record first;
@@ -184,8 +192,9 @@ struct account_commands : state_machine {
     return rows + (account.loses_devices ? store_devices(user, {}) : 0);
   }
 
-  /// Queues a newly activated user for the server's default groups, however the
-  /// account was created. Returns the number of outbox rows added.
+  /// Queues a newly activated user to join the server's default chat groups,
+  /// however the account was created. Returns the number of tasks queued in the
+  /// cross-shard outbox.
   std::uint32_t note_newcomer(const user_id& user,
                               const account_rows& account) {
     const auto& row = account.row;
@@ -196,8 +205,9 @@ struct account_commands : state_machine {
     return put_outbox({{.user = user, .work = newcomer{}}});
   }
 
-  /// Writes the user's push devices. Returns the number of outbox rows added: 1
-  /// if the first device was added or the last was removed, and otherwise 0.
+  /// Writes the user's push devices. Returns the number of tasks queued in the
+  /// cross-shard outbox: 1 if the first device was added or the last was
+  /// removed, and otherwise 0.
   std::uint32_t store_devices(const user_id& user, const devices_row& row) {
     const auto key = keys_.devices(user);
     const bool had_some = view_.exists(key);
@@ -340,8 +350,8 @@ struct account_commands : state_machine {
     if (sets_password
         && (issuer != 0 || is_service || !account.credentials.identity.empty()))
       return no_password_here();
-    // An API key's user gets its permissions from the key alone. To disable
-    // such a user, remove the key.
+    // An account that authenticates with an API key gets its permissions from
+    // that key alone. To disable such an account, remove the key.
     const bool other_rights
       = command.disabled.value_or(false) || role != row.role;
     if (other_rights && issuer == key_issuer())
@@ -351,7 +361,7 @@ struct account_commands : state_machine {
   }
 
   /// Applies the requested changes. Returns false if the account would have too
-  /// many API key grants.
+  /// many grants (records of changes that API keys made to it).
   static bool change_account(const put_user& command,
                              const std::optional<std::string>& hash,
                              account_rows& account) {
@@ -400,8 +410,8 @@ struct account_commands : state_machine {
       return refused(
         errc::forbidden,
         "this user is a service, and must authenticate with an API key");
-    // A user may have registered this name before the backend started to use
-    // it.
+    // A backend gets no tokens for an account with a password: an unrelated
+    // user may have registered this name before the backend started to use it.
     if (!account.credentials.password_hash.empty())
       return refused(errc::forbidden, "this user logs in with a password");
     // Without this check, a backend could bypass 2FA by removing the password.
@@ -451,8 +461,9 @@ struct account_commands : state_machine {
     return {.fresh = true, .outbox_rows = store(command.user, account)};
   }
 
-  /// Keeps the grant of an API key that set the old password. An attacker with
-  /// that key knew the old password, and could have made this change.
+  /// Changes the password. If an API key set the old password, the new one
+  /// stays attributed to that key: an attacker with the key knew the old
+  /// password, and could have made this change.
   apply_result on(const set_password& command) {
     account_rows account;
     if (!load(command.user, account))
@@ -515,7 +526,8 @@ struct account_commands : state_machine {
     next.secret = command.after;
     next.recovery_hashes = command.recovery_hashes;
     if (command.step != 0) {
-      // A new secret resets replay protection: none of its codes has been used.
+      // A new 2FA secret resets replay protection: none of its codes has been
+      // used.
       next.last_step = command.after == command.before
                          ? std::max(next.last_step, command.step)
                          : command.step;
@@ -525,7 +537,8 @@ struct account_commands : state_machine {
     return {.fresh = true, .outbox_rows = store(command.user, account)};
   }
 
-  /// Also revokes all tokens, because a lost 2FA phone may still be logged in.
+  /// Disables 2FA. Also revokes all tokens, because a lost 2FA phone may still
+  /// be logged in.
   apply_result on(const remove_second_factor& command) {
     account_rows account;
     if (!load(command.user, account))
@@ -589,8 +602,8 @@ struct account_commands : state_machine {
                                               account.credentials.tokens.epoch};
     account.end_all_tokens(command.now_ms);
     account.replace_password(command.password_hash, command.now_ms);
-    // The admin who created the link may have used it, and so know the
-    // password.
+    // The admin who created the password reset link may have used it, and so
+    // know the password.
     account.credentials.reset_by_admin = !command.by_operator;
     if (!account.grant_login(reset->provenance, grant_kind::password,
                              command.now_ms))
@@ -718,7 +731,8 @@ struct account_commands : state_machine {
     if (devices.all.size() >= limit)
       return too_many(limit, "push devices per user");
     // If the user's credentials came from an API key, the key's holder may be
-    // behind this session. Attribute the device to that key.
+    // behind this session. Attribute the push device to that key, so that
+    // revoking the key removes the device.
     const auto provenance
       = command.provenance.empty()
           ? keys_behind_login(account.row.grants, command.now_ms)

@@ -1,5 +1,6 @@
-// Applies button clicks. Raft log order alone decides which click wins an
-// approval, so all replicas agree on the winner, even after a failover.
+// Applies button clicks. Raft log order alone decides which click settles an
+// approval (a message that accepts only one click), so all replicas agree on
+// the outcome, even after a failover.
 #include "model/frames/cost.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/content_hash.hpp"
@@ -10,7 +11,8 @@ namespace caucus::storage {
 
 namespace {
 
-/// Validates a click against the message. The result has no error if it passes.
+/// Validates a button click against the message. The result has no error if it
+/// passes.
 apply_result check_click(const click_button& command,
                          const message_entry& message) {
   const auto& buttons = *message.buttons;
@@ -73,8 +75,9 @@ struct button_commands : state_machine {
     }
     auto entry = entry_of(
       command, click_entry{command.target, command.action, buttons.is_once});
-    // Never date a click before the last edit. With clock skew, the message
-    // would otherwise appear to have been edited after the click.
+    // Never date a button click before the message's last edit. With clock
+    // skew, the message would otherwise appear to have been edited after the
+    // click.
     if (time_of_entry(entry) < message.edited_ms)
       entry.ts = *message.edited_ms;
     if (buttons.is_once)
@@ -88,8 +91,8 @@ struct button_commands : state_machine {
     return result;
   }
 
-  /// Adds audit details to the click that decides an approval, and returns the
-  /// decision to store in the message.
+  /// Adds audit details to the button click that decides an approval request,
+  /// and returns the decision to store in the message.
   button_decision record_decision(const click_button& command,
                                   conv_entry& entry) const {
     auto& winner = *entry.as<click_entry>();
@@ -100,7 +103,7 @@ struct button_commands : state_machine {
             winner.credential, winner.key,     winner.edited_ms};
   }
 
-  /// A click posts no text, so members who can only read an announcement
+  /// A button click posts no text, so members who can only read an announcement
   /// channel may still vote.
   static std::optional<apply_result> refusal_to_click(const context& at,
                                                       unix_ms now_ms) {

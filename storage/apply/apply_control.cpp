@@ -1,5 +1,6 @@
-// Applies the commands of the control group, which change the list of nodes,
-// the placement of shards, and the settings of the cluster.
+// Applies the commands of the control group (the Raft group for cluster
+// metadata). They change the list of nodes, the placement of shards, and the
+// settings of the cluster.
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "support/invariant.hpp"
@@ -81,8 +82,8 @@ struct control_commands : state_machine {
                               .since_ms = command.now_ms,
                               .zone = command.zone},
                       .attempt = command.attempt};
-    // A reused node id needs a later `since_ms`, which cluster links use to
-    // reject the id's previous owner.
+    // A reused node id needs a later join time (`since_ms`), which other nodes
+    // use to reject connections from the id's previous owner.
     if (known.contains(*number))
       fresh.row.since_ms
         = std::max(command.now_ms, known.at(*number).row.since_ms + 1);
@@ -122,7 +123,8 @@ struct control_commands : state_machine {
            && out.row.state != node_state::removed;
   }
 
-  /// Calls `change(node_row&)` and stores the row if that changed it.
+  /// Calls `change(node_row&)` on the node's record, and stores the record if
+  /// it was modified.
   template <class Change>
   apply_result change_node(node_id node, Change change) {
     node_record found;

@@ -1,6 +1,7 @@
 // Applies the Raft commands that create conversations or change their members,
-// roles and settings. Users' conversation lists are updated through the outbox.
-// Also deletes completed outbox rows and old event feed rows.
+// roles and settings. Users' conversation lists may be in other shards, and are
+// updated through a transactional outbox. Also deletes completed outbox rows
+// and old event feed rows.
 #include "model/conversations/conv_rules.hpp"
 #include "model/conversations/large_groups.hpp"
 #include "model/ids.hpp"
@@ -15,7 +16,8 @@ namespace caucus::storage {
 
 namespace {
 
-/// Checks what the proposer guarantees: sorted, no duplicates, valid ids.
+/// Checks that the user list is non-empty and sorted, and has only valid,
+/// distinct ids. The node that proposed the command should have ensured this.
 bool well_formed(const std::vector<user_id>& users) {
   return !users.empty()
          && std::ranges::all_of(users, valid_user_id, &user_id::value)
@@ -169,7 +171,8 @@ struct conversation_commands : state_machine {
   }
 
   /// Handles the second user opening a direct conversation that has no messages
-  /// yet. Neither user can see that the other has opened it.
+  /// yet. Until the first message, neither user can see that the other has
+  /// opened it.
   apply_result join_unannounced(const create_conversation& command) {
     if (peer_in(command.conv, command.creator).value().empty()
         || view_.member(keys_, command.conv, command.creator) != nullptr)
@@ -194,8 +197,8 @@ struct conversation_commands : state_machine {
   apply_result on(const trim_feed& command) {
     const auto bounds = view_.feed(shard_, keys_);
     const auto here = position_of(index_, number_);
-    // No events were recorded while the feed was off. Restart it here, so that
-    // no reader can silently skip the gap.
+    // No events were recorded while the event feed was off. Restart it at the
+    // current Raft log position, so that no reader can silently skip the gap.
     if (bounds.off)
       return bound_feed({.begin = here});
     const auto begin = std::min(std::max(command.begin, bounds.begin), here);
@@ -354,8 +357,8 @@ struct conversation_commands : state_machine {
     return {};
   }
 
-  /// Enforces bans and timeouts for every way of entering a group: joining,
-  /// using an invite link, and being added.
+  /// Enforces bans and moderation timeouts for every way of entering a group:
+  /// joining, using an invite link, and being added.
   apply_result check_newcomers(const add_people& command, const context& at) {
     if (at.privileged)
       return {};
@@ -382,8 +385,8 @@ struct conversation_commands : state_machine {
   }
 
   /// Returns why only an admin may add the user, as the end of an error
-  /// message. Returns an empty string if no ban, timeout or rejoin limit
-  /// applies.
+  /// message. Returns an empty string if no ban, moderation timeout or rejoin
+  /// limit applies.
   std::string explain_exclusion(const conversation_row& group,
                                 const add_people& command,
                                 const user_id& user) {
@@ -404,8 +407,8 @@ struct conversation_commands : state_machine {
 
   /// A non-empty group must keep an owner, with three exceptions. A backend may
   /// remove the last owner. A deleted account always leaves, because the
-  /// cleanup has already tried to appoint a successor. A timed-out owner may
-  /// leave, being unable to appoint one.
+  /// cleanup has already tried to appoint a successor. An owner in a moderation
+  /// timeout may leave, being unable to appoint one.
   apply_result check_remove(const remove_people& command, const context& at) {
     if (at.error != errc::none)
       return {.error = at.error};
@@ -495,8 +498,9 @@ struct conversation_commands : state_machine {
     return gone;
   }
 
-  /// Deletes a departing member's push device flag. A delayed `note_reach`
-  /// cannot recreate it, because that command ignores non-members.
+  /// Deletes the record of whether a departing member has a push device. A
+  /// delayed update (`note_reach`) cannot recreate the record, because that
+  /// command ignores non-members.
   void forget_reach(conversation_row& conv, const user_id& user) {
     const auto key = keys_.reach(conv.conv, user);
     reach_row row;
@@ -538,8 +542,9 @@ struct conversation_commands : state_machine {
       {.members = {member->row}});
   }
 
-  /// Non-members can be timed out too. Otherwise a user could evade a timeout
-  /// by joining, posting and leaving immediately.
+  /// A moderation timeout (temporary mute) can target a non-member too.
+  /// Otherwise a user could evade a timeout by joining, posting and leaving
+  /// immediately.
   apply_result mute_outsider(const context& at, const mute_member& command) {
     const auto key = keys_.mute(command.conv, command.user);
     mute_row former;
@@ -556,8 +561,9 @@ struct conversation_commands : state_machine {
 
   // -- former members --------------------------------------------------------
 
-  /// Whether the group has no record of any of the users. Authors of imported
-  /// messages have no record, nor do members who left under cluster version 2.
+  /// Whether none of the users to remove is a current or recorded former member
+  /// of the chat group. Authors of imported messages are not recorded, nor are
+  /// members who left under 1.0.0-rc.1 (cluster version 2).
   bool names_only_non_members(const remove_people& command) {
     return std::ranges::none_of(command.users, [&](const user_id& user) {
       return user == command.from
@@ -566,10 +572,10 @@ struct conversation_commands : state_machine {
     });
   }
 
-  /// Records a departure, so that leaving neither ends a timeout nor evades a
-  /// ban. `member` is null if the user has already left. Users unknown to the
-  /// group get no row, because removals do not count against the daily write
-  /// quota.
+  /// Records that a user left the chat group, so that leaving neither ends a
+  /// moderation timeout nor evades a ban. `member` is null if the user has
+  /// already left. Nothing is stored for users unknown to the group, because
+  /// the daily write quota does not limit removals.
   void note_departure(const remove_people& command, const user_id& user,
                       const apply_view::cached_member* member, bool by_admin) {
     const auto key = keys_.mute(command.conv, user);
@@ -587,7 +593,8 @@ struct conversation_commands : state_machine {
       view_.put(key, former);
   }
 
-  /// Lifts any ban on a new member. Returns the end of their timeout, or 0.
+  /// Lifts any ban on a new member. Returns the end of their moderation
+  /// timeout, or 0.
   unix_ms note_arrival(const conversation_row& group, const add_people& command,
                        const user_id& user) {
     const auto key = keys_.mute(group.conv, user);
@@ -655,11 +662,13 @@ struct conversation_commands : state_machine {
     if (!at.is_admin())
       return refused(errc::forbidden,
                      "only owners and admins may change the group");
-    // A timed-out admin could otherwise use the title to message all members.
+    // An admin in a moderation timeout must not change the group, or they could
+    // use its title to message all members.
     if (at.is_muted(time_of_entry(command)))
       return refused_by_mute();
-    // An admin with hidden history must not make history shared. They could
-    // then leave, rejoin and read everything.
+    // An admin who cannot read the messages from before they joined must not
+    // open the history to new members. They could then leave, rejoin and read
+    // everything.
     if (version_ >= version_1_1 && command.policy
         && command.policy->history == history_mode::shared
         && policy_of(at.conv->row).history == history_mode::joined

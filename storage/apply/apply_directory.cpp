@@ -1,5 +1,5 @@
-// Applies profile changes, and keeps the directory's search index in sync with
-// the shard's users and groups.
+// Applies profile changes, and keeps the search index of the user and group
+// directory in sync with the shard's users and groups.
 #include "model/limits/directory.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/directory_terms.hpp"
@@ -42,7 +42,8 @@ struct directory_commands : state_machine {
     return view_.exists(keys_.directory(inner_terms_mark));
   }
 
-  /// Starts building the directory index if the shard has none.
+  /// Starts building the search index for users and chat groups, if the shard
+  /// has none.
   void ensure_index() {
     if (!keeps_inner_terms() && !view_.exists(keys_.directory("")))
       start_index();
@@ -56,7 +57,8 @@ struct directory_commands : state_machine {
                .total = listed_ranges.size()});
   }
 
-  /// Without a `listing`, removes the user or group from the index.
+  /// Updates the search index for one user or chat group. If `listing` is
+  /// empty, removes the user or group from the index.
   void update_index(const std::string& id,
                     const std::optional<listing_row>& listing) {
     ensure_index();

@@ -82,8 +82,8 @@ struct file_commands : state_machine {
     return put_file(file);
   }
 
-  /// Marks one batch of the files in an index range for garbage collection.
-  /// Returns the batch size.
+  /// Marks one batch of the files whose index keys are in [begin, end) for
+  /// garbage collection. Returns the batch size.
   std::size_t release_range(const std::string& begin, const std::string& end,
                             log_index cause, unix_ms now_ms) {
     const auto keys = view_.keys_in(begin, end, limits::file_step_max);
@@ -164,8 +164,9 @@ struct file_commands : state_machine {
       return no_such_file();
     file->put_until_ms = 0;
     if (file->is_released()) {
-      // Queue the file for garbage collection again: its object may have been
-      // stored after the last collection.
+      // The file was deleted during its upload. Queue it for garbage collection
+      // again, because its content may have been stored after the last
+      // collection.
       release(*file, index_);
       return no_such_file();
     }
@@ -184,8 +185,9 @@ struct file_commands : state_machine {
     const auto at = find_context(file.conv, file.owner);
     if (!rights || at.conv == nullptr)
       return false;
-    // Require a record that the uploader left. A service is not a member
-    // either, and its aborted retry must not delete an attachment.
+    // Require a record that the uploader left, not just a missing membership. A
+    // backend or bot can post without being a member, and cancelling its
+    // retried upload must not delete an attachment.
     const bool has_left = at.self == nullptr
                             ? view_.exists(keys_.mute(file.conv, file.owner))
                             : at.hides(file.seq);

@@ -172,8 +172,9 @@ struct invite_commands : state_machine {
     if (same == all.end())
       all.push_back(wanted);
     else if (same->attempt != wanted.attempt)
-      // Concurrent registrations of one name share the reservation, so the
-      // attempt that fails must not release it.
+      // Concurrent registrations of one username share one reserved use of the
+      // invite link. Clear the attempt id, so that the registration that fails
+      // cannot release the reservation.
       same->attempt = 0;
     if (all.size() > limits::invite_reservations_max)
       all.erase(all.begin());

@@ -92,7 +92,7 @@ struct job_commands : state_machine {
 
   // -- the queue -------------------------------------------------------------
 
-  /// Returns whether the job has ended.
+  /// Runs one step of a background job. Returns whether the job has ended.
   bool take_step(job_row& job, bool is_first) {
     std::visit([&](auto& work) { step(work, job, is_first); }, job.work);
     return job.done >= job.total;

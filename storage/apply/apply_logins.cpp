@@ -29,9 +29,9 @@ struct login_rows {
     return taken;
   }
 
-  /// Picks the session to evict in favour of the newest. A script that logs in
-  /// on every run must evict its own sessions, not the one on its owner's
-  /// phone.
+  /// Picks the session to evict when a new login exceeds the session limit. A
+  /// script that logs in on every run must evict its own sessions, not the one
+  /// on its owner's phone.
   [[nodiscard]] std::uint64_t find_least_needed() const {
     const auto& newest = logins.all.back();
     const auto need = [&](const login_info& login) {
@@ -60,8 +60,9 @@ struct login_commands : state_machine {
       return {.error = errc::bad_token};
     auto& all = rows.logins.all;
     auto login = command.login;
-    // Add one placeholder session for all tokens that predate the session list.
-    // They all expire within one token lifetime from now.
+    // Add one placeholder session for all tokens issued before the server
+    // tracked this user's sessions. They all expire within one token lifetime
+    // from now.
     if (!std::exchange(rows.credentials.lists_all_logins, true))
       all.push_back(
         {.id = earlier_logins_id,
@@ -131,7 +132,8 @@ struct login_commands : state_machine {
       view_.put(keys_.logins(rows.user), rows.logins);
   }
 
-  /// Applies a nested command. Returns the number of outbox rows added.
+  /// Applies a nested command. Returns the number of tasks queued in the
+  /// cross-shard outbox.
   std::uint32_t run(const command& part) {
     return apply(part, index_, version_).outbox_rows;
   }

@@ -1,5 +1,6 @@
-// Tracks unread mentions in `mentioned_by`, and all mentions in the `mention`
-// table. `@everyone` and `@here` write no per-member rows (decision 0114).
+// Tracks unread mentions in the `mentioned_by` lists of members and
+// conversations, and all mentions in the `mention` table. `@everyone` and
+// `@here` write no per-member rows (decision 0114).
 #include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
 #include "model/limits/commands.hpp"
@@ -16,7 +17,8 @@ namespace caucus::storage {
 
 namespace {
 
-/// Returns the users that a message mentions, possibly with `all_members`.
+/// Returns the users that a message mentions. The placeholder id `all_members`
+/// stands for a mention of everyone.
 std::set<user_id> find_mentioned(const conv_entry& entry) {
   const auto* message = entry.as<message_entry>();
   if (message == nullptr)
@@ -36,8 +38,9 @@ typed_mentions find_in_body(std::string_view body) {
   return find_mentions(json_view::parse(body)["text"].text());
 }
 
-/// Builds an unread marker for the message at the seq `cause`, which is the
-/// message itself, an edit, or the end of its stream.
+/// Builds the record of an unread mention or reply. `cause` is the seq of the
+/// event that made the message unread: the message itself, an edit, or the end
+/// of its streaming.
 authored_seq news_of(const conv_entry& message, message_seq cause) {
   auto news = message.author();
   if (cause != message.seq)
@@ -66,8 +69,8 @@ struct message_mentions : state_machine {
     } else if (user == all_members) {
       mention.is_here
         = message.as<message_entry>()->mentions_all == mention_scope::here;
-      // If the list is full, evict an `@here` first, so that a few of them
-      // cannot displace every `@everyone`.
+      // If the list of group-wide mentions is full, evict an `@here` first, so
+      // that a few of them cannot displace every `@everyone`.
       if (auto& all = conv.mentioned_by;
           all.size() >= limits::listed_wide_mentions_max.in(version_))
         if (const auto here = std::ranges::find_if(all, &authored_seq::is_here);
@@ -147,9 +150,10 @@ struct message_mentions : state_machine {
     return true;
   }
 
-  /// Finds the mention that `gone` superseded. The table is ordered by message,
-  /// newest first. An edit may have superseded a mention in a newer message, so
-  /// for edits the search starts at the newest message.
+  /// Finds the same author's earlier mention, which the removed mention `gone`
+  /// had superseded in the list of unread mentions. The `mention` table is
+  /// ordered by message, newest first. An edit may have superseded a mention in
+  /// a newer message, so for edits the search starts at the newest message.
   std::optional<authored_seq> find_replaced(const authored_seq& gone,
                                             const user_id& user) {
     const std::string all = keys_.mention(conv.conv, user);

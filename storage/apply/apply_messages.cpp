@@ -1,8 +1,8 @@
 // Applies the Raft commands for messages, edits, reactions, pins and receipts.
-// A new message gets its seq here. An edit or reaction is appended to the
-// conversation's log, so that offline clients receive it later. It also updates
-// the message row, so that history pages show the current state. This is the
-// hot path for sending messages.
+// A new message gets its sequence number (seq) here. An edit or reaction is
+// appended to the conversation's log, so that offline clients receive it later.
+// It also updates the message row, so that history pages show the current
+// state. This is the hot path for sending messages.
 #include "model/conversations/conv_rules.hpp"
 #include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
@@ -28,8 +28,8 @@ std::size_t users_of(const std::vector<reaction_row>& reactions) {
   return count;
 }
 
-/// Adds a reaction. The result is `fresh` if the reaction is new, and an error
-/// if a limit is reached.
+/// Adds a reaction. The result has `fresh` set if the reaction is new, and
+/// holds an error if a limit is reached.
 apply_result put_on(message_entry& target, const react_message& command) {
   auto& all = target.reactions;
   auto i = std::ranges::find(all, command.text, &reaction_row::text);
@@ -57,9 +57,9 @@ apply_result take_off(message_entry& target, const react_message& command) {
   return {.fresh = was_there};
 }
 
-/// Ensures that `change` is timestamped after the message's last edit and its
-/// approval decision, despite clock skew between nodes, because clients compare
-/// these times. Returns the timestamp.
+/// Ensures that `change` is timestamped after the message's last edit and after
+/// any click on its approval buttons, despite clock skew between nodes, because
+/// clients compare these times. Returns the timestamp.
 unix_ms date_after_edits(conv_entry& change, const message_entry& message) {
   auto latest = message.edited_ms;
   if (message.buttons && message.buttons->decision)
@@ -69,9 +69,9 @@ unix_ms date_after_edits(conv_entry& change, const message_entry& message) {
   return snowflake::display_time(change.id, change.ts);
 }
 
-/// On the first edit after an approval, saves the approved body in the
-/// decision. The copy is part of the message row, so it is deleted with the
-/// message.
+/// On the first edit after a user has clicked a message's approval button,
+/// saves the body that was approved. The copy is part of the message row, so it
+/// is deleted with the message.
 void keep_approved_body(message_entry& message, const std::string& old_body) {
   if (!message.buttons || !message.buttons->decision)
     return;
@@ -83,7 +83,8 @@ void keep_approved_body(message_entry& message, const std::string& old_body) {
   }
 }
 
-/// The entry must be a message, or the tombstone of one.
+/// Returns the message's position in its thread, if any. `message` must be a
+/// user message, or the tombstone of a deleted one.
 std::optional<thread_place>& thread_of(conv_entry& message) {
   auto* tombstone = message.as<tombstone_entry>();
   return tombstone != nullptr ? tombstone->thread
@@ -141,9 +142,9 @@ struct message_commands : state_machine {
     auto dedupe_key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto at_ms = snowflake::display_time(command.id, command.ts);
     const auto now = log_seconds(at_ms);
-    // Check the idempotency key (`cid`) before `reply_to`. The API has no
-    // lookup by `cid`, so the SDKs rely on this order to resume a streamed
-    // message.
+    // Check the idempotency key (`cid`) before validating `reply_to`. The API
+    // has no lookup by `cid`, so the SDKs rely on this order to resume a
+    // streamed message.
     if (auto first = first_result(dedupe_key, hash, now)) {
       note_retry(command.conv, *first, at_ms);
       return std::move(*first);
@@ -204,7 +205,8 @@ struct message_commands : state_machine {
     return entry;
   }
 
-  /// `sender` is null if the author is not a member, or not yet.
+  /// Stores a validated message. `sender` is null if the author is not a member
+  /// of the conversation, or becomes one only through this message.
   apply_result store_message(const append_message& command,
                              apply_view::cached_conversation& conv,
                              apply_view::cached_member* sender,
@@ -234,7 +236,8 @@ struct message_commands : state_machine {
       outbox_rows += open_channel(conv, time_of_entry(command));
       changes.row = conv.row;
     }
-    // The push worker notifies the shard of each member who has a push device.
+    // Queue push notifications if any member has a push device (`reachable`). A
+    // background worker then notifies each such member's shard.
     const bool wakes_pusher
       = conv.row.reachable > 0 && !command.stream
         && put_unpushed(conv, entry, previous_seq(entry.seq)) > 0;
@@ -245,8 +248,8 @@ struct message_commands : state_machine {
   }
 
   /// Imported messages get new ids and seqs but keep their timestamps, which
-  /// must not affect the shard's `log_clock`. They do not count as unread, and
-  /// trigger no push notifications.
+  /// must not affect `log_clock`, the shard's deterministic clock. They do not
+  /// count as unread, and trigger no push notifications.
   apply_result on(const import_messages& command) {
     if (!command.privileged)
       return {.error = errc::forbidden};
@@ -267,7 +270,7 @@ struct message_commands : state_machine {
       const auto at_ms = snowflake::time_of(message.id);
       if (const auto first = first_result(dedupe_key, hash, now)) {
         note_retry(command.conv, *first, at_ms);
-        continue; // skip a known `cid`, even if the content differs
+        continue; // already imported; skip it even if the content differs
       }
       const auto entry = append_imported(*conv, message);
       view_.put(std::move(dedupe_key),
@@ -330,8 +333,8 @@ struct message_commands : state_machine {
     return std::nullopt;
   }
 
-  /// Makes `entry`, the conversation's next entry, a reply to `original`, and
-  /// updates the reply count in the thread's root message.
+  /// Makes `entry`, the message about to be appended, a reply to `original`,
+  /// and updates the reply count in the thread's root message.
   void join_thread(const conversation_row& conv, conv_entry& entry,
                    conv_entry original, bool is_thread_only) {
     if (version_ >= version_1_0 && original.from != entry.from)
@@ -378,7 +381,8 @@ struct message_commands : state_machine {
   }
 
   /// A retry writes the message text to the Raft log again. If the message has
-  /// since been edited, deleted or expired, that copy needs a purge too.
+  /// since been edited, deleted or expired, schedule a purge to remove that
+  /// copy from disk too.
   void note_retry(const conv_id& conv, const apply_result& retry,
                   unix_ms at_ms) {
     const auto* first = retry.as<duplicate_result>();
@@ -393,8 +397,8 @@ struct message_commands : state_machine {
   }
 
   /// Updates the sender's read position for their own message. It advances only
-  /// if no earlier entry is unread, because the sender may not have seen those
-  /// entries. In rc.1, sending marks everything as read.
+  /// if nothing earlier in the conversation is unread, because the sender may
+  /// not have seen those messages. In rc.1, sending marks everything as read.
   void mark_own(const conversation_row& conv, apply_view::cached_member& sender,
                 const conv_entry& entry, written_rows& changes) {
     check_invariant(sender.row.user == entry.from && entry.seq == conv.head,
@@ -412,7 +416,8 @@ struct message_commands : state_machine {
     if (version_ >= version_1_0)
       sender.row.last_sent = entry.seq;
     view_.changed(sender);
-    // `announce` may already have added the sender to the changed members.
+    // The sender may already be among the changed members, because the first
+    // message of a direct conversation adds both users (see `announce`).
     auto& members = changes.members;
     const auto i = std::ranges::lower_bound(members, sender.row.user, {},
                                             &member_row::user);
@@ -424,7 +429,7 @@ struct message_commands : state_machine {
 
   /// Handles the first message of a direct conversation: makes both users
   /// members, and adds it to their conversation lists. Returns the number of
-  /// outbox rows added.
+  /// tasks queued in the cross-shard outbox.
   std::uint32_t announce(apply_view::cached_conversation& conv,
                          written_rows& changes) {
     auto& row = conv.row;
@@ -506,8 +511,9 @@ struct message_commands : state_machine {
       return {.error = at.error};
     auto result = apply_once(command, content_hash(command),
                              [&] { return charge_target(edit(at, command)); });
-    // Schedule a purge even if the edit had no effect: a delayed edit may have
-    // written already deleted text to the Raft log.
+    // Schedule a purge of deleted text from disk even if the edit had no
+    // effect: a delayed edit may have written already deleted text to the Raft
+    // log.
     if (without_reason(result.error) != errc::forbidden
         && result.error != errc::refused)
       note_removed_text(snowflake::display_time(command.id, command.ts));
@@ -533,8 +539,9 @@ struct message_commands : state_machine {
     if (message->is_open())
       return refused(errc::conflict,
                      "close the streamed message before editing it");
-    // Clear the content hashes of earlier versions. Do so even for a no-op
-    // edit, because its idempotency record also stores a hash of the text.
+    // Clear the content hashes of the message's earlier versions, from which
+    // short text could be brute-forced. Do so even for a no-op edit, because
+    // its idempotency record also stores a hash of the text.
     if (version_ >= version_1_0) {
       forget_hash(command.conv, target.from, message->cid, target.id);
       forget_last_edit(command.conv, target);
@@ -589,8 +596,9 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    // Reports hold a copy of the message, which only callers who may close
-    // reports can delete. Account deletion handles reports separately.
+    // Abuse reports hold a copy of the message. Delete them only for a backend
+    // or server admin (`privileged`), who may close reports. Account deletion
+    // (`sweep`) handles reports separately.
     const bool had_reports = command.privileged
                              && !view_.exists(keys_.sweep(command.from))
                              && erase_reports(command.conv, command.target);
@@ -699,7 +707,8 @@ struct message_commands : state_machine {
       put_entry(at, entry_of(command, pin_entry{target.seq, command.on})));
   }
 
-  /// Finds deleted messages too, but none before `first_seq`.
+  /// Reads the message at `seq`, even if it was deleted. Returns false for one
+  /// before `first_seq`, the oldest readable seq.
   bool find_target(const conversation_row& conv, message_seq seq,
                    conv_entry& out) {
     if (seq < conv.first_seq)

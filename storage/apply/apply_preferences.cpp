@@ -50,7 +50,8 @@ struct preference_commands : state_machine {
       result.outbox_rows = put_outbox(
         {{.user = user, .work = block_change{blocked, is_wanted}}});
     }
-    // Use the latest outbox row number as the block's version. Any later change
+    // Other shards order block and unblock updates by version. Use the sequence
+    // number of the newest task in the cross-shard outbox: any later change
     // gets a higher number, so this is also correct for a retry.
     shard_counters counters;
     view_.read(keys_.counters(), counters);
@@ -58,8 +59,8 @@ struct preference_commands : state_machine {
     return result;
   }
 
-  /// Copies a block to the shard of the blocked user or of the direct
-  /// conversation. One shard may hold both.
+  /// Copies the fact that one user blocks another to the shard of the blocked
+  /// user or of the direct conversation. One shard may hold both.
   apply_result on(const note_block& command) {
     if (!are_two_users(command.user, command.blocked))
       return {.error = errc::bad_request};
@@ -123,8 +124,9 @@ struct preference_commands : state_machine {
     return put_member(*at.self);
   }
 
-  /// Records the seqs that the outgoing notification rule has muted. A timed
-  /// rule has one level before its expiry and another after it.
+  /// Before a member's notification setting `rule` is replaced, records up to
+  /// which seq it has muted messages and mentions. A temporary setting has one
+  /// notification level before its expiry and another after it.
   void note_silence(const context& at, const notify_rule& rule) {
     const auto& conv = at.conv->row;
     auto& silenced = at.self->row.silenced;
@@ -140,7 +142,8 @@ struct preference_commands : state_machine {
       silence(level_at(rule, conv.last_message_ms), conv.head);
   }
 
-  /// Binary search by timestamp. Expired entries count as earlier than `time`.
+  /// Finds the seq of the last conversation event before `time`, by binary
+  /// search. Events deleted by retention count as earlier than `time`.
   message_seq find_last_entry_before(const conversation_row& conv,
                                      unix_ms time) {
     message_seq last{};

@@ -49,7 +49,8 @@ struct removal_commands : state_machine {
     const auto& user = command.user;
     const auto earlier = before.removal.value_or(user_removal{command.now_ms});
     const auto mode = std::max(earlier.mode, command.mode);
-    // Keep these three fields: they track other rows, which are deleted later.
+    // Keep the presence status and the contact and conversation counts. They
+    // track rows in other tables, which the account cleanup deletes later.
     user_row row{.status = before.status,
                  .contacts = before.contacts,
                  .conversations = before.conversations};
@@ -76,7 +77,8 @@ struct removal_commands : state_machine {
   apply_result on(const start_sweep& command) {
     const auto& user = command.user;
     sweep_row row{.identity = command.identity};
-    // The row may already exist if a `keep` deletion is upgraded to `erase`.
+    // A cleanup may already be pending, if the account was first deleted with
+    // its messages kept (`keep`) and they are now to be erased too (`erase`).
     view_.read(keys_.sweep(user), row);
     if (command.mode >= row.mode) {
       row.mode = command.mode;
@@ -84,15 +86,15 @@ struct removal_commands : state_machine {
     }
     view_.put(keys_.sweep(user), row);
     // Keep the SSO identity mapping, or the user could evade bans with a new
-    // account. Log entries from before 1.0.0 delete the mapping, unless it
+    // account. Raft commands from before 1.0.0 delete the mapping, unless it
     // already points to another account.
     if (identity_row link; !has_sanctions()
                            && view_.read(keys_.identity(command.identity), link)
                            && link.user == user)
       view_.erase(keys_.identity(command.identity));
     cascade(command);
-    // Purge every shard, even one without rows of this user: rejected commands
-    // leave their text in the Raft log.
+    // Schedule a purge of deleted text from disk, even if this shard has no
+    // data of the user: rejected commands leave their text in the Raft log.
     if (command.mode == removal_mode::erase)
       note_removed_text(command.now_ms);
     return {.fresh = true};
@@ -103,8 +105,9 @@ struct removal_commands : state_machine {
     if (!blank_entry(command.conv, command.seq, command.now_ms)
         || !view_.read(keys_.change(command.conv, command.seq), entry))
       return {};
-    // Rewrite the message row unchanged. Its old versions contain the reaction
-    // too, and a purge covers only rows written in the same batch as a removal.
+    // Rewrite the message row unchanged, so that the next purge removes its old
+    // versions, which contain the reaction, from disk. A purge covers only rows
+    // that were overwritten in a write batch that removes text.
     const auto key = keys_.message(command.conv, *entry.target());
     if (conv_entry target; view_.read(key, target))
       view_.put(key, target);

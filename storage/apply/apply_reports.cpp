@@ -1,4 +1,4 @@
-// Applies the Raft commands that report a message or close its reports. A
+// Applies the Raft commands that report a message or close its abuse reports. A
 // report holds a copy of the message, so the author cannot hide it from admins.
 #include "model/frames/cost.hpp"
 #include "model/limits/reports.hpp"
@@ -37,8 +37,8 @@ struct report_commands : state_machine {
             = static_cast<std::uint32_t>(message.body.size() / bytes_per_unit)};
   }
 
-  /// Counts a report against the reporter's limit of open reports, and returns
-  /// false at the limit. Closed reports are pruned lazily here, so that
+  /// Counts an abuse report against the reporter's limit of open reports, and
+  /// returns false at the limit. Closed reports are pruned lazily here, so that
   /// deleting a conversation need not update its reporters.
   bool count_report(const report_message& command) {
     const auto key = keys_.reporter(command.from);
@@ -60,8 +60,8 @@ struct report_commands : state_machine {
     return view_.keys_in(begin, end_of(begin));
   }
 
-  /// Deletes the attachments that were kept for a report, if the message itself
-  /// has been deleted.
+  /// Deletes the attachments that were kept as evidence for an abuse report, if
+  /// the message itself has been deleted.
   void release_evidence(const std::string& key) {
     report_row report;
     if (!view_.read(row_key<report_row>{key}, report))
@@ -88,7 +88,8 @@ bool state_machine::erase_reports(const conv_id& conv, message_seq seq) {
   report_commands reports{*this};
   const auto keys = reports.find_reports(conv, seq);
   if (!keys.empty() && has_sanctions())
-    // All reports have the same attachments, because edits cannot change them.
+    // The first abuse report is enough: all reports of a message have the same
+    // attachments, because edits cannot change them.
     reports.release_evidence(keys.front());
   for (const auto& key : keys)
     view_.erase(key);

@@ -1,5 +1,5 @@
-// Applies message retention: deletes a conversation's oldest entries, and all
-// rows that depend on them.
+// Applies message retention: deletes a conversation's oldest messages and other
+// events, and all rows that depend on them.
 #include "storage/apply/state_machine.hpp"
 
 namespace caucus::storage {

@@ -1,5 +1,6 @@
-// Applies the Raft commands that append to a streamed message or close it. The
-// text is kept in separate rows until the message is closed.
+// Applies the Raft commands that append to a streamed message (one sent in
+// pieces, such as an AI response) or close it. The text is kept in separate
+// rows until the message is closed.
 #include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
 #include "model/limits.hpp"
@@ -64,7 +65,8 @@ struct stream_commands : state_machine {
                                  unix_ms now_ms) {
     conv_entry target;
     const auto* message = find_message(at, append.target, target);
-    // A delayed append may have written deleted text to the Raft log again.
+    // A delayed append may have written deleted text to the Raft log again, so
+    // schedule another purge of the log.
     if (message == nullptr || message->edited_ms)
       note_removed_text(now_ms);
     if (message == nullptr)
@@ -95,7 +97,8 @@ struct stream_commands : state_machine {
     return {};
   }
 
-  /// Returns false if the body would be too large. The caller stores `stream`.
+  /// Appends text to a streamed message. Returns false if the body would be too
+  /// large. The caller stores `stream`.
   bool add_text(const conv_id& conv, message_seq seq, std::string_view text,
                 stream_row& stream) {
     std::string escaped;
@@ -186,7 +189,7 @@ struct stream_commands : state_machine {
     view_.changed(conv);
   }
 
-  /// Records the user mentions in a completed stream, and returns the
+  /// Records the user mentions in a completed streamed message, and returns the
   /// rate-limit cost. `@everyone` is ignored, because any user can prompt an AI
   /// assistant to write it.
   std::uint32_t note_streamed_mentions(conversation_row& conv,
@@ -202,13 +205,15 @@ struct stream_commands : state_machine {
     return units;
   }
 
-  /// Deletes the rows of an open stream. The caller must store `conv`.
+  /// Deletes the rows of an unfinished streamed message. The caller must store
+  /// `conv`.
   void erase_stream(conversation_row& conv, message_seq seq) {
     if (std::erase(conv.streams, seq) == 0)
       return;
     auto key = keys_.stream(conv.conv, seq);
     stream_row stream;
-    // If a repair has lost the stream row, delete every possible chunk.
+    // If a database repair has lost the row with the streamed message's chunk
+    // count, delete every possible chunk.
     const std::uint64_t chunks
       = view_.read(key, stream)
           ? stream.chunks

@@ -53,8 +53,9 @@ struct user_commands : state_machine {
             = was_active && !row.is_active ? release_pushes(command.user) : 0};
   }
 
-  /// Sets `since_ms` for devices registered under rc.1. rc.1 did not record
-  /// which push notifications it had sent, and they must not be sent again.
+  /// For push devices registered under 1.0.0-rc.1, sets `since_ms`, the time
+  /// before which messages trigger no notification. rc.1 did not record which
+  /// push notifications it had sent, and they must not be sent again.
   void date_devices(const user_id& user, unix_ms now) {
     devices_row devices;
     if (view_.read(keys_.devices(user), devices)
@@ -99,9 +100,10 @@ struct user_commands : state_machine {
     auto key = keys_.written(command.user);
     written_row row;
     view_.read(key, row); // a missing row counts as zero
-    // A command dated one day earlier comes from a slightly slow clock, and
-    // counts towards the stored day. An even earlier date means that the
-    // previous leader's clock was days ahead, so reset the counter.
+    // Reset the user's daily write counter on a new day. A command dated one
+    // day earlier comes from a slightly slow clock, and counts towards the
+    // stored day. An even earlier date means that the previous leader's clock
+    // was days ahead, so reset the counter then too.
     if (command.day > row.day || command.day + 1 < row.day)
       row = {.day = command.day};
     row.bytes += command.bytes;
@@ -142,8 +144,9 @@ struct user_commands : state_machine {
       = has_account
           ? count_membership(account, is_listed ? &before : nullptr, membership)
           : membership;
-    // Keep `changed_at` if the group has merely become a large group, because
-    // `sync` would report a new value as a join.
+    // Keep the membership's `changed_at` if the chat group has merely grown
+    // large enough to get its own pub/sub channel. A client's `sync` request
+    // would report a new value as a join.
     counted.changed_at
       = is_listed && membership.has_channel && !before.has_channel
           ? before.changed_at
@@ -172,8 +175,9 @@ struct user_commands : state_machine {
       = before != nullptr && membership.has_channel && !before->has_channel;
     if (has_grown)
       membership.since_ms = before->since_ms;
-    // Keep the original adder when a membership is only refreshed, as by the
-    // first message of a direct conversation.
+    // Keep `adder`, the user whose quota this membership counts against, when a
+    // membership is only refreshed, as by the first message of a direct
+    // conversation.
     if (has_grown
         || (before != nullptr && membership.kind == conv_kind::direct))
       membership.adder = before->adder;
@@ -277,8 +281,8 @@ struct user_commands : state_machine {
       command.on ? ++conv->row.reachable : --conv->row.reachable;
       view_.changed(*conv);
     }
-    // Messages for a new member may have been applied before this command.
-    // Queue push notifications for those too.
+    // Messages for a new member may have been applied before this shard learned
+    // of the member's push device. Queue push notifications for those too.
     const auto known
       = version_ >= version_1_0 ? member->row.read : member->row.delivered;
     if (!command.on || known >= conv->row.last_message)
@@ -333,8 +337,9 @@ struct user_commands : state_machine {
       return;
     auto& kept = devices.given_up;
     for (const auto& failed : command.given_up) {
-      // Replace the failures that the new record covers, so that one busy
-      // conversation cannot evict the records of others.
+      // Replace the records of failed push notifications that the new record
+      // covers, so that one busy conversation cannot evict the records of
+      // others.
       std::erase_if(kept, [&failed](const failed_push& old) {
         return old.conv == failed.conv && old.device == failed.device
                && old.after == failed.after;

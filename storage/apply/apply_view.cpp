@@ -102,7 +102,8 @@ std::vector<std::string> apply_view::keys_in(const std::string& begin,
                                              std::size_t limit) {
   std::vector<std::string> keys;
   // Read extra keys, because each pending write may delete one. The result must
-  // not depend on batch boundaries, which differ between replicas.
+  // not depend on how commands are split into write batches, which differs
+  // between replicas.
   if (error_.empty() && !finder_(begin, end, limit + changes_.size(), keys))
     error_ = "cannot read the keys of a table";
   if (!error_.empty())

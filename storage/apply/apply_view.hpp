@@ -89,18 +89,21 @@ public:
   keys_in(const std::string& begin, const std::string& end,
           std::size_t limit = UINT32_MAX);
 
-  /// Return cached rows, or null if absent or unreadable. Valid until the batch
-  /// ends. After changing a row, call `changed`.
+  /// These functions return a cached row, or null if it is absent or
+  /// unreadable. The pointer is valid until the write batch ends. After
+  /// changing a row, call `changed`.
   cached_conversation* conversation(const data_keys& keys, const conv_id& conv);
   cached_member* member(const data_keys& keys, const conv_id& conv,
                         const user_id& user);
   void changed(cached_conversation& row) { conversations_.changed(row); }
   void changed(cached_member& row) { members_.changed(row); }
-  /// Delete the row. Do not use `row` afterwards.
+  /// These functions delete a cached row from its table. Do not use `row`
+  /// afterwards.
   void erase(cached_conversation& row);
   void erase(cached_member& row);
 
-  /// The shard's cached `log_clock`. After changing it, store it with `put`.
+  /// The shard's deterministic clock, from the cache. After changing it, store
+  /// it with `put`.
   log_clock& clock(shard_id shard, const data_keys& keys);
 
   /// The cached bounds of the shard's event feed. After changing them, store
@@ -112,10 +115,10 @@ public:
   [[nodiscard]] const key_ranges& erased() const noexcept { return erased_; }
   const row_changes& changes();
 
-  /// Call it when the batch was written.
+  /// Call this after the buffered changes were written to the database.
   void done();
 
-  /// Call it when the batch was discarded. Drops all cached rows.
+  /// Call this if the buffered changes were discarded. Drops all cached rows.
   void forget();
 
   /// Empty if every read of this batch succeeded.

@@ -160,7 +160,8 @@ struct owner_cascade : state_machine {
         view_.erase(keys_.reply(gone.row.conv, thread->root, entry.seq));
   }
 
-  /// A bitmap row covers a run of messages, so delete it when the last expires.
+  /// Each row of the `deleted` table is a bitmap for a block of consecutive
+  /// messages. Delete the row when the block's last message expires.
   void on(rows_of<data_table::deleted>, const gone_messages& gone) {
     for (const auto& entry : gone.messages)
       if (const auto run = deleted_row::run_of(entry.ordinal);
@@ -191,7 +192,8 @@ struct owner_cascade : state_machine {
       const bool may_be_retried
         = version_ >= version_1_0
           && !(message != nullptr ? message->imported : tombstone->imported);
-      // After limits::dedupe_age_max, a newer message may have the same cid.
+      // After limits::dedupe_age_max, a newer message may have the same
+      // idempotency key (`cid`).
       const auto key = keys_.dedupe(gone.row.conv, entry.from, cid);
       dedupe_row row;
       if (!view_.read(key, row) || row.seq != entry.seq)
@@ -224,8 +226,8 @@ struct owner_cascade : state_machine {
 
   // -- rule `by_handler`: deleted account -------------------------------------
 
-  /// A user's unattached files and avatar are indexed under seq 0, so the job's
-  /// range ends before seq 1.
+  /// Starts a job that deletes a deleted user's avatar and unattached uploads.
+  /// They are indexed under seq 0, so the job's range ends before seq 1.
   void on(rows_of<data_table::held_file>, const start_sweep& gone) {
     start_job(
       {.work = release_files_job{gone.user.value(), message_seq{1}, index_},
@@ -242,8 +244,8 @@ struct owner_cascade : state_machine {
     erase_invites_of(gone.user);
   }
 
-  /// Erases the reasons in the reports that the user filed. The reports stay
-  /// open, because they concern other users.
+  /// Erases the reasons in the abuse reports that a deleted user filed. The
+  /// reports stay open, because they concern other users.
   void on(rows_of<data_table::reporter>, const start_sweep& gone) {
     reporter_row reporter;
     if (gone.mode != removal_mode::erase

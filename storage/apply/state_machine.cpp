@@ -222,8 +222,8 @@ state_machine::open_channel(apply_view::cached_conversation& group,
   check_invariant(!row.has_channel,
                   "a group's broadcast channel is created once");
   row.has_channel = true;
-  // Treat this as a member removal, because a deleted group with other members
-  // may have had the same id.
+  // Advance `last_removal` to invalidate cached member lists, because a deleted
+  // chat group with other members may have had the same id.
   row.last_removal = row.head;
   view_.changed(group);
   auto users = list_members(row.conv, {}, row.member_count);

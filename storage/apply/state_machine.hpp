@@ -38,12 +38,14 @@ namespace caucus::storage {
   return refused(errc::muted, std::string{caucus::describe(errc::muted)});
 }
 
-/// The timestamp of the conversation entry that a command adds.
+/// The timestamp of the conversation event (message, edit, ...) that a command
+/// adds.
 [[nodiscard]] unix_ms time_of_entry(const auto& command) {
   return snowflake::display_time(command.id, command.ts);
 }
 
-/// Builds the conversation entry that a command adds, without its `seq`.
+/// Builds the conversation event (message, edit, ...) that a command adds,
+/// without its `seq`.
 template <class Command>
 [[nodiscard]] conv_entry entry_of(const Command& command,
                                   entry_content content) {
@@ -77,8 +79,9 @@ private:
 };
 
 /// Applies the Raft commands of one shard. It is cheap to construct, once per
-/// batch of entries. A command that its proposer should have rejected (an
-/// invalid name, another shard's conversation) fails and changes nothing.
+/// batch of Raft log entries. A command that the proposing node should have
+/// rejected (an invalid name, another shard's conversation) fails and changes
+/// nothing.
 ///
 /// Each command needs an `on` overload in one of the apply_*.cpp files, or that
 /// file does not compile.
@@ -99,7 +102,8 @@ protected:
     apply_view::cached_conversation* conv = nullptr;
     apply_view::cached_member* self = nullptr;
     errc error = errc::none;
-    /// The sender is a service or a server admin, so `self` may be null.
+    /// True if the sender is a backend, bot or server admin. These need not be
+    /// members of the conversation, so `self` may be null.
     bool privileged = false;
 
     [[nodiscard]] bool is_group() const noexcept {
@@ -118,13 +122,14 @@ protected:
     [[nodiscard]] bool is_admin() const noexcept {
       return privileged || self->row.role != member_role::member;
     }
-    /// Whether the entry has expired, or is in history hidden from this member.
+    /// Whether the conversation event at `seq` has expired, or is in history
+    /// hidden from this member.
     [[nodiscard]] bool hides(message_seq seq) const noexcept {
       return seq < conv->row.first_seq
              || (!privileged && self != nullptr && seq < self->row.first_seq);
     }
-    /// Returns the error for a block, a timeout or a read-only conversation, or
-    /// nullopt if the user may write.
+    /// Returns an error if the user is blocked, is in a moderation timeout, or
+    /// has read-only access. Returns nullopt if the user may write.
     [[nodiscard]] std::optional<apply_result>
     refusal_to_write(right needed, unix_ms now_ms) const;
   };
@@ -162,28 +167,33 @@ protected:
     return has_sanctions() ? at.refusal_to_write(right::invite, now_ms)
                            : std::nullopt;
   }
-  /// A timed-out admin loses moderation powers. Otherwise they could promote a
-  /// friend, who could lift the timeout.
+  /// Whether the sender is in a moderation timeout, which suspends an admin's
+  /// powers. Otherwise the admin could promote a friend, who could lift the
+  /// timeout.
   [[nodiscard]] bool is_timed_out_actor(const context& at,
                                         const auto& command) const {
     return has_sanctions() && at.is_muted(time_of_entry(command));
   }
 
-  /// Returns the Raft log index to store in a row whose change `sync` must
-  /// report. Never use it for a change that is hidden from the row's readers.
+  /// Returns the Raft log index to store in a changed row, so that a client's
+  /// `sync` request finds the change. Never use it for a change that must stay
+  /// hidden from the users who can read the row.
   [[nodiscard]] log_index stamp() const noexcept {
     return version_ >= version_1_0 ? index_ : log_index{};
   }
 
-  /// Stores the conversation's next entry, and gives it its `seq` and
-  /// `ordinal`.
+  /// Appends an event to the conversation. Assigns its `seq`, and its
+  /// `ordinal`, the running message count from which unread counts are
+  /// computed.
   void append_entry(apply_view::cached_conversation& conv, conv_entry& entry);
-  /// Stores an entry other than a user message, and its event feed row.
-  /// `changes` holds the member rows that the command has changed.
+  /// Stores a conversation event other than a user message, and adds it to the
+  /// event feed for backends. `changes` holds the member rows that the command
+  /// has changed.
   apply_result put_entry(const context& at, conv_entry entry,
                          written_rows changes = {});
 
-  /// Advances the shard's `log_clock` to `at_ms`, and returns its value.
+  /// Advances the shard's deterministic clock (`log_clock`) for a command with
+  /// the timestamp `at_ms`. Returns the clock's value in seconds.
   std::uint32_t log_seconds(unix_ms at_ms);
 
   /// Returns the original result for a known idempotency key (`cid`), or
@@ -192,12 +202,13 @@ protected:
   first_result(const row_key<dedupe_row>& dedupe_key, std::uint64_t hash,
                std::uint32_t now);
   /// Clears the content hash of deleted text, because short text could be
-  /// brute-forced from it. Any command with this `cid` then counts as a retry.
-  /// `id` identifies the original command, because a `cid` can be reused after
-  /// limits::dedupe_age_max.
+  /// brute-forced from it. Any command with this idempotency key (`cid`) then
+  /// counts as a retry. `id` identifies the original command, because a `cid`
+  /// can be reused after limits::dedupe_age_max.
   void forget_hash(const conv_id& conv, const user_id& from,
                    const std::string& cid, message_id id);
-  /// Calls `forget_hash` for the message's last edit, if that edit had a `cid`.
+  /// Clears the content hash of the message's last edit (see `forget_hash`), if
+  /// that edit had an idempotency key.
   void forget_last_edit(const conv_id& conv, const conv_entry& message);
   /// Calls `change` unless the idempotency key (`cid`) was already applied, so
   /// that a late retry cannot undo newer changes. No-op commands are recorded
@@ -218,25 +229,27 @@ protected:
     return result;
   }
 
-  /// Adds a row to the shard's event feed. A command may do this once.
+  /// Adds an event to the shard's event feed, which backends read. A Raft
+  /// command may call this at most once.
   void note_event(feed_kind kind, const std::string& name, message_seq seq,
                   unix_ms at_ms);
   /// Adds an event feed row. Each event of one command needs its own `number`.
   void put_event(const feed_row& row, std::uint64_t number = 0);
 
-  /// Adds a `user_changed` event without advancing the shard's `log_clock`.
-  /// Only the leader's timestamps may do that, and `now_ms` can come from any
-  /// node.
+  /// Adds a `user_changed` event to the event feed without advancing the
+  /// shard's deterministic clock (`log_clock`). Only the leader's timestamps
+  /// may do that, and `now_ms` can come from any node.
   void put_user_event(const user_id& user, unix_ms now_ms);
 
-  /// Appends rows to the transactional outbox, and returns their count.
+  /// Queues cross-shard tasks in the transactional outbox, and returns their
+  /// count.
   std::uint32_t put_outbox(std::vector<outbox_row> rows);
   std::uint64_t newest_outbox_row();
   std::uint32_t outbox_rows_after(std::uint64_t row) {
     return static_cast<std::uint32_t>(newest_outbox_row() - row);
   }
-  /// Queues outbox rows that write `membership` to these users' conversation
-  /// lists.
+  /// Queues cross-shard tasks that write `membership` to these users'
+  /// conversation lists.
   std::uint32_t put_memberships(const std::vector<user_id>& users,
                                 const membership_row& membership);
   /// Notifies `conv`, or all of the user's conversations if `conv` is empty,
@@ -244,17 +257,17 @@ protected:
   std::uint32_t put_reach(const user_id& user, const conv_id& conv, bool on) {
     return put_outbox({{.user = user, .work = push_reach{conv, on}}});
   }
-  /// Makes the push worker recheck all of the user's conversations. Returns the
-  /// value for `apply_result::outbox_rows`.
+  /// Queues a task that checks all of the user's conversations for pending push
+  /// notifications. Returns the value for `apply_result::outbox_rows`.
   std::uint32_t release_pushes(const user_id& user);
   /// Call this when a member reads messages, so that a displayed push
   /// notification is rechecked. The caller stores `member`. Returns the number
-  /// of outbox rows added.
+  /// of tasks queued in the cross-shard outbox.
   std::uint32_t check_notification(const conv_id& conv, member_row& member);
   /// Marks the conversation as needing push notifications, with one row however
   /// many messages are pending. `message` is the newest message, and those up
-  /// to `after` need no notification. `close` is the seq of the stream close or
-  /// edit that triggers the notification, if any.
+  /// to `after` need no notification. `close` is the seq of the edit, or end of
+  /// a streamed message, that triggers the notification, if any.
   ///
   /// Returns 1 if the row is new, and otherwise 0, because the push worker
   /// detects changes to an existing row by itself.
@@ -267,9 +280,9 @@ protected:
                                     const std::string& after,
                                     std::size_t limit);
   [[nodiscard]] bool lacks_channel(const conversation_row& conv) const;
-  /// Switches a large group to its own broadcast channel, and updates its
+  /// Switches a large chat group to its own pub/sub channel, and updates its
   /// members' conversation lists, except those of the sorted `newcomers`.
-  /// Returns the number of outbox rows added.
+  /// Returns the number of tasks queued in the cross-shard outbox.
   std::uint32_t open_channel(apply_view::cached_conversation& group,
                              unix_ms now_ms,
                              const std::vector<user_id>& newcomers = {});
@@ -281,9 +294,11 @@ protected:
   /// read.
   std::uint64_t ordinal_at(const conversation_row& conv, message_seq seq);
 
-  // Mentions (apply_mentions.cpp). The caller must store a modified `conv`.
-  /// Returns the members among `names`. Falls back to lower case, so `Ann`
-  /// matches `ann`.
+  // The mention functions below are in apply_mentions.cpp. If one modifies
+  // `conv`, the caller must store it.
+  //
+  // Returns those of `names` that are members of the conversation. Falls back
+  // to lower case, so `Ann` matches `ann`.
   std::vector<user_id> resolve_mentions(const conv_id& conv,
                                         const std::vector<user_id>& names);
   /// Updates the message's mentions according to the @names added to or removed
@@ -293,12 +308,14 @@ protected:
                                    std::string_view old_body = {});
   /// Records the mentions of a new message.
   void note_mentions(conversation_row& conv, const conv_entry& message);
-  /// Updates the mention rows for `edit`, the conversation's next entry, which
-  /// turns `before` into `after`. Returns whether the edit adds a mention.
+  /// Updates the stored mentions for an edit that is about to be appended, and
+  /// that turns the message `before` into `after`. Returns whether the edit
+  /// adds a mention.
   bool change_mentions(conversation_row& conv, const conv_entry& before,
                        const conv_entry& after, edit_entry& edit);
-  /// Marks a thread-only reply as unread for the thread's participants, as of
-  /// the seq `cause`. Returns the number of member rows changed.
+  /// Marks a reply that appears only in its thread as unread for the thread's
+  /// participants. `cause` is the seq of the event that makes it unread.
+  /// Returns the number of member rows changed.
   std::uint32_t note_reply(const conv_id& conv, const conv_entry& reply,
                            message_seq cause);
   /// Removes a message from all unread mention lists (`mentioned_by`).
@@ -316,13 +333,14 @@ protected:
   apply_result check_hook(const append_message& command);
   user_id find_hook_creator(const append_message& command);
   void erase_hooks_of(const conv_id& conv);
-  /// Deletes a message's reports, and any attachments that were kept only for
-  /// them. Returns whether there were reports.
+  /// Deletes a message's abuse reports, and any attachments that were kept only
+  /// for them. Returns whether there were reports.
   bool erase_reports(const conv_id& conv, message_seq seq);
-  /// Whether the message has an open report, which preserves its attachments.
+  /// Whether the message has an open abuse report, which preserves its
+  /// attachments.
   bool is_evidence(const conv_id& conv, message_seq seq);
-  /// Erases the emoji or button choice from the entry `seq`. Returns false if
-  /// the entry is not a reaction or button click.
+  /// Erases the emoji or button choice from the conversation event at `seq`.
+  /// Returns false if the event is not a reaction or button click.
   bool blank_entry(const conv_id& conv, message_seq seq, unix_ms now_ms);
 
   apply_result check_new_stream(const append_message& command,
@@ -331,8 +349,8 @@ protected:
   /// this after `append_entry`.
   void open_stream(const append_message& command, conversation_row& conv,
                    conv_entry& entry);
-  /// Fills in the current text of an open streamed message, and returns its
-  /// length.
+  /// Fills in the current text of a message that is still being streamed, and
+  /// returns its length.
   std::uint32_t fill_open_message(const conv_id& conv, conv_entry& entry);
 
   /// Who attaches files, and where. An empty `conv` means the user's own
@@ -346,10 +364,12 @@ protected:
   /// another use, and with `conflict` if it is incomplete or already attached.
   apply_result check_files(const std::vector<file_ref>& files,
                            const file_use& use);
-  /// Attaches files that have passed `check_files` to the entry `seq`.
+  /// Attaches files that have passed `check_files` to the conversation event at
+  /// `seq`.
   std::vector<attachment> attach_files(const std::vector<file_ref>& files,
                                        message_seq seq);
-  /// Marks files for garbage collection. Call `note_removed_text` too.
+  /// Marks files for garbage collection. Call `note_removed_text` too, so that
+  /// their names are purged from disk.
   void release_files(const std::vector<attachment>& files);
   void release_held_files(const release_files_job& work, job_row& job);
   /// Returns the link preview for the new message `seq`, and attaches its
@@ -357,10 +377,11 @@ protected:
   std::optional<link_card> attach_card(const append_message& command,
                                        message_seq seq);
   /// Marks the link preview's image for garbage collection, even if the message
-  /// has an open report.
+  /// has an open abuse report.
   void release_card(const message_entry& message);
-  /// Replaces `avatar` with `wanted`. If the result is `fresh`, the caller must
-  /// store `avatar`. `seq` is 0 for a user's avatar.
+  /// Replaces `avatar` with `wanted`. If that changed it
+  /// (`apply_result::fresh`), the caller must store `avatar`. `seq` is 0 for a
+  /// user's avatar.
   apply_result set_avatar(file_id& avatar, const std::optional<file_id>& wanted,
                           const file_use& use, message_seq seq, unix_ms now_ms);
 
@@ -368,7 +389,7 @@ protected:
     const conversation_row& row;
     unix_ms now_ms = 0;
   };
-  /// The entries being deleted: those with a seq in [begin, end).
+  /// The conversation events being deleted: those with a seq in [begin, end).
   struct gone_messages {
     conversation_row& row; // the caller stores it
     message_seq begin;
@@ -379,14 +400,15 @@ protected:
   struct expired_messages : gone_messages {
     bool keeps_reports = false;
   };
-  /// Execute the cascading delete rules of table_list.hpp in this shard.
+  /// These functions delete the rows in this shard that depend on a deleted
+  /// object, following the cascading delete rules of table_list.hpp.
   void cascade(const gone_conversation& gone);
   void cascade(const gone_messages& deleted);
   void cascade(const expired_messages& expired);
   void cascade(const start_sweep& person);
 
-  /// Runs a job's first step immediately. If work remains, queues the job
-  /// behind the shard's other jobs.
+  /// Runs a background job's first step immediately. If work remains, queues
+  /// the job behind the shard's other jobs.
   void start_job(job_row job);
   job_queue read_jobs();
   /// Every command that removes user content must call this, so that the next
@@ -394,8 +416,9 @@ protected:
   void note_removed_text(unix_ms at_ms);
   void erase_draft(const conv_id& conv, const user_id& user, unix_ms now_ms);
 
-  /// Update the user and group directory. Call these after changing a field
-  /// that `listing_of` reads, and after deleting a group.
+  /// These functions update the search index for users and chat groups. Call
+  /// them after changing a field that `listing_of` reads, and after deleting a
+  /// group.
   void index_user(const user_id& user, const user_row& row);
   void index_group(const conv_id& conv);
   void index_older_rows(directory_job& work, job_row& job);
@@ -410,7 +433,8 @@ protected:
   std::uint64_t number_ = 0; // the command's position in its Raft log entry
 
 private:
-  // One function in each apply_*.cpp.
+  // Each overload applies one category of Raft commands, and is defined in that
+  // category's apply_*.cpp.
   apply_result handle(command_view<commands_of_accounts> command);
   apply_result handle(command_view<commands_of_buttons> command);
   apply_result handle(command_view<commands_of_control> command);

@@ -1,5 +1,5 @@
-// A sealed object consists of nonce and ciphertext, or of checksum and
-// plaintext. Implemented with libsodium.
+// A stored ("sealed") backup object consists of nonce and ciphertext or,
+// without encryption, of checksum and plaintext. Implemented with libsodium.
 #include "storage/backup/cipher.hpp"
 
 #include "support/file.hpp"

@@ -28,8 +28,8 @@ public:
 
   [[nodiscard]] std::string seal(std::string_view path,
                                  std::string_view bytes) const;
-  /// Returns nullopt if `box` is corrupt, or was sealed with another key or
-  /// path.
+  /// Decrypts and verifies the stored backup object `box`. Returns nullopt if
+  /// it is corrupt, or was written with another encryption key or path.
   [[nodiscard]] std::optional<std::string> open(std::string_view path,
                                                 std::string_view box) const;
 

@@ -40,8 +40,8 @@ struct log_segment {
 
 using erasure_list = std::vector<remove_user>;
 
-/// One shard in one backup: a full copy of its rows at `base`, plus the Raft
-/// log entries since then.
+/// One shard in one backup: a full copy of its rows at the Raft log index
+/// `base`, plus the Raft log entries since then.
 struct shard_index {
   static constexpr version_number added_in = 3;
 
@@ -50,8 +50,8 @@ struct shard_index {
   log_index purge_through{}; // `job_queue::purge_through` at `base`
   object_list log{};         // each is a log_segment
   log_index applied{};
-  /// Hash of the entry at `applied`, or 0 if that entry had been compacted
-  /// away.
+  /// Hash of the Raft log entry at `applied`, or 0 if that entry had been
+  /// compacted away.
   std::uint64_t applied_hash = 0;
   object_ref files{}; // a file_list
   file_list new_files{};
@@ -75,7 +75,8 @@ struct manifest {
   std::vector<kept_backup> kept{};
   node_id writer{};
   cluster_format format{};
-  /// The latest high-water mark among the nodes' message id generators.
+  /// The highest timestamp that any node's message id generator had reserved
+  /// (its high-water mark).
   unix_ms horizon_ms = 0;
   object_list shards{};           // a shard_index for each Raft group
   std::vector<shard_id> behind{}; // shards backed up without their leader

@@ -1,8 +1,8 @@
 // Prunes backups without locks, and without relying on clocks.
 //
-// A backup's number is its parent's plus 1. It references only its parent's
-// objects and new objects, whose names start with its own number. The manifest
-// that sorts last defines which backups exist.
+// A backup's number is that of the previous backup (its parent) plus 1. It
+// references only its parent's objects and new objects, whose names start with
+// its own number. The manifest that sorts last defines which backups exist.
 //
 // Once manifest N exists, a concurrent backup can sort last only if its number
 // is at least N, so its parent's is at least N - 1. Pruning therefore keeps
@@ -32,8 +32,9 @@ path_set find_used(repository& target, shard_id shard,
     for (const auto& object : objects)
       used.insert(path_of(shard, object));
   };
-  // Track visited lists separately from `used`, because an uploaded file may
-  // have the same content, and thus the same name, as a list.
+  // Some backup objects are lists of other objects. Track the visited lists
+  // separately from `used`, because an uploaded file may have the same content,
+  // and thus the same name, as a list.
   std::set<object_ref> opened{object_ref{}};
   const auto is_new
     = [&](const object_ref& list) { return opened.insert(list).second; };
@@ -59,8 +60,9 @@ struct pruning {
   std::uint64_t number;
   const std::function<void()>& on_progress;
 
-  /// Returns an empty manifest if it is corrupt, and thus unusable. Throws if
-  /// it is missing, because a newer pruning run has then made our view stale.
+  /// Loads a backup's manifest. Returns an empty one if it is corrupt. Throws
+  /// if it is missing, because a newer pruning run has then made our list of
+  /// backups stale.
   manifest load_manifest(const std::string& name) const {
     on_progress();
     try {

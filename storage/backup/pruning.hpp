@@ -8,19 +8,22 @@
 
 namespace caucus::backups {
 
-/// Call this after writing `newest`. Always deletes expired manifests. Every
-/// `rules.keep` backups, and once a day, it also deletes unreferenced objects,
-/// and throws `damage` if a retained backup lacks an object.
+/// Call this after writing the backup `newest`. Always deletes expired
+/// manifests. Every `rules.keep` backups, and once a day, it also deletes
+/// unreferenced objects, and throws `damage` if a retained backup lacks an
+/// object.
 ///
 /// Safe to interrupt, and to run while other nodes write or prune.
 void prune(repository& target, const manifest& newest, const policy& rules,
            const std::function<void()>& on_progress);
 
-/// Throws `damage` if an object that `index` references is missing.
+/// Throws `damage` if an object of this shard's backup is missing. `index`
+/// refers to the `shard_index` that lists the objects.
 void check_objects(repository& target, shard_id shard, const object_ref& index);
 
-/// Verifies a bounded sample of the objects that `index` references, using
-/// `turn` as the seed. Throws `damage` if one is missing or corrupt.
+/// Verifies a bounded sample of the objects in one shard's backup (`index`),
+/// using `turn` as the sampling seed. Throws `damage` if one is missing or
+/// corrupt.
 void read_back(repository& target, shard_id shard, const object_ref& index,
                std::uint64_t turn);
 

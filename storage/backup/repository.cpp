@@ -25,7 +25,8 @@ void throw_if_failed(const files::result& step) {
     throw std::runtime_error{step.problem};
 }
 
-/// Keeps one deletion per user, preferring mode `erase` over `keep`.
+/// Keeps one account deletion per user, preferring one that also erases the
+/// user's messages.
 erasure_list without_repeats(erasure_list all) {
   std::ranges::sort(all, [](const remove_user& a, const remove_user& b) {
     return std::tie(a.user, b.mode, a.now_ms)
@@ -184,8 +185,9 @@ void repository::add_erasures(const erasure_list& found) {
       all.insert(all.end(), known.begin(), known.end());
       before = to_bytes(known);
     } catch (const damage&) {
-      // Skip the list. If it is corrupt, `found` was rebuilt in full. If it is
-      // missing, another node has just merged it into a new list.
+      // Skip this unreadable list of deleted accounts. If it is corrupt, the
+      // caller has rebuilt the full list in `found`. If it is missing, another
+      // node has just merged it into a new list.
     }
   const auto after = to_bytes(without_repeats(std::move(all)));
   if (names.size() == 1 && after == before)

@@ -75,9 +75,9 @@ public:
   /// `damage` if there is no such list.
   [[nodiscard]] erasure_list load_erasures();
   [[nodiscard]] bool has_erasures();
-  /// Merges `found` and the stored deletion lists into one new list, dropping
-  /// corrupt lists. It deletes only the lists that it has read, so nodes may
-  /// call it concurrently.
+  /// Merges `found` and the stored lists of deleted accounts into one new list,
+  /// dropping corrupt lists. It deletes only the lists that it has read, so
+  /// nodes may call it concurrently.
   void add_erasures(const erasure_list& found);
 
 private:

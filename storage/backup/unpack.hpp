@@ -18,8 +18,8 @@ struct damage_handlers {
   std::function<void(const std::string&)> shard;
 };
 
-/// Restores a replica of each Raft group into the empty `db`, with all entries
-/// applied, and writes the uploaded files to the directory `uploads`.
+/// Restores a replica of each Raft group into the empty `db`, with all Raft log
+/// entries applied, and writes the uploaded files to the directory `uploads`.
 void unpack(repository& from, const manifest& backup, storage::database& db,
             const std::string& uploads, const damage_handlers& on_damage);
 

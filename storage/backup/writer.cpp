@@ -27,7 +27,8 @@ namespace {
 
 using storage::data_table;
 
-/// Builds a one-component row key in the format of `storage::chunk_rows`.
+/// Builds a database key from a table and one name, without the shard prefix,
+/// as keys appear in `storage::chunk_rows`.
 std::string key_in(data_table table, std::string_view name = {}) {
   return std::string(1, static_cast<char>(table)).append(name);
 }
@@ -69,7 +70,8 @@ class shard_writer {
 public:
   shard_writer(backup_run& run, shard_id shard) : run_(run), shard_(shard) {}
 
-  /// Stores the new index, and adds the shard to `draft`.
+  /// Backs up the shard, stores its new `shard_index`, and adds that to the
+  /// manifest `draft`. `earlier` is the previous backup's `shard_index`.
   void write(const object_ref& earlier, manifest& draft) {
     index_ = run_.target.load<shard_index>(shard_, earlier);
     reuse({earlier, index_.rows, index_.files});
@@ -93,8 +95,9 @@ private:
       return;
     if (purge_through < index_.purge_through)
       run_.has_rolled_back = true;
-    // The control group always gets a full backup, because its Raft log
-    // contains the file store's S3 credentials.
+    // The control group (the Raft group for cluster metadata) always gets a
+    // full backup, because its Raft log contains the file store's S3
+    // credentials.
     const bool needs_base = shard_ == control_shard || run_.needs_all_erasures
                             || purge_through != index_.purge_through
                             || !append_log();
@@ -147,8 +150,8 @@ private:
       inspect_row(key, *value);
   }
 
-  /// Looks up the rows that an entry's commands refer to. The Raft log alone
-  /// does not show whether the state machine accepted a command.
+  /// Looks up the rows that a Raft log entry's commands refer to. The Raft log
+  /// alone does not show whether the state machine accepted a command.
   void inspect_entry(const log_entry& entry) {
     if (entry.kind != entry_kind::command)
       return;
@@ -361,7 +364,8 @@ written_backup write_backup(repository& target, const source& from,
   const auto began = from.now();
   const auto names = target.list_manifests();
   auto parent = target.load_newest(names).value_or(manifest{});
-  // Inherit the signing keys, because this node may have missed a rotation.
+  // Copy the token signing keys from the previous backup, because this node may
+  // have missed a rotation.
   draft.token_key = parent.token_key;
   backup_run run{target,
                  from,

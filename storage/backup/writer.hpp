@@ -12,7 +12,8 @@ namespace caucus::backups {
 
 /// The cluster to back up.
 struct source {
-  /// Reads from the same replica of a shard each time. Throws if that fails.
+  /// Reads a batch of a shard's rows or Raft log entries, always from the same
+  /// replica. Throws if that fails.
   std::function<storage::frozen_page(const storage::frozen_query&)> read;
   files::file_store& uploads;
   wall_clock now;
@@ -32,11 +33,12 @@ struct written_backup {
   std::string found_damage{};
 };
 
-/// The caller sets `writer`, `format`, `horizon_ms` and `behind`, either in
-/// `draft` or in `freeze`. `freeze` also adds to the `token_key` inherited from
-/// the previous backup. An unreachable shard is carried over from that backup.
-/// After a failure, earlier backups remain intact, and the next call reuses the
-/// objects that were already uploaded.
+/// Writes one backup. The caller sets the manifest fields `writer`, `format`,
+/// `horizon_ms` and `behind`, either in `draft` or in the callback
+/// `source::freeze`. That callback also adds to the signing keys (`token_key`)
+/// inherited from the previous backup. An unreachable shard is carried over
+/// from that backup. After a failure, earlier backups remain intact, and the
+/// next call reuses the objects that were already uploaded.
 [[nodiscard]] written_backup write_backup(repository& target,
                                           const source& from, manifest draft,
                                           const policy& rules);

@@ -36,7 +36,7 @@ struct s3_call {
   std::string range{};
   std::string query{}; // set only for bucket-level requests
   std::size_t answer_bytes_max = error_bytes_max;
-  // The response:
+  // The remaining fields hold the HTTP response.
   long status = 0;
   std::string body{};
 };

@@ -49,8 +49,9 @@ public:
   /// Also succeeds if there is no such object.
   virtual result remove(const std::string& name) = 0;
 
-  /// Returns a client-facing reason, or an empty string if uploads are enabled,
-  /// even if the store is temporarily unreachable. Never blocks.
+  /// Returns why uploads are disabled, in words for clients. Returns an empty
+  /// string if uploads are enabled, even if the store is temporarily
+  /// unreachable. Never blocks.
   [[nodiscard]] virtual std::string why_uploads_are_off() const = 0;
 };
 

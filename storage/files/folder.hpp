@@ -10,7 +10,8 @@ namespace caucus::files {
 
 /// The subdirectory for uploaded files in a data directory or a backup.
 inline constexpr const char* local_folder = "files";
-/// A store's subdirectory for temporary files that are still being written.
+/// A file store's subdirectory for temporary files that are still being
+/// written.
 inline constexpr const char* drafts_folder = "unfinished";
 
 /// Appends up to `limit` object names, in any order. Ignores other files.

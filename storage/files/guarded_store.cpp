@@ -29,8 +29,9 @@ result check_ownership(const store_view& view) {
   return {};
 }
 
-/// Checks ownership before and after the write. The second check proves that
-/// the write finished before any migration started listing the files.
+/// Checks that this cluster owns the file store, both before and after the
+/// write. The second check proves that the write finished before any migration
+/// started listing the files.
 template <class Change>
 result change_if_owned(const store_view& view, Change change) {
   auto step = check_ownership(view);
@@ -53,8 +54,8 @@ result guarded_store::read(const std::string& name, std::uint64_t offset,
                            std::size_t length) {
   const auto now = view()->stores.empty() ? checked_view() : view();
   result worst{outcome::missing};
-  // Try the oldest store first. A migration copies a file before deleting it,
-  // so this order cannot miss a file that is being moved.
+  // Try the oldest file store first. A migration copies a file before deleting
+  // it, so this order cannot miss a file that is being moved.
   for (const auto& store : now->stores) {
     auto found = store.objects ? store.objects->read(name, offset, length)
                                : not_ready(*now);
@@ -65,8 +66,8 @@ result guarded_store::read(const std::string& name, std::uint64_t offset,
   }
   if (worst.code == outcome::failed)
     return worst;
-  // Report `missing` only if we own the store; otherwise the file may have
-  // moved.
+  // Report `missing` only if this cluster still owns the file store; otherwise
+  // the file may have moved.
   auto owned = check_ownership(*now);
   return owned.ok() ? worst : owned;
 }
@@ -76,8 +77,9 @@ result guarded_store::remove(const std::string& name) {
   if (now->stores.size() > 1)
     return failure(
       "files cannot be deleted until the file migration has finished");
-  // Delete only from a verified store. If this node sees a mere copy, the file
-  // would stay in the real store for ever.
+  // Delete only from a file store that is local, or proven to be the one that
+  // the other nodes use. If this node sees a mere copy, the file would stay in
+  // the real store for ever.
   const bool is_local = !now->stores.empty() && now->stores[0].row.is_local();
   if (!is_local && (!now->is_confirmed || !now->why_off.empty()))
     return not_ready(*now);

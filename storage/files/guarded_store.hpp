@@ -1,6 +1,6 @@
-// The node's `file_store`. It checks the store's ownership marker before and
-// after each write, so that a node with a stale configuration never
-// acknowledges a write to the wrong store.
+// The node's `file_store`. It checks the marker file that names the store's
+// owning cluster before and after each write, so that a node with a stale
+// configuration never acknowledges a write to the wrong store.
 #pragma once
 
 #include "storage/files/marker.hpp"
@@ -17,12 +17,14 @@ struct found_store {
   object_store_ptr objects{}; // null if this node cannot access the store
 };
 
-/// The result of the node's last file store check.
+/// The file stores that this node can access and their state, as of the node's
+/// last periodic check.
 struct store_view {
   std::vector<found_store> stores{}; // oldest first; the last is current
   std::string owner{}; // this cluster's id, as written in marker files
-  /// True if this is the only node, or if it has read another node's probe file
-  /// in the current store, which proves that the store is shared.
+  /// True if this is the only node, or if it has read a test file (probe) that
+  /// another node wrote to the current file store, which proves that the store
+  /// is shared.
   bool is_confirmed = false;
   std::string why_off{}; // why uploads are disabled; shown to clients
   store_report report{};
@@ -37,14 +39,15 @@ public:
   result remove(const std::string& name) override;
   [[nodiscard]] std::string why_uploads_are_off() const override;
 
-  /// Never null.
+  /// Returns the latest known state of the file stores. Never null.
   [[nodiscard]] std::shared_ptr<const store_view> view() const;
   void publish(store_view view);
 
   /// Returns this node's file store status, or nullopt if it is empty.
   [[nodiscard]] std::optional<store_report> report() const;
 
-  /// Like `view`, but waits up to limits::store_check_wait for a pending check.
+  /// Like `view`, but waits up to limits::store_check_wait for a pending check
+  /// of the file stores to finish.
   [[nodiscard]] std::shared_ptr<const store_view> checked_view() const;
 
 private:

@@ -7,7 +7,8 @@
 namespace caucus::files {
 
 inline constexpr const char* marker_name = "caucus-store";
-/// The owner value for a backup, or for a directory being migrated away from.
+/// The owner in the marker file of a directory that no cluster may write to: a
+/// backup, or the source of a file migration.
 inline constexpr const char* no_owner = "nobody";
 
 struct marker {

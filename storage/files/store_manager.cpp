@@ -37,8 +37,8 @@ bool has_seen(const store_report& report, const std::string& id) {
   return std::ranges::count(report.seen, id) > 0;
 }
 
-/// Returns why the cluster cannot migrate to the store with the marker `found`,
-/// or an empty string if it can.
+/// Returns why the cluster cannot migrate its uploads to the file store whose
+/// ownership marker is `found`, or an empty string if it can.
 std::string validate_move(const move_files& request, const store_layout& layout,
                           const marker& found, const std::string& owner) {
   const auto& url = request.to.url;
@@ -106,8 +106,8 @@ object_store_ptr store_manager::open(const store_access& access) const {
                      stopping_, options_.proxy);
 }
 
-/// Returns the locations to try for a store. `--files` comes first, because
-/// this node may reach the store through a different path or URL.
+/// Returns the locations to try for a file store. `--files` comes first,
+/// because this node may reach the store through a different path or URL.
 std::vector<object_store_ptr>
 store_manager::candidates(const store_row& row) const {
   if (row.is_local())
@@ -120,8 +120,8 @@ store_manager::candidates(const store_row& row) const {
   return {open({url, row.access.key_id, row.access.secret}), open(row.access)};
 }
 
-/// Finds the location that has the store's marker file, preferring one that
-/// this cluster owns. Returns `missing` if there is none.
+/// Finds the location that has the marker file that identifies this file store,
+/// preferring one that this cluster owns. Returns `missing` if there is none.
 result store_manager::find(found_store& store, marker& found) const {
   result best{outcome::missing};
   for (const auto& objects :
@@ -201,7 +201,7 @@ void store_manager::check_last(const result& read, const marker& found) {
                                            + row.id + ' ' + view_.owner
                                            + "`: check that it is mounted");
   }
-  if (found.owner == no_owner) // this node's layout is out of date
+  if (found.owner == no_owner) // our list of file stores is out of date
     return note(failure(objects->url()
                         + ": the files have been migrated to another store"));
   if (found.owner != view_.owner)
@@ -215,8 +215,9 @@ void store_manager::check_last(const result& read, const marker& found) {
     view_.report.probe = probe;
 }
 
-/// Reads the other node's probe file to verify that the store is shared. The
-/// marker file is not enough, because a copy of the store has it too.
+/// Reads the test file (probe) that the other node wrote, to verify that both
+/// nodes share one file store. The store's id marker is not enough, because a
+/// copy of the store has it too.
 bool store_manager::compare_with(node_id node, const store_report& theirs) {
   if (theirs.store != view_.report.store)
     return false;
@@ -267,8 +268,8 @@ void store_manager::note(const result& step) {
 
 // -- changing the layout ------------------------------------------------------
 
-/// `--files` selects the store only until the cluster has a shared store, so
-/// restarting with an outdated option cannot undo a migration.
+/// `--files` selects the file store only until the cluster has a shared store,
+/// so restarting with an outdated option cannot undo a migration.
 void store_manager::choose_store(const cluster_facts& facts,
                                  store_layout& layout) {
   if (!facts.reports)
@@ -295,8 +296,9 @@ result store_manager::prepare_move(const move_files& request,
   if (read.code == outcome::failed)
     return read;
   if (found.id.empty()) {
-    // Never write a new marker at a known store's location. The share may just
-    // be unmounted, and a new marker would hide its files.
+    // Never write a new id marker at the location of a known file store. A
+    // network share may just be unmounted, and a new marker would hide its
+    // files.
     for (const auto& row : layout)
       if (row.access.url == request.to.url)
         return failure(row.access.url + " is missing its marker file "
@@ -335,8 +337,9 @@ void store_manager::advance_move(const cluster_facts& facts,
     = [&row](const auto& other) { return has_seen(other.second, row.id); };
   bool is_empty = false;
   if (is_mover(facts)) {
-    // Publish the new view first, because the migration writes through it. Keep
-    // reporting any earlier error until this batch has finished.
+    // Publish the new file store state to `store_` first, because the migration
+    // writes through `store_`. Keep reporting any earlier error until this
+    // batch has finished.
     auto meanwhile = view_;
     meanwhile.report.problem = store_->view()->report.problem;
     store_->publish(std::move(meanwhile));
@@ -360,8 +363,8 @@ void store_manager::advance_move(const cluster_facts& facts,
 /// only progress state, so a crash loses nothing.
 result store_manager::move_batch(const found_store& from, bool& is_empty) {
   const auto& folder = from.objects->url();
-  // Give up ownership first, so that no node acknowledges further uploads to
-  // this directory.
+  // Mark the old directory as owned by no cluster first, so that no node
+  // acknowledges further uploads to it.
   auto step = write_marker(*from.objects, {from.row.id, no_owner});
   std::vector<std::string> names;
   if (step.ok())

@@ -27,7 +27,7 @@ struct cluster_facts {
   store_layout layout{};
   std::set<node_id> others{}; // all other nodes that are not removed
   /// The file store status of the other live nodes. Unset if the control
-  /// group's leader did not respond.
+  /// group's leader, which collects the status, did not respond.
   std::optional<std::map<node_id, store_report>> reports{};
   bool leads = false; // this node leads the control group
 };
@@ -40,14 +40,17 @@ public:
   store_manager(manager_options options, std::shared_ptr<guarded_store> store,
                 const std::atomic<bool>& stopping);
 
-  /// Checks the stores, migrates files for about limits::store_move_slice, and
-  /// publishes the result to `guarded_store`. Returns the desired layout.
+  /// Checks the file stores, migrates files for about limits::store_move_slice,
+  /// and publishes the result to `guarded_store`. Returns the list of file
+  /// stores that the cluster should have.
   [[nodiscard]] store_layout step(const cluster_facts& facts);
 
-  /// Claims the migration target for this cluster, and adds it to `layout`.
+  /// Marks the target of a file migration as owned by this cluster, and adds it
+  /// to `layout`, the cluster's list of file stores.
   result prepare_move(const move_files& request, store_layout& layout);
 
-  /// Whether the last step found all nodes in agreement, and nothing to do.
+  /// Whether the last `step` found that all nodes agree on the file store, and
+  /// that no work is left.
   [[nodiscard]] bool is_settled() const noexcept { return is_settled_; }
 
 private:
@@ -56,11 +59,12 @@ private:
   candidates(const store_row& row) const;
   result find(found_store& store, marker& found) const;
 
-  /// Resets the view if the layout has changed.
+  /// Resets `view_` if the cluster's list of file stores has changed.
   void follow(const cluster_facts& facts);
   void check(const cluster_facts& facts);
   void check_last(const result& read, const marker& found);
-  /// Both return whether the nodes are proven to share the current store.
+  /// Both functions return whether the nodes are proven to share the current
+  /// file store.
   bool compare_with(node_id node, const store_report& theirs);
   bool compare_all(const cluster_facts& facts);
   void turn_off(std::string why_off, std::string problem);
@@ -75,9 +79,10 @@ private:
   manager_options options_;
   std::shared_ptr<guarded_store> store_;
   const std::atomic<bool>& stopping_;
-  store_layout layout_; // the layout that `view_` describes
+  store_layout layout_; // the list of file stores that `view_` describes
   store_view view_;
-  /// Other nodes' probe values that were verified in the current store.
+  /// The random values that other nodes wrote to the current file store and
+  /// this node has read back, which proves that the store is shared.
   std::map<node_id, std::string> probes_;
   bool is_settled_ = false;
 };

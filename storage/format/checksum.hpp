@@ -25,7 +25,8 @@ inline constexpr char record_version = 2;
 inline constexpr char fact_version = 1;
 inline constexpr std::size_t checksum_bytes = 4;
 
-/// Builds a value. `fill(std::string&)` appends the fields.
+/// Builds a database value: a version byte, the fields and a checksum.
+/// `fill(std::string&)` appends the fields.
 template <class Fill>
 std::string seal(Fill&& fill, char version = record_version) {
   std::string value;

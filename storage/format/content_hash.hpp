@@ -47,8 +47,8 @@ buttons_hash(const std::optional<button_set>& buttons) {
                      + command.text);
 }
 
-/// Excludes `edited_ms`, because a client may receive an edit before it
-/// retries.
+/// Hashes a button click to recognise retries. Excludes the message's edit time
+/// (`edited_ms`), because a client may receive an edit before it retries.
 [[nodiscard]] inline std::uint64_t content_hash(const click_button& command) {
   return stable_hash("click " + std::to_string(command.target.value()) + ' '
                      + command.action);

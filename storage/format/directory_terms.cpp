@@ -14,7 +14,8 @@ namespace caucus::storage {
 
 namespace {
 
-// These characters never occur in a word normalised by `fold_words`.
+// Search prefixes that match every user or group, and none. These characters
+// never occur in a word normalised by `fold_words`.
 constexpr auto prefix_of_all = " ";
 constexpr auto prefix_of_none = "!";
 
@@ -100,8 +101,8 @@ listing_row listing_of(const user_row& user) {
 }
 
 listing_row listing_of(const conversation_row& group) {
-  // Hide empty groups: the first user to join one would become its owner and
-  // get its whole history.
+  // Hide empty chat groups from search: the first user to join one would become
+  // its owner and get its whole history.
   const bool is_shown = may_be_joined(group) && group.member_count > 0;
   return {is_shown ? directory_section::open_groups
                    : directory_section::other_groups,

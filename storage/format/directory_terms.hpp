@@ -14,25 +14,27 @@
 
 namespace caucus::storage {
 
-/// The suffix, after `data_keys::directory()`, of the marker key that is
-/// present if the shard indexes inner (mid-word) terms.
+/// The key suffix, after `data_keys::directory()`, of a marker row. The row
+/// exists if the shard's user and group search index also has terms that start
+/// inside a word.
 inline constexpr auto inner_terms_mark = "i";
 
 [[nodiscard]] listing_row listing_of(const user_row& user);
 [[nodiscard]] listing_row listing_of(const conversation_row& group);
 
-/// Returns all index positions (term and id) of a user or group, sorted.
+/// Returns the sorted search index keys ("positions") of a user or chat group.
+/// Each consists of a search term and the id.
 [[nodiscard]] std::vector<std::string>
 directory_positions(std::string_view id, const listing_row& listing,
                     bool with_inner_terms);
 
-/// Returns the prefixes to scan for a search query. Every matching index
-/// position starts with exactly one of them.
+/// Returns the prefixes to scan for a search query. Every matching index key
+/// starts with exactly one of them.
 [[nodiscard]] std::vector<std::string>
 directory_prefixes(std::string_view text);
 
-/// Returns the one index position at which a search lists the user or group,
-/// even if several terms match. Returns an empty string if none matches.
+/// Returns the one index key at which a search lists the user or group, even if
+/// several terms match. Returns an empty string if none matches.
 [[nodiscard]] std::string first_match(std::string_view id,
                                       const listing_row& listing,
                                       const std::vector<std::string>& prefixes);

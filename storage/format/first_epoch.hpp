@@ -6,9 +6,11 @@
 
 namespace caucus::storage {
 
-/// A per-shard setting in a restored cluster: the lowest `token_rule::epoch` to
-/// assign, in decimal. Without it, a lost account's token would be valid for a
-/// new account with the same name. Never set at cluster version 2.
+/// Names a per-shard setting that a restore writes: the minimum token epoch, in
+/// decimal. A token is valid only if it carries its account's epoch counter.
+/// Without a new minimum, the token of an account that is missing from the
+/// backup would be valid for a new account with the same name. A restore also
+/// upgrades an rc.1 cluster, so rc.1 nodes never encounter this setting.
 inline constexpr std::string_view setting_first_epoch = "first_epoch";
 
 } // namespace caucus::storage

@@ -19,7 +19,8 @@
 
 namespace caucus::storage {
 
-/// Tables of the column family `raft`. On disk: never renumber.
+/// Tables of the column family `raft`. The numbers are stored on disk, so never
+/// change them.
 enum class raft_table : std::uint8_t {
   replica = 1,
   hard_state = 2,
@@ -45,22 +46,25 @@ constexpr auto added_values(data_table) {
                     added_value{data_table::large_group, 3}};
 }
 
-/// The rows that the user and group directory indexes, as table and id prefix.
+/// The rows that the search for users and chat groups covers, as pairs of a
+/// table and an id prefix.
 inline constexpr std::array listed_ranges{
   std::pair{data_table::user, ""}, std::pair{data_table::conversation, "a:"},
   std::pair{data_table::conversation, "g:"}};
 
-/// The tables that hold a conversation's log entries (see `table_for`).
+/// The tables that hold a conversation's messages and other events (see
+/// `table_for`).
 inline constexpr data_table entry_tables[]
   = {data_table::message, data_table::change};
 
-/// Entries that modify a message, such as edits and reactions, have their own
-/// table, so that reading a history page never has to skip them.
+/// Conversation events that modify a message, such as edits and reactions, have
+/// their own table, so that reading a history page never has to skip them.
 [[nodiscard]] inline data_table table_for(const conv_entry& entry) {
   return entry.target() ? data_table::change : data_table::message;
 }
 
-/// Tables of the column family `node`. On disk: never renumber.
+/// Tables of the column family `node`. The numbers are stored on disk, so never
+/// change them.
 enum class node_table : std::uint8_t { schema = 1, fact = 2, purge_mark = 3 };
 
 /// Returns the exclusive upper bound of the keys that start with `begin`.
@@ -89,7 +93,8 @@ private:
 /// A string key component that has no dedicated id type.
 using key_text = std::string_view;
 
-/// A seq key component that is zero-terminated like a string component.
+/// A message sequence number in a database key, followed by a zero byte as a
+/// string would be.
 struct terminated_seq {
   terminated_seq(message_seq seq) : seq(seq) {}
   message_seq seq;
@@ -153,8 +158,8 @@ struct row_key : std::string {
   explicit row_key(std::string bytes) : std::string(std::move(bytes)) {}
 };
 
-/// Builds the keys of one shard's tables. Keys include the shard's data
-/// generation, which changes when a snapshot is installed.
+/// Builds the keys of one shard's tables. Keys include a generation number,
+/// which changes when a Raft snapshot is installed.
 class data_keys {
 public:
   explicit data_keys(shard_id shard,
@@ -184,7 +189,7 @@ public:
   }
 #include "storage/format/table_list.hpp"
 
-  /// `table`: one of `entry_tables`.
+  /// The key of a conversation event. `table` must be one of `entry_tables`.
   row_key<conv_entry> entry(data_table table, const conv_id& conv,
                             message_seq seq) const;
 
@@ -195,9 +200,9 @@ public:
   std::string end_of_table(data_table which) const {
     return end_of(begin_of(which));
   }
-  /// The first possible key of this generation. All its keys start with it.
+  /// The prefix of all keys in this copy (generation) of the shard's tables.
   std::string begin() const;
-  /// The exclusive upper bound of this generation's keys.
+  /// The exclusive upper bound of the keys that start with `begin()`.
   std::string end() const {
     return data_keys{shard_, data_generation{generation_.value() + 1}}.begin();
   }
@@ -210,7 +215,8 @@ private:
   data_generation generation_;
 };
 
-/// The row that holds a shard's applied index and generation.
+/// The key of the row that holds a shard's applied Raft log index, and which
+/// copy (generation) of its tables is current.
 [[nodiscard]] std::string shard_state_key(shard_id shard);
 
 /// The range of a shard's keys in the column families `data` and `raft`: from
@@ -222,10 +228,12 @@ private:
 [[nodiscard]] std::string fact_key(std::string_view name);
 [[nodiscard]] std::string purge_mark_key(shard_id shard);
 
-/// The table that a key of `data` belongs to. Empty if the key is too short.
+/// The table that a key in the column family `data` belongs to. Empty if the
+/// key is too short.
 [[nodiscard]] std::optional<data_table> table_of(std::string_view key) noexcept;
 
-/// The shard and generation of a key of `data`. Empty if it is too short.
+/// Parses the shard and `data_generation` from a key in the column family
+/// `data`. Empty if the key is too short.
 [[nodiscard]] std::optional<std::pair<shard_id, data_generation>>
 generation_of(std::string_view key) noexcept;
 

@@ -5,7 +5,7 @@
 
 namespace caucus::storage {
 
-/// The placeholder user id under which messages with `mentions_all` are
+/// The placeholder user id under which messages that mention everyone are
 /// indexed. No real user can have this id.
 inline const user_id all_members{"*"};
 

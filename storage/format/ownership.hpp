@@ -18,30 +18,33 @@
 
 namespace caucus::storage {
 
-/// How rows are deleted when their owner is. See the constants below.
+/// What happens to a table's rows when the conversation, message or user that
+/// owns them is deleted. See the constants below.
 enum class fate { none, erased, by_handler, by_command, by_sweep, with, kept };
 
 struct owner_rule {
   fate how = fate::none; // `none`: the rows have no such owner
-  /// Text for the reference documentation: which rows remain, or why. If empty,
-  /// no row may remain.
+  /// Text for the reference documentation: which rows survive the cascading
+  /// delete, or why. If empty, no row may remain.
   std::string_view remains{};
   data_table parent{};         // only for `fate::with`
   version_number added_in = 0; // first cluster version with this rule
 
   [[nodiscard]] constexpr bool is_set() const { return how != fate::none; }
-  /// Documents which rows the rule leaves behind. Has no effect on behaviour.
+  /// Documents which rows the cascading delete rule leaves behind. Has no
+  /// effect on behaviour.
   [[nodiscard]] constexpr owner_rule except(std::string_view text) const {
     return {how, text, parent, added_in};
   }
-  /// Enables the rule from a cluster version on. A new rule for a released
-  /// table needs this, or old and new replicas would diverge.
+  /// Enables the cascading delete rule from a cluster version on. A new rule
+  /// for a released table needs this, or old and new replicas would diverge.
   [[nodiscard]] constexpr owner_rule since(version_number version) const {
     return {how, remains, parent, version};
   }
 };
 
-/// When a purge must remove a row's obsolete versions from RocksDB's files.
+/// When a purge, which erases deleted text from disk, must remove a row's
+/// obsolete versions from RocksDB's files.
 enum class purged {
   with_text,   // if deleted, or overwritten in a batch that removes text
   always,      // if deleted or overwritten: the row has a copy of a name
@@ -61,27 +64,31 @@ struct ownership {
 
 namespace owner_rules {
 
-/// The state machine deletes all rows whose keys begin with the owner's id.
+/// The state machine deletes all rows whose keys begin with the id of the
+/// deleted conversation, message or user.
 inline constexpr owner_rule erased{fate::erased};
 /// The state machine calls the table's `on` handler in apply/cascade.cpp.
 inline constexpr owner_rule by_handler{fate::by_handler};
-/// The Raft command that deletes the owner updates these rows itself.
+/// The Raft command that deletes the owning conversation, message or user
+/// updates these rows itself.
 inline constexpr owner_rule by_command{fate::by_command};
 /// A background scan on the leader (`shard_sweep`) finds the rows, and proposes
 /// Raft commands to delete them.
 inline constexpr owner_rule by_sweep{fate::by_sweep};
-/// A row is deleted together with its row in `parent`, or soon afterwards.
+/// A row is deleted together with the corresponding row in the table `parent`,
+/// or soon afterwards.
 constexpr owner_rule with(data_table parent) {
   return {fate::with, {}, parent};
 }
-/// The rows are kept when their owner is deleted.
+/// The rows are kept when the conversation, message or user that owns them is
+/// deleted.
 constexpr owner_rule kept(std::string_view reason) {
   return {fate::kept, reason};
 }
 
 } // namespace owner_rules
 
-/// Returns the rules that table_list.hpp declares for `table`.
+/// Returns the cascading delete rules that table_list.hpp declares for `table`.
 constexpr ownership owners_of(data_table table) {
   using namespace owner_rules;
   switch (table) {
@@ -93,8 +100,9 @@ constexpr ownership owners_of(data_table table) {
   return {};
 }
 
-/// Checks that a table declares either an owner or `of_shard`, and has a delete
-/// rule for each conversation id, user id or seq in its key.
+/// Checks that a table declares what owns its rows (a conversation, message or
+/// user, or else the shard), and that it has a delete rule for each
+/// conversation id, user id or seq in its key.
 template <class... Parts>
 constexpr bool has_all_rules(const ownership& owners,
                              key_layout<void(Parts...)>) {

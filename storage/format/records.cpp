@@ -100,9 +100,10 @@ std::uint64_t message_hash(std::string_view body,
   return hash + reply_to.value();
 }
 
-// Uses the shard's `log_clock` instead of wall time, because all replicas must
-// agree and a wrong clock must not cause a duplicate message. The difference is
-// signed, because a repair can reset `log_clock` to zero.
+// Whether the idempotency key has expired. Uses the shard's deterministic
+// `log_clock` instead of wall time, because all replicas must agree and a wrong
+// clock must not cause a duplicate message. The difference is signed, because a
+// database repair can reset `log_clock` to zero.
 bool dedupe_row::is_too_old(std::uint32_t now) const {
   return std::chrono::seconds{std::int64_t{now} - log_seconds}
          > limits::dedupe_age_max;

@@ -29,7 +29,7 @@ using data_generation = strong_id<std::uint32_t, struct data_generation_tag>;
 
 inline constexpr data_generation first_generation{1};
 
-/// A user's password hash and token rules.
+/// A user's password hash and token revocation state.
 struct credentials_row {
   user_id user{};
   /// If empty, password login is not possible.
@@ -53,11 +53,12 @@ struct credentials_row {
   /// may know the password. `set_password` does not clear the flag, because
   /// that admin could be the one changing the password.
   bool reset_by_admin = false;
-  /// A fingerprint of the imported hash that was rehashed into `password_hash`.
+  /// A fingerprint of the imported password hash that was rehashed into
+  /// `password_hash`.
   std::uint64_t rehash_mark = 0;
   /// True if the session list covers all of the user's tokens. False if the
-  /// user may hold tokens that predate session lists, and has not logged in
-  /// since.
+  /// user may hold tokens from before the server tracked sessions, and has not
+  /// logged in since.
   bool lists_all_logins = false;
   /// The 2FA state. If set, every valid token was issued with a one-time code.
   std::optional<second_factor_row> second_factor{};
@@ -89,7 +90,7 @@ struct identity_row {
 struct sweep_row {
   removal_mode mode = removal_mode::keep;
   std::string identity{};
-  bool by_self = false; // as in `remove_user`
+  bool by_self = false; // the user deleted their own account
 };
 
 /// The result of the first command with an idempotency key (`cid`), which is
@@ -99,9 +100,10 @@ struct dedupe_row {
   message_id id;
   std::uint64_t body_hash = 0;   // `content_hash`, or 0 if the text is deleted
   std::uint32_t log_seconds = 0; // the shard's `log_clock` when stored
-  unix_ms ts = 0;                // the command's `ts`
+  unix_ms ts = 0;                // the command's timestamp
 
-  /// Whether the idempotency key has expired at the `log_clock` time `now`.
+  /// Whether the idempotency key has expired at `now`, in seconds on the
+  /// shard's deterministic `log_clock`.
   [[nodiscard]] bool is_too_old(std::uint32_t now) const;
 };
 
@@ -119,13 +121,15 @@ struct last_edit_row {
 /// effect, because one entry advances it by at most limits::log_step_max.
 struct log_clock {
   std::uint32_t seconds = 0;
-  unix_ms wall_ms = 0; // time of the last entry that was counted
+  unix_ms wall_ms = 0; // time of the last Raft log entry that was counted
 
-  /// Advances the clock to an entry's timestamp. Returns whether it changed.
+  /// Advances the clock to a Raft log entry's timestamp. Returns whether it
+  /// changed.
   bool advance(unix_ms entry_ms);
 };
 
-/// The last entry that was applied to a shard's tables, and their generation.
+/// The last Raft log entry that was applied to a shard's tables, and which copy
+/// (generation) of the tables is current.
 struct shard_state {
   data_generation generation = first_generation;
   log_index applied;
@@ -146,10 +150,10 @@ struct shard_state {
   bool operator==(const shard_state&) const = default;
 };
 
-/// What the control group stores about a node.
+/// A node's record in the cluster's replicated metadata.
 struct node_record {
   node_row row;
-  std::uint64_t attempt = 0; // see `admit_node`
+  std::uint64_t attempt = 0; // id of the join request (`admit_node`)
   log_index forgotten_at{};  // index of the `forget_node` command, or 0
 
   static constexpr std::tuple added_fields{
@@ -160,7 +164,7 @@ struct node_record {
   bool operator==(const node_record&) const = default;
 };
 
-/// The control group's own metadata.
+/// Counters of the control group, the Raft group for cluster metadata.
 struct control_row {
   std::uint64_t version = 0; // cluster map version
   std::int32_t keys = 0;     // number of API keys
@@ -177,8 +181,8 @@ struct online_row {};
 /// Marks one user as another's contact. All information is in the key.
 struct contact_row {};
 
-/// Indexes a user's large groups (memberships with `has_channel`). All
-/// information is in the key.
+/// Indexes a user's large chat groups, which have their own pub/sub channel.
+/// All information is in the key.
 struct large_group_row {
   static constexpr version_number added_in = 3;
 };
@@ -186,7 +190,8 @@ struct large_group_row {
 /// Records that one user blocks another. All information is in the key.
 struct block_row {};
 
-/// A copy of a block, written by `note_block`. The row remains after an
+/// Records that one user blocks another, in the shard of the blocked user or of
+/// their direct conversation (see `note_block`). The row remains after an
 /// unblock, so that its version can reject delayed updates.
 struct block_copy_row {
   std::uint64_t version = 0;
@@ -198,7 +203,7 @@ struct fence_row {
   unix_ms until_ms = 0;
 };
 
-/// The number of groups to which one particular user has added this user.
+/// The number of chat groups to which one particular user has added this user.
 struct adder_row {
   std::uint32_t groups = 0;
 };
@@ -211,7 +216,7 @@ struct written_row {
 
 /// A shard's monotonically increasing counters.
 struct shard_counters {
-  std::uint64_t outbox_last = 0; // the newest outbox row
+  std::uint64_t outbox_last = 0; // number of the newest cross-shard task
 };
 
 /// The last seq and message id of a deleted conversation. A new conversation
@@ -222,7 +227,8 @@ struct former_row {
   message_id last_id;
 };
 
-/// This node's purge progress for one shard. Not replicated.
+/// How far this node has purged one shard's deleted text from disk. Not
+/// replicated.
 struct purge_mark {
   /// Text deleted by Raft log entries up to this index is gone from disk.
   log_index through{};
@@ -235,21 +241,24 @@ struct purge_mark {
   }
 };
 
-/// A bitmap of the deleted messages in a run of 4096, indexed by `ordinal`.
-/// With it, counting a million unread messages takes 250 reads.
+/// A bitmap of the deleted messages among 4096 consecutive ones (a "run"),
+/// indexed by `ordinal`, the conversation's running message count. With these
+/// bitmaps, counting a million unread messages takes 250 reads.
 struct deleted_row {
   static constexpr std::uint64_t run_size = 4096;
 
   std::bitset<run_size> deleted{};
 
-  /// The number of the run that contains a message.
+  /// Returns the number of the bitmap row that covers a conversation's
+  /// `ordinal`-th message.
   [[nodiscard]] static std::uint64_t run_of(std::uint64_t ordinal) noexcept {
     return ordinal / run_size;
   }
 
   void add(std::uint64_t ordinal) noexcept { deleted.set(ordinal % run_size); }
 
-  /// How many deleted messages of this run have an ordinal in (after, last].
+  /// Counts the deleted messages in this bitmap, whose row number is `run`,
+  /// that have an `ordinal` (running message count) in (after, last].
   [[nodiscard]] std::uint64_t count(std::uint64_t run, std::uint64_t after,
                                     std::uint64_t last) const noexcept {
     const auto begin = run * run_size;
@@ -261,7 +270,7 @@ struct deleted_row {
   }
 };
 
-/// Indexes the reaction entries of a message. All information is in the key.
+/// Indexes the reaction events of a message. All information is in the key.
 struct reaction_index_row {
   static constexpr version_number added_in = 3;
 };
@@ -312,8 +321,9 @@ message_hash(std::string_view body, const std::vector<user_id>& mentions,
 
 // -- user and group directory -------------------------------------------------
 
-/// Partitions the `term` table by visibility, so that a search never scans rows
-/// that it must hide. The values are stored: never renumber them.
+/// Partitions the search index for users and chat groups (the `term` table) by
+/// visibility, so that a search never scans rows that it must hide. The values
+/// are stored: never renumber them.
 enum class directory_section : std::uint8_t {
   people = 0,
   other_users = 1, // disabled, restricted and service users
@@ -322,7 +332,8 @@ enum class directory_section : std::uint8_t {
   last = other_groups,
 };
 
-/// The directory entry of a user or group. Its search terms derive from this.
+/// The searchable data of a user or chat group, from which its search terms are
+/// derived.
 struct listing_row {
   directory_section section = directory_section::people;
   std::string name{};
@@ -330,8 +341,8 @@ struct listing_row {
   bool operator==(const listing_row&) const = default;
 };
 
-/// The empty value of a directory search term, or of the marker that the shard
-/// has a directory index.
+/// The empty value of the rows in the search index for users and chat groups:
+/// the search terms, and the marker that the shard has this index.
 struct directory_row {};
 
 // -- incoming webhooks --------------------------------------------------------
@@ -403,8 +414,8 @@ struct unpushed_row {
   author_list authors{}; // only rc.1 reads it
 };
 
-/// A task for the push worker: check whether a user needs a notification for
-/// one conversation, or for all if the key's conversation id is empty.
+/// A task for the push worker: check whether a user needs a push notification
+/// for one conversation, or for all if the key's conversation id is empty.
 struct push_row {
   message_seq seq{};
   unix_ms since_ms = 0;

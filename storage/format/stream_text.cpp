@@ -1,4 +1,5 @@
-// Assembles the text of an open streamed message from its chunks.
+// Assembles the text of a message that is still being streamed, from its
+// chunks.
 #include "storage/format/stream_text.hpp"
 
 #include "support/encoding/json_escape.hpp"
@@ -28,7 +29,8 @@ std::uint32_t insert_stream_text(message_entry& message,
                                  const stream_row& stream,
                                  const chunk_reader& read_chunk) {
   auto text = read_stream_text(stream, 0, stream.length(), read_chunk);
-  // Drop the last character, which may have continued in the missing chunk.
+  // If a chunk of the text is missing, drop the last UTF-8 character, which may
+  // have continued in that chunk.
   if (text.size() < stream.length() && !text.empty()) {
     while (text.size() > 1 && is_inside_character(text.back()))
       text.pop_back();

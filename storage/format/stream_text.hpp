@@ -1,4 +1,4 @@
-// The rows that hold a streamed message's text while it is still open, and the
+// The rows that hold a message's text while it is still being streamed, and the
 // functions that assemble the message body from them.
 #pragma once
 
@@ -9,12 +9,12 @@
 
 namespace caucus::storage {
 
-/// The state of an open streamed message. An append rewrites only this small
-/// row, so its cost does not grow with the text, and the row count does not
-/// grow with the number of appends.
+/// The state of a message that is still being streamed. An append rewrites only
+/// this small row, so its cost does not grow with the text, and the row count
+/// does not grow with the number of appends.
 struct stream_row {
   user_id author{};
-  std::uint32_t text_at = 0;    // as in stream_start
+  std::uint32_t text_at = 0;    // offset of the text in the JSON body
   std::uint32_t body_bytes = 0; // size of the whole JSON body
   std::uint32_t chunks = 0;
   std::string tail{};          // the text after the last chunk
@@ -47,9 +47,9 @@ using chunk_reader
                                            std::size_t count,
                                            const chunk_reader& read_chunk);
 
-/// Inserts the text streamed so far into the stored body of an open message.
-/// Returns the text's length, which is less than `stream.length()` if a chunk
-/// is missing.
+/// Inserts the text streamed so far into the stored body of an unfinished
+/// message. Returns the text's length, which is less than `stream.length()` if
+/// a chunk is missing.
 std::uint32_t insert_stream_text(message_entry& message,
                                  const stream_row& stream,
                                  const chunk_reader& read_chunk);

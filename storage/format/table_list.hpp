@@ -57,7 +57,7 @@ CAUCUS_TABLE(33, reply, reply_row,
   .conversation = erased,
   .deleted_message = kept("a tombstone stays in its thread"),
   .expired_message = by_handler.except("newer replies to the message"))
-// See mention_position.hpp.
+// `position` sorts a user's mentions newest first (see mention_position.hpp).
 CAUCUS_TABLE(88, mention, mention_row,
   (conv_id conv, user_id user, key_text position),
   .conversation = erased,
@@ -160,8 +160,9 @@ CAUCUS_TABLE(20, unpushed, unpushed_row, (conv_id conv),
 
 // -- files --------------------------------------------------------------------
 
-// `holder` is either the conversation whose entry `seq` has the file attached,
-// or the file's owner, in which case `seq` is 0.
+// Indexes uploaded files by where they are used. `holder` is either a
+// conversation, whose event at `seq` has the file attached, or the file's
+// owner, in which case `seq` is 0.
 CAUCUS_TABLE(49, held_file, file_index_row,
   (key_text holder, message_seq seq, file_id id),
   .conversation = by_handler,
@@ -190,7 +191,7 @@ CAUCUS_TABLE(51, released_file, file_index_row, (log_index cause, file_id id),
 CAUCUS_TABLE(35, invite, invite_row, (key_text id),
   .conversation = kept("the invite is shown to its creator as revoked"),
   .person = with(data_table::invite_index))
-// `owner` is the link's creator, or its group.
+// `owner` is the invite link's creator, or the chat group that it invites to.
 CAUCUS_TABLE(36, invite_index, invite_index_row, (key_text owner, key_text id),
   .conversation = kept("as long as the invite"),
   .person = by_handler)
@@ -242,7 +243,8 @@ CAUCUS_TABLE(21, log_clock, log_clock, (), .of_shard = true,
   .purge = purged::never)
 CAUCUS_TABLE(1, counters, shard_counters, (), .of_shard = true,
   .purge = purged::never)
-// Stored under data generation 0, because it names the current generation.
+// This row records which copy (generation) of the shard's tables is current, so
+// it is itself stored under the fixed generation 0.
 CAUCUS_TABLE(0, shard_state, shard_state, (), .of_shard = true)
 
 // -- the control group --------------------------------------------------------

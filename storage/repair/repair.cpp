@@ -139,7 +139,8 @@ std::uint16_t shard_in(const std::string& key) {
   return last_small_of(key.substr(0, 2));
 }
 
-/// Describes a key for the report: its shard and, for a `data` key, its table.
+/// Describes a database key for the repair report: its shard and, for a `data`
+/// key, its table.
 std::string location_of(const std::string& key, bool of_data) {
   const auto shard = "shard " + std::to_string(shard_in(key));
   const auto table = of_data ? table_of(key) : std::nullopt;

@@ -1,5 +1,5 @@
-// The repair step that replays RocksDB's WAL, batch by batch. Each message is
-// in two batches: one appended it to the Raft log, and the other applied it.
+// The repair step that replays RocksDB's WAL, batch by batch. Each chat message
+// is in two batches: one appended it to the Raft log, and the other applied it.
 #include "storage/format/checksum.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
@@ -170,8 +170,9 @@ private:
   std::uint64_t log_;
 };
 
-/// Reapplies the Raft log entries whose WAL batches are lost. Stops before
-/// `next.applied`, because the next intact batch contains that entry's rows.
+/// Reapplies the Raft log entries whose WAL batches are lost. `next` is the
+/// shard state in the next intact batch. That batch contains the rows of the
+/// entry `next.applied`, so this stops before it.
 void apply_again(const rocks_handles& handles, shard_id shard,
                  const shard_state& next, repair_report& report) {
   std::string value;
@@ -272,7 +273,8 @@ bool build_tables(const rocks_handles& handles, shard_id shard) {
     {}, handles.data, shard_begin(shard), shard_end(shard))));
   state_writer writer{handles, table};
   std::vector<std::vector<applied_entry>> done;
-  // Apply one entry at a time, because the whole log may be too large to load.
+  // Apply one Raft log entry at a time, because the whole log may be too large
+  // to load.
   for (const auto& one : log.entries) {
     auto entry = read_entry(handles, shard, one.index);
     if (!entry)

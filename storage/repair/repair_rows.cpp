@@ -55,9 +55,10 @@ void visit_all(const rocks_handles& handles,
                      }));
 }
 
-/// Recreates a shard's lost state row, assuming that the whole Raft log was
-/// applied. If the shard has neither tables nor a snapshot, does nothing, and
-/// the next startup applies the log from entry 1.
+/// Recreates a shard's lost `shard_state` row, which holds its applied index,
+/// assuming that the whole Raft log was applied. If the shard has neither
+/// tables nor a snapshot, does nothing, and the next startup applies the log
+/// from entry 1.
 void restore_state(const rocks_handles& handles, shard_id shard,
                    repair_report& report) {
   const raft_keys keys{shard};
@@ -128,11 +129,12 @@ void repair_log(const rocks_handles& handles, shard_id shard,
   visit_all(handles, handles.raft, keys.entry(log_index{next}),
             keys.entries_end(), take);
   if (now.configuration_index == log_index{1} && now.applied == log_index{1}) {
-    // Keep entry 1 in the log, because C-Raft never sends a snapshot at index 1
-    // to a new replica.
+    // Keep entry 1 in the Raft log, because C-Raft never sends a snapshot at
+    // index 1 to a new replica.
     changes.Put(handles.raft, keys.entry(now.applied), first_entry_of(now));
   } else if (state) {
-    // Compact the applied entries away, so that gaps among them do not matter.
+    // Compact the applied Raft log entries away, so that gaps among them do not
+    // matter.
     changes.Put(handles.raft, keys.snapshot(), encode(now.as_snapshot()));
     changes.DeleteRange(handles.raft, keys.entry(log_index{0}),
                         keys.entry(log_index{now.applied.value() + 1}));
@@ -189,8 +191,8 @@ private:
     const bool is_damaged = !unseal(value);
     if (is_damaged)
       changes_.Delete(handles_.data, {key.data(), key.size()});
-    // Corrupt conversation entries are not reported here, because `fill`
-    // reports the gaps that they leave.
+    // Corrupt conversation events are not reported here, because `fill` reports
+    // the gaps that they leave.
     if (table == data_table::message || table == data_table::change) {
       const conv_id conv{std::string{name_in(key)}};
       if (conv != conv_
@@ -226,7 +228,8 @@ private:
                            keys_.entry(table, conv, before));
   }
 
-  /// Visits the intact entries of the `message` and `change` tables, by seq.
+  /// Visits a conversation's intact events in the `message` and `change`
+  /// tables, in seq order.
   template <class Visit>
   void visit_entries(const conversation_row& conv, Visit visit) {
     auto next = conv.first_seq;
@@ -253,12 +256,12 @@ private:
     take_changes(next_seq(conv.head));
   }
 
-  /// Fills seq gaps with placeholder entries. Otherwise clients would wait for
-  /// ever for the missing entries.
+  /// Fills gaps in a conversation's sequence numbers with placeholder events.
+  /// Otherwise clients would wait for ever for the missing events.
   void fill(const conversation_row& conv) {
     if (conv.first_seq > message_seq{1}) // remove entries that had been deleted
       erase_entries(conv.conv, conv.first_seq);
-    // The last entry that was read or filled in.
+    // The last conversation event that was read or filled in.
     conv_entry before{.seq = previous_seq(conv.first_seq)};
     message_seq target; // the newest message so far
     const auto fill_up_to = [&](std::uint64_t end, std::uint64_t messages) {
@@ -283,8 +286,9 @@ private:
     fill_up_to(conv.head.value() + 1, conv.ordinal);
   }
 
-  /// Builds the placeholder entry after `before`: a tombstone while the message
-  /// count is below `messages`, and otherwise a no-op edit.
+  /// Builds a placeholder for the lost conversation event after `before`: a
+  /// deleted message while the message count is below `messages`, and otherwise
+  /// a no-op edit.
   static conv_entry filler(const conversation_row& conv,
                            const conv_entry& before, std::uint64_t messages,
                            message_seq& target) {

@@ -36,18 +36,19 @@ void replay_rocks_logs(const rocks_handles& handles,
                        const std::vector<logged_batch>& batches,
                        const first_logs& first, repair_report& report);
 
-/// Deletes a shard's tables and applies its whole log again. Does nothing and
-/// returns false if the log is not complete.
+/// Deletes a shard's tables and applies its whole Raft log again. Does nothing
+/// and returns false if the log is not complete.
 bool build_tables(const rocks_handles& handles, shard_id shard);
 
 /// Compacts each Raft log up to its applied index, and fills gaps after that
 /// index with no-op entries.
 void repair_logs(const rocks_handles& handles, repair_report& report);
 
-/// Deletes damaged rows, and fills gaps in conversations with deleted messages.
+/// Deletes damaged rows, and fills gaps in conversations with placeholders that
+/// appear as deleted messages.
 void repair_tables(const rocks_handles& handles, repair_report& report);
 
-/// The newest generation of a shard's tables that has rows.
+/// The newest copy (generation) of a shard's tables that has rows.
 std::optional<data_generation> newest_generation(const rocks_handles& handles,
                                                  shard_id shard);
 

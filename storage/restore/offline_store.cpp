@@ -104,8 +104,8 @@ void offline_store::erase(const std::string& key) {
 
 void offline_store::start_group(shard_id shard, replica_id replica,
                                 const std::string& configuration) {
-  // Add a no-op entry first. C-Raft mistakes a snapshot at index 1 for entry 1
-  // itself, and would never send it to a new replica.
+  // Add a no-op Raft log entry first. C-Raft mistakes a snapshot at index 1 for
+  // entry 1 itself, and would never send it to a new replica.
   apply_next(shard, entry_kind::barrier, {});
   apply_next(shard, entry_kind::change, configuration);
   const auto meta = state_of(shard).as_snapshot();

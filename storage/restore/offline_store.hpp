@@ -15,9 +15,10 @@
 
 namespace caucus::storage {
 
-/// Changes bypass the Raft log, so finish each shard with `start_group`. Other
-/// replicas then receive the shard as a snapshot. All functions block, and
-/// throw std::runtime_error on disk errors.
+/// Edits a database on which no node is running. Changes bypass the Raft log,
+/// so finish each shard with `start_group`. Other replicas then receive the
+/// shard as a snapshot. All functions block, and throw std::runtime_error on
+/// disk errors.
 class offline_store {
 public:
   /// A row's shard, and the one or two components of its key.
@@ -51,12 +52,13 @@ public:
     });
   }
 
-  /// Copies a shard's tables, and applies the rest of its log to the copy.
+  /// Copies a shard's tables, and applies the rest of its Raft log to the copy.
   void copy_shard(database& from, shard_id shard);
 
   apply_result commit(shard_id shard, const command& change);
 
-  /// Do not use `put` or `erase` on rows that `apply_view` may have cached.
+  /// Do not use `put` or `erase` on rows that the state machine (`apply_view`)
+  /// may have cached, because they bypass that cache.
   template <class Row>
   void put(const row_key<Row>& key, const Row& row) {
     put_bytes(key, encode(row));

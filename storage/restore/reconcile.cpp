@@ -19,8 +19,10 @@ class reconciler {
 public:
   explicit reconciler(offline_store& store) : store_(store) {}
 
-  /// Advances all outbox counters past any lost value. Outbox row numbers serve
-  /// as the versions of presence watchers, blocks and push device flags.
+  /// Advances every shard's outbox counter past any value that the restore may
+  /// have lost. These counters version the updates that shards send each other
+  /// (presence watchers, user blocks, push device flags), and an update with an
+  /// old version would be ignored.
   void skip_lost_versions() {
     constexpr auto lost_rows_max = std::uint64_t{1} << 40;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
@@ -33,16 +35,19 @@ public:
       store_.put(store_.keys(shard_id{i}).counters(), shard_counters{version_});
   }
 
-  /// Derives the minimum token epoch from the current time, so that it also
-  /// differs between two restores of one backup. Milliseconds would not fit in
-  /// a token, hence the division.
+  /// Sets a minimum token epoch (the per-account counter that a token must
+  /// match), so that tokens issued after the backup cannot match a new account.
+  /// The value derives from the current time, so it also differs between two
+  /// restores of one backup. Milliseconds would not fit in a token, hence the
+  /// division.
   void skip_lost_epochs(unix_ms now_ms) {
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       store_.put(store_.keys(shard_id{i}).setting(setting_first_epoch),
                  setting_record{std::to_string(now_ms / 10)});
   }
 
-  /// Every outbox work type must have a `reconcile_kind` overload.
+  /// Calls `reconcile_kind` for each type of cross-shard task in the outbox.
+  /// Every type must have an overload.
   template <class... Kinds>
   void repair_each_kind(const std::variant<Kinds...>&) {
     (reconcile_kind(Kinds{}), ...);
@@ -76,8 +81,8 @@ public:
     });
   }
 
-  /// Caps the last pushed seq at the conversation's latest seq, because a
-  /// rolled-back conversation reuses its lost seqs.
+  /// Caps the seq of each user's last push notification at the conversation's
+  /// latest seq, because a rolled-back conversation reuses its lost seqs.
   void reconcile_kind(const notification_check&) {
     store_.scan<data_table::pushed>([this](const names& key, pushed_row row) {
       const conv_id conv{key.second};
@@ -115,12 +120,14 @@ public:
     store_.scan<data_table::block_copy>(check);
   }
 
-  /// A lost automatic join of a default group is not repeated.
+  /// Deliberately empty: if the restore lost a new user's automatic join of a
+  /// default chat group, the join is not repeated.
   void reconcile_kind(const newcomer&) {}
 
-  /// Reserves the usernames of lost accounts, because anyone who registered one
-  /// would inherit its conversations and contacts. A repair can lose the
-  /// profile row or the credentials row independently.
+  /// Reserves the usernames of accounts that a restore or repair has lost,
+  /// because anyone who registered one would inherit its conversations and
+  /// contacts. A repair can lose the profile row or the credentials row
+  /// independently.
   void reserve_lost_names() {
     const auto check_first = [this](const names& key, const auto&) {
       reserve_if_lost(user_id{key.first});
@@ -155,7 +162,8 @@ public:
   /// account erasure would miss their messages, and a new conversation with the
   /// same id would inherit their members.
   void delete_lost_conversations(unix_ms now_ms) {
-    // Stand-ins for the lost rows, with only the fields that deletion needs.
+    // Stand-ins for the lost conversation rows, with only the fields that
+    // deletion needs.
     std::map<std::string, conversation_row> lost;
     std::string intact; // the last intact conversation, cached to save reads
     const auto is_lost = [&](const std::string& name) {
@@ -226,8 +234,9 @@ private:
       store_.commit(shard_of(user), reserve_names{{user}});
   }
 
-  /// Delivers the outbox's pending membership updates now. If delivered later,
-  /// they could overwrite a reconciled conversation list.
+  /// Delivers the membership updates that are pending in the shard's outbox to
+  /// the users' shards now. If delivered later, they could overwrite a
+  /// reconciled conversation list.
   void deliver_memberships(shard_id shard) {
     for (std::uint64_t after = 0;;) {
       const auto rows
@@ -246,9 +255,9 @@ private:
     }
   }
 
-  /// Whether a user's membership row agrees with the conversation. A version
-  /// beyond the latest seq is a mismatch too, as it would block the next
-  /// update.
+  /// Whether an item in a user's conversation list agrees with the conversation
+  /// itself. The item's version is a seq. One beyond the conversation's latest
+  /// seq is a mismatch too, because the next update would be ignored as older.
   bool matches_conversation(const user_id& user, const membership_row& row) {
     const auto conv = state_.conversation(row.conv);
     if (!conv) {
@@ -323,8 +332,8 @@ std::vector<remove_user> find_removals(offline_store& store, unix_ms now_ms) {
   store.scan<data_table::sweep>(
     [&](const auto& key, const sweep_row& row) { note(key.first, row.mode); });
   std::vector<remove_user> removals;
-  // Who requested a deletion is not recorded. Assume `by_self`, which keeps
-  // abuse reports as evidence.
+  // Who requested an account deletion is not recorded. Assume that the user did
+  // (`by_self`), which keeps abuse reports about them as evidence.
   for (const auto& [user, mode] : modes)
     removals.push_back({.user = user_id{user},
                         .mode = mode,

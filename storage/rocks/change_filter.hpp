@@ -38,7 +38,8 @@ public:
 private:
   using slot_list = std::vector<std::atomic<log_index>>;
 
-  /// Avoids `stable_hash`, which selects the shard and so is biased within one.
+  /// Does not use `stable_hash`: that hash assigns ids to shards, so its values
+  /// are unevenly distributed among the ids of one shard.
   static std::size_t slot_of(std::string_view name) noexcept {
     return std::hash<std::string_view>{}(name) % limits::change_filter_slots;
   }

@@ -19,8 +19,9 @@ struct shard_changes {
   bool is_replaced = false; // a snapshot was installed, or the replica dropped
 };
 
-/// A change is recorded after its rows become readable, and before its
-/// command's response is sent. Thread safe.
+/// Collects the conversations that have changed, for the search index. A change
+/// is recorded after its rows become readable, and before its command's
+/// response is sent. Thread safe.
 class change_tracker {
 public:
   /// Changes are not recorded until this is called.

@@ -191,7 +191,8 @@ void open_stores(const database_options& options, rocksdb::Env* env,
 void check_schema(const rocks_handles& handles) {
   if (check_versions(handles))
     return;
-  // A new database gets its version before any other row.
+  // A new database gets its schema version before any other row, so data
+  // without a version means corruption.
   if (!empty(handles, handles.raft) || !empty(handles, handles.data))
     throw refusal{"is damaged: it has data but no schema version"};
   rocksdb::WriteOptions synced;
@@ -312,7 +313,7 @@ struct database::parts {
   log_store log{handles, table, mark};
   state_store state{handles, table};
   state_writer writer;
-  // Must be destroyed before `handles`.
+  // These members use `handles`, so they must be destroyed before it.
   snapshot_store snapshots{handles, table};
   purge_store purges{handles, table, state, snapshots};
   const std::unique_ptr<node_store> node
@@ -443,7 +444,8 @@ std::string database::sizes() {
       if (db->GetIntProperty(family, property, &value))
         found.push_back(
           {name, help, value, "{family=\"" + family->GetName() + "\"}"});
-  // `raft` and `data` share one cache, so count it only once.
+  // The column families `raft` and `data` share one block cache, so count it
+  // only once.
   if (db->GetIntProperty(handles().data, properties::kBlockCacheUsage, &value))
     found.push_back(
       {"caucus_rocksdb_block_cache_bytes", "Bytes in the block cache", value});

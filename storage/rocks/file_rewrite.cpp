@@ -12,7 +12,8 @@ namespace caucus::storage {
 
 namespace {
 
-/// Compares the rows of the files being rewritten with their current values.
+/// Compares the rows of the SST files being rewritten with their current
+/// values.
 struct staleness_check {
   const rocks_handles& handles;
   rocksdb::ColumnFamilyHandle* family;
@@ -20,8 +21,9 @@ struct staleness_check {
   std::optional<rocksdb::ManagedSnapshot> current{};
   rocksdb::Status status{}; // after a failure, all remaining rows are kept
 
-  /// Takes the snapshot `current` when the first row is checked. RocksDB has
-  /// chosen the input files by then, so none of their rows is newer.
+  /// Takes the RocksDB snapshot `current` when the first row is checked.
+  /// RocksDB has chosen the input files by then, so none of their rows is
+  /// newer.
   void freeze_store() {
     auto& db = *handles.db;
     const auto sequence = current.emplace(&db).snapshot()->GetSequenceNumber();
@@ -50,7 +52,7 @@ struct staleness_check {
 };
 
 /// `CompactFiles` runs on the calling thread, so a thread-local pointer limits
-/// the filter to our own rewrites.
+/// the compaction filter to the compactions that `rewrite_files` starts.
 thread_local staleness_check* running_check = nullptr;
 
 struct staleness_filter final : rocksdb::CompactionFilter {

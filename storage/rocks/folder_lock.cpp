@@ -14,7 +14,8 @@ namespace {
 
 constexpr const char* lock_file_name = "caucus.lock";
 
-// The process id that the holder wrote, or empty if it has not written it yet.
+// The process id in the lock file, or empty if the lock's holder has not
+// written it yet.
 std::string holder_of(int file) {
   char digits[32];
   auto size = ::pread(file, digits, sizeof digits, 0);

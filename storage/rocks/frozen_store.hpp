@@ -31,8 +31,8 @@ struct frozen_page {
   std::vector<log_entry> entries{}; // empty if they were compacted away
 };
 
-/// Holds a RocksDB snapshot, which delays purges but does not block writes.
-/// `db` must outlive this object.
+/// Holds a RocksDB snapshot, which delays purging deleted text from disk, but
+/// does not block writes. `db` must outlive this object.
 class frozen_store {
 public:
   explicit frozen_store(database& db);

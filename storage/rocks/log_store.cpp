@@ -26,8 +26,8 @@ io_status damaged(shard_id shard, std::string_view problem) {
           true};
 }
 
-/// Calls `visit(index, entry)` for the entries `from` to `to`, until it returns
-/// false. Corruption after that range is ignored.
+/// Calls `visit(index, entry)` for the Raft log entries `from` to `to`, until
+/// it returns false. Corruption after that range is ignored.
 template <class Visit>
 io_status visit_entries(const rocks_handles& handles, shard_id shard,
                         log_index from, log_index to, bool fill_cache,
@@ -112,8 +112,8 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
     for (auto* family : {handles.raft, handles.data})
       batch.DeleteRange(family, shard_begin(write.shard),
                         shard_end(write.shard));
-    // Schedule a purge of the dropped rows, because this node will not learn of
-    // any later deletions in the shard.
+    // Schedule a purge of the dropped replica's rows from the SST files. Users
+    // may delete that text later, and this node would not learn of it.
     batch.Put(handles.node, purge_mark_key(write.shard),
               encode(purge_mark{.dropped = true}));
     dropped.insert(write.shard);

@@ -36,7 +36,8 @@ inline constexpr std::string_view damage_advice
 /// override the virtual functions.
 class log_store {
 public:
-  /// All arguments must outlive this store. The other stores share `table`.
+  /// All arguments must outlive this object. `table` is shared with the
+  /// database's other `*_store` objects.
   log_store(const rocks_handles& handles, shard_table& table, sync_mark& mark)
     : handles_(handles), table_(table), mark_(mark) {}
   virtual ~log_store() = default;
@@ -61,16 +62,16 @@ public:
   /// Call `create` and `drop` only on the log writer thread.
   io_status create(shard_id shard, replica_id replica, const log_entry* first);
 
-  /// Atomically deletes the shard's log and tables, and syncs. Do not call this
-  /// while entries are being applied to the shard.
+  /// Atomically deletes the shard's Raft log and tables, and syncs. Do not call
+  /// this while entries are being applied to the shard.
   io_status drop(shard_id shard);
 
   /// Reads the state from which a shard starts. Thread safe.
   /// The Raft commands in `out` have empty payloads: use `read` to get them.
   io_status load(shard_id shard, shard_log& out);
 
-  /// Reads entries `from` to `to`, inclusive, in order. Stops at about
-  /// `bytes_max` bytes, but always includes the first entry. Thread safe.
+  /// Reads the Raft log entries `from` to `to`, inclusive, in order. Stops at
+  /// about `bytes_max` bytes, but always includes the first entry. Thread safe.
   virtual io_status read(shard_id shard, log_index from, log_index to,
                          std::size_t bytes_max, std::vector<log_entry>& out);
 

@@ -1,4 +1,5 @@
-// Splits a purge into key ranges that are compacted one at a time.
+// Splits a purge, which removes deleted text from disk, into key ranges that
+// are compacted one at a time.
 #pragma once
 
 #include "storage/rocks/stale_rows.hpp"
@@ -23,8 +24,8 @@ struct key_span {
   bool operator==(const key_span&) const = default;
 };
 
-/// Returns spans that cover all of `wanted`. `files` are the SST files of
-/// RocksDB's last level, sorted by key.
+/// Returns the key ranges (spans) to compact, which cover all of `wanted`.
+/// `files` are the SST files of RocksDB's last level, sorted by key.
 ///
 /// A span consists of whole files and the key gaps before them. This way, a
 /// file that holds several shards is rewritten only once, and every compaction

@@ -69,7 +69,7 @@ class purge_store::run {
 public:
   struct started_task {
     purge_task task;
-    std::uint64_t drops = 0; // the shard's drop count when the purge began
+    std::uint64_t drops = 0; // `shard_table::drops` when the purge began
   };
 
   /// The text to purge must already have been deleted from the tables.
@@ -92,8 +92,8 @@ public:
     out = progress::working;
     switch (phase_) {
       case phase::flush:
-        // Wait for older snapshots: compaction keeps every row that they can
-        // see.
+        // Wait for older RocksDB snapshots: compaction keeps every row that
+        // they can see.
         if (!has_snapshot_before(db_, sequence_))
           return flush();
         break;
@@ -141,8 +141,9 @@ private:
   /// keys are dropped too.
   io_status compact_erased(std::atomic<bool>& stop) {
     const auto levels = files_by_level(db_, handles_.data);
-    // If a new last level has appeared, an automatic compaction may have moved
-    // old rows below the levels that we compacted. Start again in that case.
+    // If a new last LSM level has appeared, an automatic compaction may have
+    // moved old rows below the levels that we compacted. Start again in that
+    // case.
     if (plan_.empty() && levels.size() > planned_levels_) {
       planned_levels_ = levels.size();
       const auto spans = plan_purge(
@@ -160,7 +161,8 @@ private:
     if (auto room = check_free_space(bytes_in(span, levels)); !room.ok())
       return room;
     rocksdb::CompactRangeOptions how;
-    // Last-level files may hold old row versions that a snapshot once needed.
+    // Compact the last level too: its SST files may hold old row versions that
+    // a RocksDB snapshot once needed.
     how.bottommost_level_compaction
       = rocksdb::BottommostLevelCompaction::kForce;
     how.exclusive_manual_compaction = false;
@@ -326,8 +328,8 @@ std::vector<purge_state> purge_store::states() const {
   std::vector<purge_state> found;
   for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
     const shard_id shard{i};
-    // Read in this order, so that concurrent changes cannot hide a pending
-    // purge.
+    // These reads are not atomic. Keep their order, which ensures that a
+    // concurrent change cannot make a pending purge appear finished.
     const auto key = raft_keys{shard}.replica();
     const bool has_replica = has_log_rows(handles_, key, key + '\0');
     const auto applied = table_.applied(shard);
@@ -367,10 +369,11 @@ io_status purge_store::begin(const std::vector<purge_task>& ready) {
   stale_rows stale;
   for (auto task : ready) {
     std::lock_guard lock{table_.mutex()};
-    // The replica may have been dropped since the task was found.
+    // Cap the purge at the applied index, because the replica may have been
+    // dropped since `tasks()` returned this task.
     task.through = std::min(task.through, table_.applied(task.shard));
-    // Discard a staged snapshot that is older than the replica's own state.
-    // Raft would never install it.
+    // Discard a received Raft snapshot that is older than the replica's own
+    // state. Raft would never install it.
     if (const auto* copy = table_.staged(task.shard);
         copy != nullptr && copy->meta.index < task.through)
       table_.give_up_staging(task.shard);
@@ -378,8 +381,8 @@ io_status purge_store::begin(const std::vector<purge_task>& ready) {
     rows.add(std::exchange(table_.stale()[task.shard.value()], {}));
     for (auto* set : {&rows.erased, &rows.overwritten})
       set->coarsen(limits::stale_spans_max);
-    // A replica dropped before the last restart is known only from its
-    // persisted `purge_mark`.
+    // Purge the whole shard if its replica was dropped. After a restart, only
+    // the persisted `purge_mark` records this.
     if (read_purge_mark(handles_, task.shard).dropped)
       rows.add_shard(task.shard);
     stale.add(rows);

@@ -19,7 +19,7 @@ class shard_table;
 class snapshot_store;
 class state_store;
 
-/// How far this node has purged a shard.
+/// How far this node has purged a shard's deleted text from disk.
 struct purge_state {
   shard_id shard{};
   log_index applied{};
@@ -30,7 +30,8 @@ struct purge_state {
   bool operator==(const purge_state&) const = default;
 };
 
-/// A shard whose files on this node have yet to be rewritten.
+/// A shard whose SST files on this node must still be rewritten to remove
+/// deleted text.
 struct purge_task {
   shard_id shard{};
   /// The Raft log must first be compacted up to this index, unless it is 0.
@@ -43,7 +44,8 @@ struct purge_task {
 /// purge thread may call the other functions.
 class purge_store {
 public:
-  /// All arguments must outlive this store. The other stores share `table`.
+  /// All arguments must outlive this object. `table` is shared with the
+  /// database's other `*_store` objects.
   purge_store(const rocks_handles& handles, shard_table& table,
               state_store& state, snapshot_store& snapshots);
   ~purge_store();
@@ -54,13 +56,13 @@ public:
 
   [[nodiscard]] std::vector<purge_task> tasks() const;
 
-  /// Whether the Raft log is compacted far enough, and no snapshot from before
-  /// the deletion is being received.
+  /// Whether the purge can start: the Raft log is compacted far enough, and no
+  /// Raft snapshot from before the deletion is being received.
   [[nodiscard]] bool is_ready(const purge_task& task) const;
 
-  /// Starts a purge. `ready` must be a non-empty list of ready tasks, in the
-  /// order of `tasks()`. After a crash or failure, `tasks()` returns them
-  /// again.
+  /// Starts a purge. `ready` must be a non-empty list of tasks that pass
+  /// `is_ready`, in the order of `tasks()`. After a crash or failure, `tasks()`
+  /// returns them again.
   io_status begin(const std::vector<purge_task>& ready);
 
   /// Returns the shard's messages whose old text must also be purged from the
@@ -85,8 +87,8 @@ private:
   state_store& state_;
   snapshot_store& snapshots_;
   std::unique_ptr<run> run_;
-  /// The key ranges that `begin` took from `table_`. They are kept for a retry
-  /// if the purge fails.
+  /// The key ranges that the current purge must rewrite. They are kept for a
+  /// retry if the purge fails.
   std::map<shard_id, stale_rows> unfinished_;
 };
 

@@ -69,8 +69,8 @@ rocksdb::ColumnFamilyOptions large_family_options() {
 rocksdb::ColumnFamilyOptions
 raft_options(const std::shared_ptr<rocksdb::Cache>& cache) {
   auto options = large_family_options();
-  // Skip compression: most entries are deleted before they reach a deeper
-  // level.
+  // Skip compression: most Raft log entries are deleted before they reach a
+  // deeper LSM level.
   options.compression = rocksdb::kNoCompression;
   options.compaction_filter = &stale_row_filter();
   options.table_factory.reset(
@@ -132,11 +132,12 @@ rocksdb::DBOptions rocks_db_options(rocksdb::Env* env, std::size_t open_files) {
   // machine's thread.
   options.avoid_unnecessary_blocking_io = true;
   // Scan for obsolete files after every flush instead of every 6 hours. Startup
-  // can leave an old WAL behind, and a purge waits until it is deleted.
+  // can leave an old WAL behind, and a purge of deleted text waits until that
+  // file is gone.
   options.delete_obsolete_files_period_micros = 0;
-  // The MANIFEST holds the first and last key of each SST file, and user
-  // directory keys contain names. Start a new MANIFEST on every change, so that
-  // the keys of deleted files do not linger.
+  // The MANIFEST holds the first and last key of each SST file, and the keys of
+  // the user search index contain names. Start a new MANIFEST on every change,
+  // so that the keys of deleted files do not linger.
   options.max_manifest_file_size = 1;
   // Sync large files incrementally. Otherwise a WAL sync may have to wait for
   // hundreds of megabytes of dirty pages.

@@ -1,5 +1,5 @@
-// The RocksDB options, handles and row read functions that all stores share.
-// This file includes no RocksDB header.
+// The RocksDB options, handles and row read functions that the `*_store`
+// classes share. This file includes no RocksDB header.
 #pragma once
 
 #include "storage/format/keys.hpp"
@@ -44,7 +44,8 @@ struct row_counts {
   }
 };
 
-/// An open RocksDB. Owned by `database`, which outlives the stores.
+/// An open RocksDB. Owned by `database`, which outlives the `*_store` objects
+/// that use it.
 struct rocks_handles {
   rocks_handles() = default;
   ~rocks_handles() { close(); }

@@ -1,4 +1,5 @@
-// Tracks each shard's current data generation and applied index.
+// Tracks each shard's applied Raft log index, and which copy (generation) of
+// its tables is current.
 #include "storage/rocks/shard_table.hpp"
 
 #include <algorithm>
@@ -15,8 +16,8 @@ io_status shard_table::load(const rocks_handles& handles) {
       return {"the applied index of shard " + std::to_string(i) + ": "
                 + status.error,
               status.damaged};
-    // Stale key ranges are not persisted, so after a restart the next purge
-    // must cover the whole shard.
+    // The key ranges that may contain deleted text are not persisted, so after
+    // a restart the next purge must cover the whole shard.
     if (state)
       stale_[i].add_shard(shard);
     set(shard, std::move(state).value_or(shard_state{}));
@@ -43,8 +44,8 @@ void shard_table::dropped(shard_id shard) {
   std::erase_if(outdated_, [shard](const auto& one) {
     return one.first == shard; // already deleted; generations may be reused
   });
-  // Discard the staged snapshot too, because one of its chunks may still be
-  // written after the shard's deletion.
+  // Discard any incoming Raft snapshot too, because one of its chunks may still
+  // be written after the shard's deletion.
   give_up_staging(shard);
 }
 

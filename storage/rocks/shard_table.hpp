@@ -1,5 +1,5 @@
-// Tracks each shard's current data generation and applied index. The log, state
-// and snapshot stores share this object.
+// Tracks each shard's applied Raft log index, and which copy (generation) of
+// its tables is current. The `*_store` classes share this object.
 #pragma once
 
 #include "model/limits.hpp"
@@ -20,7 +20,7 @@
 
 namespace caucus::storage {
 
-/// Tables of a received snapshot that are not in use yet.
+/// Tables of a received Raft snapshot that are not in use yet.
 struct staged_tables {
   data_generation generation;
   snapshot_meta meta;
@@ -48,7 +48,8 @@ public:
     return log_index{applied_[shard.value()].load(std::memory_order_acquire)};
   }
 
-  /// The shard's `log_clock` time, or 0 if nothing was applied since startup.
+  /// The seconds on the shard's deterministic `log_clock`, or 0 if nothing was
+  /// applied since startup.
   [[nodiscard]] std::uint32_t log_seconds(shard_id shard) const noexcept {
     return log_seconds_[shard.value()].load(std::memory_order_relaxed);
   }
@@ -84,12 +85,14 @@ public:
 
   /// Call it when the shard and all its tables were deleted.
   void dropped(shard_id shard);
-  /// How often the shard has been dropped since startup.
+  /// How many times this node has deleted its replica of the shard since
+  /// startup.
   [[nodiscard]] std::uint64_t drops(shard_id shard) const {
     return drops_[shard.value()];
   }
 
-  /// The key ranges that the next purge must rewrite, indexed by shard.
+  /// The key ranges that may still have deleted text on disk, indexed by shard.
+  /// The next purge rewrites them.
   [[nodiscard]] std::span<stale_rows> stale() noexcept { return stale_; }
 
   /// Incremented by each snapshot install or replica drop, which invalidates
@@ -101,19 +104,20 @@ public:
   // -- under the mutex: new tables and old ones -------------------------------
   // Hold `mutex()` for these too.
 
-  /// Starts to receive a snapshot. Gives its tables an unused generation.
+  /// Starts to receive a Raft snapshot. Its rows get an unused key prefix
+  /// (generation), which separates them from the current tables.
   void begin_staging(shard_id shard, const snapshot_meta& meta);
-  /// Discards a staged snapshot, complete or not. Its tables are queued for
-  /// deletion (see `take_outdated`).
+  /// Discards an incoming Raft snapshot, complete or not. Its tables are queued
+  /// for deletion (see `take_outdated`).
   void give_up_staging(shard_id shard);
   /// The snapshot that is being received or waits to be installed. Null if
   /// there is none.
   [[nodiscard]] staged_tables* staged(shard_id shard);
-  /// Call this after writing the state row that makes the staged tables
-  /// current.
+  /// Call this after writing the `shard_state` that makes a received snapshot's
+  /// tables current.
   void installed(shard_id shard);
 
-  /// Queues an obsolete generation of tables for deletion.
+  /// Queues an obsolete copy (generation) of the shard's tables for deletion.
   void outdate(shard_id shard, data_generation generation);
   [[nodiscard]] std::vector<std::pair<shard_id, data_generation>>
   take_outdated();

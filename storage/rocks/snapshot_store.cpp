@@ -1,6 +1,6 @@
 // Transfers a shard's tables between nodes. The sender reads from a RocksDB
-// snapshot. The receiver writes under a new generation, which stays invisible
-// until log_write::install makes it current.
+// snapshot. The receiver writes under a new key prefix (generation), which
+// stays invisible until log_write::install makes it current.
 #include "storage/rocks/snapshot_store.hpp"
 
 #include "model/limits.hpp"
@@ -187,7 +187,8 @@ std::optional<snapshot_meta> snapshot_store::staged(shard_id shard) {
 
 io_status snapshot_store::sweep() {
   // Hold the mutex throughout. A shard that is dropped and recreated reuses the
-  // first generation number, and its new tables must not be deleted.
+  // key prefix of its first tables (the generation number), and its new tables
+  // must not be deleted.
   std::lock_guard lock{table_.mutex()};
   const auto outdated = table_.take_outdated();
   if (outdated.empty())

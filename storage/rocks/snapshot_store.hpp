@@ -35,7 +35,8 @@ struct chunk_rows {
 /// error.
 class snapshot_store {
 public:
-  /// Both arguments must outlive this store. The other stores share `table`.
+  /// Both arguments must outlive this object. `table` is shared with the
+  /// database's other `*_store` objects.
   snapshot_store(const rocks_handles& handles, shard_table& table)
     : handles_(handles), table_(table) {}
 
@@ -78,8 +79,9 @@ public:
   /// Discards the snapshot that was received last, complete or not.
   void give_up(shard_id shard);
 
-  /// Call it when all rows were staged. Then log_write::install may use them.
-  /// Returns false if the snapshot was discarded in the meantime.
+  /// Call this when all rows of the incoming snapshot have been written. Then
+  /// log_write::install may use them. Returns false if the snapshot was
+  /// discarded in the meantime.
   bool complete(shard_id shard);
 
   /// The snapshot that is complete but not installed yet, if any.

@@ -1,4 +1,5 @@
-// Finds the rows that a state machine batch makes stale, for the next purge.
+// Finds the rows that a state machine write batch deletes or overwrites, so
+// that the next purge removes their old versions from disk.
 //
 // The state machine does not report what it removed. This file infers that from
 // writes to the tables `job_queue`, `former`, `change` and `message`, so review
@@ -62,8 +63,8 @@ void span_set::add(std::string first, std::string last) {
 void span_set::coarsen(std::size_t count_max) {
   if (spans_.size() <= count_max)
     return;
-  // Order the gaps by the common prefix length of their two ends. A longer
-  // prefix means a narrower gap.
+  // Order the gaps between key ranges by the common prefix length of their two
+  // ends. A longer prefix means a narrower gap.
   std::multimap<std::ptrdiff_t, std::pair<std::string, std::string>> gaps;
   for (auto next = std::next(spans_.begin()); next != spans_.end(); ++next) {
     const auto& from = std::prev(next)->second;
@@ -115,8 +116,8 @@ void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard) {
     set.add(first, last);
     set.coarsen(limits::stale_spans_max);
   };
-  // Track every deleted row. It may hold a copy of text that a user deletes
-  // later, as the chunks of a streamed message do.
+  // Mark every deleted row for the next purge from disk. It may hold a copy of
+  // text that a user deletes later, as the chunks of a streamed message do.
   for (const auto& [begin, end] : batch.erased())
     if (owners_of(*table_of(begin)).purge != purged::never)
       note(&stale_rows::erased, begin, end);
@@ -125,7 +126,8 @@ void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard) {
     if (const auto table = *table_of(key); table == data_table::job_queue)
       removes_text.set(shard_in(key)); // `note_removed_text` writes this row
     else if (table == data_table::former)
-      // Track a deleted conversation even if the same batch has recreated it.
+      // Mark a deleted conversation for the next purge from disk, even if the
+      // same write batch has recreated it.
       note(&stale_rows::erased, conversation_key_of(key),
            conversation_key_of(key));
     else if (!value && owners_of(table).purge != purged::never)

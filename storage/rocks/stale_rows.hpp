@@ -50,14 +50,17 @@ struct stale_rows {
   span_set overwritten; // only the old values may contain deleted text
 
   void add(const stale_rows& other);
-  /// Marks the whole shard as stale. Used when the exact rows are unknown.
+  /// Marks the whole shard as possibly containing deleted text. Used when the
+  /// exact rows are unknown.
   void add_shard(shard_id shard);
 
-  /// Returns the stale ranges of the `message` table in the shard of `keys`.
+  /// Returns the ranges of messages, in the shard of `keys`, whose old versions
+  /// may contain deleted text.
   [[nodiscard]] std::vector<message_span> messages(const data_keys& keys) const;
 };
 
-/// Records the rows that a state machine batch has made stale.
+/// Records the rows that a state machine write batch has deleted or
+/// overwritten, and whose old versions must be purged from disk.
 void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard);
 
 } // namespace caucus::storage

@@ -71,9 +71,9 @@ void scan_numbered(const rocks_handles& handles, const std::string& begin,
   handles.counts.add_read(rows, bytes);
 }
 
-/// Fills in the current text of an open streamed message. The reads share no
-/// snapshot, so missing rows may mean that the message was just closed or
-/// deleted. The message is then read again.
+/// Fills in the current text of a message that is still being streamed. The
+/// reads share no RocksDB snapshot, so missing rows may mean that the message
+/// was just closed or deleted. The message is then read again.
 void load_open_text(const rocks_handles& handles, const data_keys& keys,
                     const conv_id& conv, conv_entry& entry) {
   const auto seq = entry.seq;
@@ -91,7 +91,7 @@ void load_open_text(const rocks_handles& handles, const data_keys& keys,
     entry = std::move(*now);
 }
 
-/// Reads one conversation's rows in one of the `entry_tables`.
+/// Reads one conversation's events from the `message` or the `change` table.
 struct entry_scan {
   const rocks_handles& handles;
   const data_keys& keys;
@@ -412,7 +412,8 @@ bool state_store::may_add(const user_id& adder, const user_row& user,
     return is_below_own_limit;
   const auto& pool = limits::added_conversations;
   const auto used = counts.added + pending;
-  // Fast path: allowed even if `adder` made all the additions so far.
+  // The first condition avoids a disk read: it passes if the quota would hold
+  // even if `adder` had added the user to all the counted conversations.
   if (pool.allows(used, used)
       || pool.allows(added_by(adder, user) + pending, used))
     return true;
@@ -566,8 +567,8 @@ std::vector<file_row> state_store::released_files(shard_id shard,
   for (const auto& position :
        positions(shard, {data_table::released_file}, {}, limit)) {
     const auto id = last_file_of(position);
-    // After a repair, the file row may be missing. Return a placeholder, so
-    // that the index key is still deleted.
+    // After a database repair, the file row may be missing. Return a
+    // placeholder, so that the index key is still deleted.
     files.push_back(file(id).value_or(file_row{id}));
     files.back().released_by
       = log_index{last_number_of(position.substr(0, sizeof(log_index)))};
@@ -703,7 +704,8 @@ cluster_map state_store::cluster() {
         });
       return true;
     });
-    // Retry after a concurrent update: every update changes the map version.
+    // Read the cluster map again if it was updated meanwhile. Every update
+    // changes its version.
   } while (map.version != table_.stable(control_shard, version));
   return map;
 }

@@ -24,7 +24,7 @@ struct rocks_handles;
 class change_tracker;
 class shard_table;
 
-/// A streamed message that is still open.
+/// A message whose text is still being streamed.
 struct stream_item {
   std::string position{}; // pagination cursor within the shard
   conv_id conv{};
@@ -38,10 +38,11 @@ struct stream_item {
 struct unpushed_item {
   conv_id conv{};
   message_seq seq{};
-  message_seq after{}; // as in unpushed_row
+  message_seq after{}; // messages up to this seq need no notification
 };
 
-/// A `push_row` with its key.
+/// A queued push notification task (`push_row`), with its user and
+/// conversation.
 struct push_item {
   user_id user{};
   conv_id conv{};
@@ -60,16 +61,19 @@ struct key_range {
 /// results of every `state_writer::apply` that returned before the read began.
 class state_store {
 public:
-  /// Both arguments must outlive this store. The other stores share `table`.
+  /// Both arguments must outlive this object. `table` is shared with the
+  /// database's other `*_store` objects.
   state_store(const rocks_handles& handles, shard_table& table)
     : handles_(handles), table_(table) {}
 
   [[nodiscard]] change_tracker& tracker() noexcept;
 
   /// Returns false only if no Raft log entry after `after` has changed the
-  /// conversation, its members or its open streams. Does not read from disk.
+  /// conversation, its members or its unfinished streamed messages. Does not
+  /// read from disk.
   [[nodiscard]] bool may_have_changed(const conv_id& conv, log_index after);
-  /// Returns false only if the user has left no conversation after `after`.
+  /// Returns false only if the user has left no conversation since the Raft log
+  /// index `after`.
   [[nodiscard]] bool may_have_left(const user_id& user, log_index after);
 
   // -- reads: empty if the row does not exist ---------------------------------
@@ -88,7 +92,8 @@ public:
   std::string draft(const conv_id& conv, const user_id& user);
   /// Returns the action id that the user chose in a poll, or an empty string.
   std::string vote(const conv_id& conv, message_seq poll, const user_id& user);
-  /// Returns the timeout and ban state of a user who is not in the group.
+  /// Returns the moderation timeout and ban state of a user who is not in the
+  /// chat group.
   std::optional<mute_row> mute(const conv_id& conv, const user_id& user);
   /// Members sorted by name, starting after `after`, at most `limit`.
   std::vector<member_row> members(const conv_id& conv, std::string_view after,
@@ -96,14 +101,14 @@ public:
   /// Returns up to `limit` user and system messages with a seq in (after,
   /// before), in ascending order. Takes them from the end of the range if
   /// `newest`, and otherwise from the start. Stops once the total size exceeds
-  /// `bytes_max`. Like `changes`, `message` and `entry`, it never returns an
-  /// entry before `first_seq`.
+  /// `bytes_max`. Like `changes`, `message` and `entry`, it never returns
+  /// anything before `first_seq`, the oldest readable seq.
   std::vector<conv_entry> messages(const conv_id& conv, message_seq after,
                                    message_seq before, std::size_t limit,
                                    bool newest,
                                    std::size_t bytes_max = SIZE_MAX);
-  /// The first `limit` edits, deletions, reactions, pins and clicks in (after,
-  /// before).
+  /// The first `limit` edits, deletions, reactions, pins and button clicks with
+  /// a seq in (after, before).
   std::vector<conv_entry> changes(const conv_id& conv, message_seq after,
                                   message_seq before, std::size_t limit);
   /// Returns up to `limit` seqs in [begin, end) of the replies in the thread
@@ -114,14 +119,15 @@ public:
   /// Reads a user message or a system message.
   std::optional<conv_entry> message(const conversation_row& conv,
                                     message_seq seq);
-  /// Reads a conversation entry of any kind, including edits and reactions.
+  /// Reads a conversation event of any kind, including edits and reactions.
   std::optional<conv_entry> entry(const conversation_row& conv,
                                   message_seq seq);
-  /// How many of the messages whose `ordinal` is in (after, last] were deleted.
+  /// Counts the deleted messages whose `ordinal` (the conversation's running
+  /// message count) is in (after, last].
   std::uint64_t deleted_between(const conv_id& conv, std::uint64_t after,
                                 std::uint64_t last);
 
-  /// Lists the shard's open streamed messages, starting after the cursor
+  /// Lists the shard's unfinished streamed messages, starting after the cursor
   /// `after`.
   std::vector<stream_item> streams(shard_id shard, std::string_view after,
                                    std::size_t limit);
@@ -146,9 +152,11 @@ public:
   /// have not yet reached the user's conversation list.
   bool may_add(const user_id& adder, const user_row& user,
                std::size_t pending = 0);
-  /// Counts the user's groups that are charged to the quota of `adder`.
+  /// Counts the chat groups to which `adder` has added the user, and which
+  /// count against the quota of `adder`.
   std::size_t added_by(const user_id& adder, const user_row& user);
-  /// Returns a shard's pending outbox rows after `after`, in ascending order.
+  /// Returns the pending cross-shard tasks in a shard's outbox whose number is
+  /// above `after`, in ascending order.
   std::vector<outbox_row> outbox(shard_id shard, std::uint64_t after,
                                  std::size_t limit);
   /// Rows of a shard's event feed from the position `from` on, in order.
@@ -157,9 +165,11 @@ public:
   feed_bounds bounds_of_feed(shard_id shard);
   job_queue jobs(shard_id shard);
   std::optional<job_row> job(shard_id shard, std::uint64_t number);
-  /// The shard's `log_clock` time. 0 until the shard applies an entry.
+  /// The seconds on the shard's deterministic `log_clock`. 0 until the shard
+  /// applies a Raft log entry.
   [[nodiscard]] std::uint32_t log_seconds(shard_id shard);
-  /// The wall-clock time of the last entry that advanced `log_clock`, or 0.
+  /// The wall-clock time of the last Raft log entry that advanced the shard's
+  /// `log_clock`, or 0.
   [[nodiscard]] unix_ms last_entry_ms(shard_id shard);
   /// A user's contacts, sorted by name, starting after `after`.
   std::vector<user_id> contacts_of(const user_id& user, std::string_view after,
@@ -184,13 +194,14 @@ public:
   std::optional<hook_row> hook(std::string_view id);
   /// Whether any of these API keys has been revoked.
   bool is_fenced(shard_id shard, const key_list& provenance);
-  /// Reads the report at a key position that `positions()` has returned.
+  /// Reads the abuse report at a key position that `positions()` has returned.
   std::optional<report_row> report(shard_id shard, const std::string& position);
 
   // -- files ------------------------------------------------------------------
 
   std::optional<file_row> file(const file_id& id);
-  /// The deleted files that await garbage collection, ordered by `released_by`.
+  /// The deleted files that await garbage collection, ordered by the Raft log
+  /// index of their deletion.
   std::vector<file_row> released_files(shard_id shard, std::size_t limit);
   /// Whether `expire_files` would find an expired file.
   bool has_expired_files(shard_id shard, unix_ms now_ms);
@@ -208,14 +219,16 @@ public:
                                  std::size_t limit);
   std::vector<unpushed_item> unpushed(shard_id shard, const conv_id& after,
                                       std::size_t limit);
-  /// Returns queued push tasks after `after`, sorted by user and conversation.
+  /// Returns queued push notification tasks after `after`, sorted by user and
+  /// conversation.
   std::vector<push_item> pushes(shard_id shard, const push_item& after,
                                 std::size_t limit);
 
   // -- the control group ------------------------------------------------------
 
-  /// The cluster map according to this node's control group replica. Its
-  /// version is 0 if the node has no such replica.
+  /// The cluster map (nodes and replica placement), read from this node's
+  /// replica of the Raft group for cluster metadata. Its version is 0 if the
+  /// node has no such replica.
   cluster_map cluster();
   std::optional<std::string> setting(std::string_view name);
   [[nodiscard]] log_index applied(shard_id shard);

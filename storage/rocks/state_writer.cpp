@@ -138,8 +138,8 @@ private:
     }
   }
 
-  /// Distinguishes a corrupt entry from one written by a newer version, which
-  /// needs an upgrade instead of a repair.
+  /// Distinguishes a corrupt Raft log entry from one written by a newer
+  /// version, which needs an upgrade instead of a repair.
   static io_status unreadable(const apply_request& request, log_index index,
                               version_number version) {
     if (version <= this_program().highest)

@@ -1,4 +1,4 @@
-// Applies committed entries to the tables.
+// Applies committed Raft log entries to the tables.
 #pragma once
 
 #include "model/log/apply_result.hpp"
@@ -15,7 +15,7 @@ namespace caucus::storage {
 struct rocks_handles;
 class shard_table;
 
-/// Committed entries of one shard, in order and without gaps.
+/// Committed Raft log entries of one shard, in order and without gaps.
 struct apply_request {
   shard_id shard{};
   std::vector<log_entry> entries{};
@@ -37,11 +37,12 @@ public:
                std::size_t cache_percent = 100);
   ~state_writer();
 
-  /// Applies entries of one or more shards. Writes the rows and each shard's
-  /// applied index in ONE unsynced batch: a crash keeps both or neither. Skips
-  /// entries that were applied before; their results are empty. Returns one
-  /// item per entry, in order. Fails if a payload cannot be decoded: the node
-  /// must stop, or its tables would differ from other replicas'.
+  /// Applies Raft log entries of one or more shards. Writes the rows and each
+  /// shard's applied index in ONE unsynced batch: a crash keeps both or
+  /// neither. Skips entries that were applied before; their results are empty.
+  /// Returns one item per entry, in order. Fails if a payload cannot be
+  /// decoded: the node must stop, or its tables would differ from other
+  /// replicas'.
   io_status apply(std::span<const apply_request> requests,
                   std::vector<std::vector<applied_entry>>& out);
 

@@ -1,6 +1,6 @@
 // Merges search results from many conversations by time. The index splits each
-// conversation into seq ranges, and a range is queried only when the page
-// reaches its newest message, so a common word needs few lookups.
+// conversation into seq ranges, and a range is queried only when the result
+// page reaches its newest message, so a common word needs few lookups.
 #include "storage/search/finder.hpp"
 
 #include "model/limits/search.hpp"
@@ -34,8 +34,9 @@ std::string position_of_range(const conv_id& conv, const seq_range& span) {
   return position;
 }
 
-/// Converts an index lookup into a rate-limit cost, in rows. The first SQLite
-/// pages are mostly cheap seeks; further pages are scanned, and cost more.
+/// Converts an index lookup into a rate-limit cost, measured in database rows
+/// read. The first SQLite pages are mostly cheap seeks; further pages are
+/// scanned, and cost more.
 std::size_t rows_for(const lookup& found) {
   constexpr std::size_t seek_pages = 200;
   const auto seeks = std::min(found.pages, seek_pages);
@@ -57,7 +58,7 @@ public:
       take_next();
     }
     // Start the work budget only after skipping to the cursor, so that every
-    // page makes progress.
+    // page of results makes progress.
     const auto units_max = result_.work.units() + limits::search_page_units;
     while (!queue_.empty())
       if ((result_.work.units() > units_max && !result_.stopped_at.empty())
@@ -68,7 +69,8 @@ public:
   }
 
 private:
-  /// The unchecked candidates of one seq range. Empty until it is looked up.
+  /// The possible matches in one range of a conversation's messages that have
+  /// yet to be verified. Empty until the range is looked up in the index.
   struct source {
     conv_id conv;
     std::uint64_t range_number = 0;
@@ -78,8 +80,9 @@ private:
   void queue_ranges() {
     std::map<shard_id, std::vector<conv_id>> by_shard;
     for (const auto& conv : asked_.convs)
-      // A single conversation id may come from the client. Check membership
-      // before using the index, so that nothing leaks to a non-member.
+      // In a search of one conversation, its id may come from the client. Check
+      // membership before using the index, so that nothing leaks to a
+      // non-member.
       if (asked_.convs.size() > 1 || find_readable(conv))
         by_shard[shard_of(conv)].push_back(conv);
     auto budget = limits::search_catch_up_messages;
@@ -96,8 +99,8 @@ private:
     result_.work.messages += limits::search_catch_up_messages - budget;
   }
 
-  /// Looks up the next seq range, or verifies the next candidate. Returns false
-  /// if the page is full.
+  /// Looks up the next range of messages in the index, or verifies the next
+  /// possible match. Returns false if the result page is full.
   bool take_next() {
     auto next = queue_.extract(queue_.begin());
     auto& [id, range_number, candidates] = next.mapped();
@@ -126,8 +129,8 @@ private:
     auto found = index_.find(conv.conv, number, asked_.wanted.terms());
     result_.is_complete &= found.is_complete;
     result_.work.rows += rows_for(found);
-    // Drop hidden messages now, or the page cursor could reveal that one of
-    // them contains the search term.
+    // First drop the messages hidden from this user, or the pagination
+    // cursor could reveal that one of them contains the search term.
     std::erase_if(found.candidates, [&](const candidate& message) {
       return message.seq < conv.first_seq
              || message.sent_ms < asked_.wanted.filter().since_ms;
@@ -135,7 +138,8 @@ private:
     return std::move(found.candidates);
   }
 
-  /// Returns false if the message matches but the page is full.
+  /// Verifies a possible match against the stored message. Returns false if the
+  /// message matches but the result page is full.
   bool check_candidate(const conversation_row& conv, message_seq seq,
                        const std::string& position) {
     constexpr std::size_t compared_bytes_per_row = 128;
@@ -152,8 +156,8 @@ private:
                     position);
   }
 
-  /// Returns nullopt unless the user is a member. Only `conv` and `first_seq`
-  /// are set in the cached row.
+  /// Returns the conversation, or nullopt unless the user is a member. Only its
+  /// id and its oldest readable seq (`first_seq`) are set.
   const std::optional<conversation_row>& find_readable(const conv_id& conv) {
     const auto [known, is_new] = readable_.try_emplace(conv);
     if (!is_new)

@@ -63,9 +63,9 @@ char32_t unify_sign(char32_t point) {
                                               : point;
 }
 
-/// Case-folds and decomposes a character of any script. Unlike the replicated
-/// user directory keys, the local search index may depend on the Unicode
-/// version.
+/// Case-folds and decomposes a character of any script. The result depends on
+/// the Unicode version. That is safe because the message search index, unlike
+/// the user search index, is not replicated.
 std::u32string decompose(ucs4_t point) {
   constexpr std::size_t parts_max = 4; // some ligatures expand to a phrase
   const bool is_lone_jamo = point >= 0x3131 && point <= 0x318E;

@@ -17,7 +17,8 @@ enum class letter_kind : std::uint8_t {
 struct letter_info {
   letter_kind kind = letter_kind::sign;
   /// Whether a match may start here. False inside a word, except after an
-  /// attached article, at the P of "NullPointer" and at the 1 of "v1".
+  /// attached article (as in Arabic), at the P of "NullPointer" and at the 1 of
+  /// "v1".
   bool may_begin_match = true;
   /// The letter's byte range in the original text: [start, end).
   std::uint32_t start = 0;

@@ -47,14 +47,15 @@ constexpr auto from_sql(std::int64_t number) {
   return static_cast<std::uint64_t>(number);
 }
 
-/// Returns the prefix that scopes terms to one seq range of a conversation. It
-/// is unambiguous, because terms start with a letter.
+/// Returns the prefix that limits search terms to one range of a conversation's
+/// messages. It is unambiguous, because terms start with a letter.
 std::string scope_of(std::int64_t conv_key, std::uint64_t range_number) {
   return std::to_string(conv_key) + 'b' + std::to_string(range_number);
 }
 
 /// The timestamp is in the high bits, so FTS5 returns messages in time order.
-/// Different seq ranges may share a rowid, because they share no terms.
+/// Messages in different seq ranges may share a rowid, because each range
+/// prefixes its terms differently.
 std::int64_t rowid_of(candidate message) {
   return to_sql(from_sql(message.sent_ms) * seq_range_size
                 + message.seq.value() % seq_range_size);
@@ -78,7 +79,8 @@ sqlite_connection& index_file::open() {
     db.run_script("BEGIN; PRAGMA user_version = " + std::to_string(index_format)
                   + ';' + index_schema + "COMMIT");
   else if (format != std::vector{index_format} && db.error().empty()) {
-    // A format change is not an error. The startup rescan fills the new file.
+    // An index in another format is not an error: delete it and start a new
+    // file. The scan of all conversations at startup fills that file.
     if (remove())
       return open();
     db_.emplace(path_).fail(

@@ -1,6 +1,6 @@
 // One shard's search index on disk (docs/internals/decisions/0064-search.md).
 // It maps each word to the messages that contain it, or have contained it since
-// the last purge.
+// deleted text was last purged from disk.
 #pragma once
 
 #include "model/ids.hpp"
@@ -36,14 +36,15 @@ struct lookup {
   bool is_complete = false;
 };
 
-/// The last indexed entry of a conversation.
+/// The last event of a conversation that has been added to the search index.
 struct watermark {
   message_seq seq{};
   message_id id{}; // 0 if unknown
 };
 
-/// The messages in (after, last], which must be reindexed because a purge
-/// dropped their partition. A gap lies within one seq range.
+/// The messages with a seq in (after, last], which must be reindexed because
+/// their index partition was dropped to purge deleted text. A gap lies within
+/// one `seq_range`.
 struct gap {
   message_seq after{};
   message_seq last{};
@@ -77,8 +78,8 @@ public:
   /// one FTS5 table, and holds whole seq ranges.
   [[nodiscard]] std::set<std::int64_t>
   parts_of(std::span<const storage::message_span> messages);
-  /// Securely deletes a partition, and marks its seq ranges for reindexing.
-  /// Returns the affected conversations.
+  /// Securely deletes an index partition (one FTS5 table), and marks its
+  /// messages for reindexing. Returns the affected conversations.
   std::set<std::string> drop_part(std::int64_t part);
   /// Checkpoints and truncates SQLite's WAL. Until then, the words of dropped
   /// partitions may remain on disk.
@@ -97,10 +98,11 @@ public:
 private:
   sqlite_connection& open();
   /// Extends the time bounds of the seq ranges that get new messages. Returns
-  /// each range's partition, keyed by range number.
+  /// each range's index partition (FTS5 table), keyed by range number.
   std::map<std::uint64_t, std::int64_t> widen_ranges(std::int64_t conv_key,
                                                      const additions& added);
-  /// Returns a seq range's partition. A new range gets one that is not full.
+  /// Returns the index partition (FTS5 table) that holds a range of a
+  /// conversation's messages. A new range gets a partition that is not full.
   std::int64_t choose_part(std::int64_t conv_key, std::uint64_t range_number);
 
   std::filesystem::path path_;

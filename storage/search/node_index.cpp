@@ -130,7 +130,8 @@ lookup node_index::find(const conv_id& conv, std::uint64_t range_number,
 bool node_index::purge(shard_id shard,
                        std::span<const storage::message_span> messages,
                        const std::atomic<bool>& stop) {
-  // On any problem, delete the whole index file, which also purges it.
+  // On any problem, delete the whole index file, which removes the deleted
+  // words too.
   bool is_stuck = false;
   const auto change = [&](auto work) {
     const locked_slot locked{*this, shard};
@@ -145,8 +146,8 @@ bool node_index::purge(shard_id shard,
   };
   std::set<std::int64_t> parts;
   change([&](shard_index& index) { parts = index.file().parts_of(messages); });
-  // Rebuild the newest partition first. It may have spare capacity, and would
-  // otherwise receive reindexed messages only to be dropped afterwards.
+  // Rebuild the newest index partition first. It may have spare capacity, and
+  // would otherwise receive reindexed messages only to be dropped afterwards.
   for (auto part = parts.rbegin(); part != parts.rend() && !stop; ++part) {
     change([&](shard_index& index) { index.drop_part(*part); });
     while (!stop && refill(shard))

@@ -35,8 +35,9 @@ struct seq_range_list {
   bool is_complete = false;
 };
 
-/// The functions block. Each section below is called by one thread. The threads
-/// share a lock per index, which is held for one transaction or lookup.
+/// The functions block. Each group of functions below is called by one thread.
+/// The threads share a lock per index, which is held for one transaction or
+/// lookup.
 class node_index {
 public:
   /// `store` must outlive the index.
@@ -48,8 +49,9 @@ public:
   /// Starts an indexing round with the conversations changed since the last
   /// one.
   void begin_round();
-  /// Writes one transaction, choosing shards round-robin. Returns false when
-  /// the round is complete.
+  /// Indexes one batch of messages in one transaction, choosing shards
+  /// round-robin. Returns false when the work collected by `begin_round` is
+  /// done.
   bool step();
 
   // -- query thread -----------------------------------------------------------
@@ -84,8 +86,8 @@ private:
   struct slot;
   class locked_slot;
 
-  /// Reindexes one batch of messages from dropped partitions. Returns false if
-  /// none is left or the index cannot be written.
+  /// Reindexes one batch of messages from the index partitions that `purge` has
+  /// dropped. Returns false if none is left or the index cannot be written.
   bool refill(shard_id shard);
   [[nodiscard]] std::filesystem::path path_of(std::string_view name) const;
 

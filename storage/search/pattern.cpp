@@ -264,7 +264,8 @@ pattern::pattern(std::string_view text, frame::search_filter filter)
     terms_.push_back(author_term(filter_.from));
   if (filter_.has_files)
     terms_.emplace_back(files_term);
-  // The query has only a time filter, or punctuation such as "->".
+  // The query has no indexable word, only a time filter or punctuation such as
+  // "->". Use a term that matches every message.
   if (terms_.empty())
     terms_.emplace_back(any_author_term);
 }

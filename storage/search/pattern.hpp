@@ -7,7 +7,8 @@
 namespace caucus::search {
 
 /// Returns a message's index terms: one per word or subword, one for the
-/// author, and one if it has attachments. Other entry types have no terms.
+/// author, and one if it has attachments. Other conversation events have no
+/// terms.
 [[nodiscard]] std::vector<std::string> terms_of(const conv_entry& entry);
 
 /// One element of a search query: a word, or a quoted string.

@@ -1,6 +1,6 @@
-// Indexes each conversation's entries after its last indexed seq (watermark).
+// Indexes each conversation's events after its last indexed seq (watermark).
 // Deletions need no handling here: searches verify candidates against the
-// database, and a purge drops the partitions that contain deleted words.
+// database, and a purge drops the index partitions that contain deleted words.
 #include "storage/search/shard_index.hpp"
 
 #include "model/snowflake.hpp"
@@ -38,8 +38,8 @@ struct batch_reader {
     return through.seq >= row->head;
   }
 
-  /// Reindexes messages whose partition was dropped by a purge. Returns false
-  /// if the budget ran out.
+  /// Reindexes messages whose index partition was dropped to purge deleted
+  /// text. Returns false if the work budget ran out.
   bool fill_gaps(const conv_id& conv) {
     for (auto [after, last] : file.gaps_of(conv)) {
       if (budget == 0)
@@ -64,7 +64,7 @@ struct batch_reader {
     return true;
   }
 
-  /// Whether the last indexed entry is in the conversation. False if the
+  /// Whether the last indexed event is still in the conversation. False if the
   /// database has been replaced by an older copy.
   bool is_in_log(watermark through, const conversation_row& conv) {
     if (through.id == message_id{} || through.id == conv.last_id)
@@ -97,9 +97,9 @@ struct batch_reader {
     return through;
   }
 
-  /// Indexes an edit. Its rate-limit cost covers only its own text, so skip it
-  /// if a later edit has replaced that text, and omit the attachment names,
-  /// which are already indexed.
+  /// Indexes an edited message. The sender was rate-limited only for this
+  /// edit's text, so do no more work than that: skip the edit if a later one
+  /// has replaced it, and omit the attachment names, which are already indexed.
   void add_edit(const conversation_row& conv, const edit_entry& edit,
                 unix_ms edited_ms) {
     auto target = store.message(conv, edit.target);

@@ -9,11 +9,12 @@
 
 namespace caucus::search {
 
-/// Tracks which conversations may have unindexed entries; at startup, all of
-/// them may. Not thread safe.
+/// Tracks which conversations may have unindexed messages or edits; at startup,
+/// all of them may. Not thread safe.
 ///
-/// A `budget` is measured in short messages, and a long message counts as
-/// several. Each call subtracts its work, and stops at 0.
+/// A `budget` limits the work of one call. It is measured in short messages,
+/// and a long message counts as several. Each call subtracts its work, and
+/// stops at 0.
 class shard_index {
 public:
   /// `store` must outlive the index.
@@ -24,7 +25,8 @@ public:
   [[nodiscard]] index_file& file() noexcept { return file_; }
 
   void note_changes(storage::shard_changes changes);
-  /// Schedules a rescan, which checks every conversation for unindexed entries.
+  /// Schedules a rescan, which checks every conversation for unindexed messages
+  /// and edits.
   void plan_rescan() noexcept { needs_rescan_ = true; }
 
   [[nodiscard]] bool is_rescanning() const noexcept {
@@ -37,10 +39,10 @@ public:
   /// Drops an index partition, and schedules its messages for reindexing.
   void drop_part(std::int64_t part) { pending_.merge(file_.drop_part(part)); }
 
-  /// Indexes the next batch of pending entries in one transaction.
+  /// Indexes the next batch of new messages and edits in one transaction.
   void step(std::size_t budget);
 
-  /// Indexes these conversations now. Returns false if the budget ran out.
+  /// Indexes these conversations now. Returns false if the work budget ran out.
   bool catch_up(std::span<const conv_id> convs, std::size_t& budget);
 
 private:

@@ -41,7 +41,7 @@ public:
   /// Runs a single-column query and returns its distinct strings.
   std::set<std::string> read_texts(const std::string& sql);
 
-  /// How many pages the last `run` has read.
+  /// How many SQLite database pages the last `run` call has read.
   [[nodiscard]] std::size_t pages_read() const { return count_pages(false); }
 
   [[nodiscard]] std::size_t statement_count() const noexcept {
