@@ -91,8 +91,8 @@ for choice in "$@"; do
   install_npm_packages "$root/tests/${choice%%/*}"
 done
 install_npm_packages "$root/tests/process" # browser tests also use tests/process/lib
-# Install the marketplace's dependencies here, because tests run without NODE_EXTRA_CA_CERTS, which
-# a registry mirror may need.
+# Install the marketplace example's dependencies here, because tests run without NODE_EXTRA_CA_CERTS, which a
+# registry mirror may need.
 [[ "$(test_files "$@")" != */marketplace_test.mjs* ]] \
   || install_npm_packages "$root/examples/marketplace"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures durable sends through a local three-node cluster (figures F5 and F6). Waits for
+# Measures durable sends through a local three-node cluster (F5 and F6 in docs/internals/scaling.md). Waits for
 # rebalancing to finish, runs `caucus load` against one node, and kills another node under load.
 # Takes about a minute.
 #
@@ -109,8 +109,8 @@ kill_one() {
   nodes=("${watched[@]}")
 }
 
-# Opens as many connections as the file descriptor limit allows. That limit also requires one load
-# generator per node.
+# Opens as many connections as the file descriptor limit allows. The limit applies per process, so each node gets
+# its own load generator.
 crowd() {
   local i talks=() each=19000
   say "connections: $((each * ${#nodes[@]}))"

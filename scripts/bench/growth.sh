@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures a node with a large database (figures F7 and F9): history reads, startup time and
+# Measures a node with a large database (F7 and F9 in docs/internals/scaling.md): history reads, startup time and
 # throughput. The data is written directly through the storage layer. Takes several minutes and 6 GB
 # of disk.
 #

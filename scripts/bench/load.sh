@@ -35,7 +35,7 @@ probe() {
     || echo "    $name: caucus probe failed, so this baseline is missing"
 }
 
-# The scenarios that have no performance target, and the data points for the charts.
+# Runs the scenarios that have no performance goal, and measures the data points for the charts.
 scenarios() {
   local n
   load groups --scenario groups --connections 400 --seconds 4
@@ -81,5 +81,5 @@ kill -0 "$server" 2>/dev/null || {
   cat "$work/node.log" >&2
   fail "the node died under load"
 }
-# With CAUCUS_BENCH_RESULTS, the full report prints the table later.
+# Skip the results table if CAUCUS_BENCH_RESULTS is set, because the full benchmark report prints it later.
 [ -n "${CAUCUS_BENCH_RESULTS:-}" ] || python3 "$root/bench/report" table "$results"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Measures the latency between two light users while their node receives three times its capacity
-# (figure F12). The load shapes are:
+# (F12 in docs/internals/scaling.md). The load shapes are:
 #   pairs     32 pairs with 2,000 connections
 #   room      a group of 3,000
 #   commands  commands from 1,000 pairs

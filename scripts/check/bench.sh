@@ -33,7 +33,7 @@ if [ "${#names[@]}" = 0 ]; then
   names=(actors choose)
   for script in "$root"/scripts/bench/*.sh; do
     name="$(basename "$script" .sh)"
-    # readme.sh only runs `peers` and `cluster`, and then rewrites docs/speed.
+    # Skip readme.sh, which only repeats the `peers` and `cluster` benchmarks and would rewrite docs/speed.
     [ ! -x "$script" ] || [ "$name" = readme ] || names+=("$name")
   done
   names+=(report)

@@ -30,7 +30,7 @@ HEADERS = [
     "actors/messages/*_messages.hpp",
     "actors/cluster/link/link_item_kind.hpp",
 ]
-# Stored root types, in addition to those declared with CAUCUS_ROW or CAUCUS_WIRE_ID.
+# The top-level types that are written to disk, besides those declared with CAUCUS_ROW or CAUCUS_WIRE_ID.
 STORED = [
     "command",
     "cluster_map",
@@ -179,7 +179,7 @@ def statics_of(struct):
 
 
 def marks_in(cursor):
-    """Maps the name in each `added_field` and `added_value` to its version."""
+    """Maps the name in each `added_field` and `added_value` call to the cluster version that introduced it."""
     calls = (
         list(one.get_arguments())
         for one in cursor.walk_preorder()

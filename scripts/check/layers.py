@@ -32,7 +32,7 @@ MAY_INCLUDE = {
     "web": set(),
     NODE: BELOW_ACTORS | {"actors", "web"},
     CLI: {NODE, "storage/files", "storage/backup", "net", "auth", "model"},
-    # From actors/, only self-contained headers may be used.
+    # caucus-redis may use only the self-contained headers in actors/.
     REDIS: {"actors", "web", "net", "auth", "model"},
 }
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev generate [--check]: see scripts/contract/README.md.
+# ./dev generate [--check]: regenerates the API reference and SDK code. See scripts/contract/README.md.
 
 [[ "$*" =~ ^(--check)?$ ]] || fail "usage: ./dev generate [--check]"
 . "$root/scripts/deps/node.sh"

@@ -143,7 +143,7 @@ function describeRoute(contract, operation, route, schemas) {
     tags: [operation.tag ?? "commands"],
     ...documentationOf(operation),
     security: security.length > 0 ? security.map(scheme => ({ [scheme]: [] })) : undefined,
-    // The command invariant tests read this extension.
+    // This OpenAPI extension lets invariants_http_test.mjs check each route against its declaration.
     "x-caucus": isCommand ? undefined : { name, sender, effect, price, audit },
     parameters,
     requestBody,
@@ -154,8 +154,8 @@ function describeRoute(contract, operation, route, schemas) {
   };
 }
 
-/// Flattens a union into one object with the fields of all alternatives. Generated clients need a
-/// discriminator to decode a union, and messages in history pages have no `ev`.
+/// Flattens a union into one object with the fields of all alternatives. Generated clients need a discriminator to
+/// decode a union, and messages in history pages lack the discriminator field `ev`.
 function flatten({ oneOf, description }, schemas) {
   const members = oneOf.map(member => schemas[nameOf(member)]);
   const properties = {};

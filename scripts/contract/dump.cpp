@@ -43,7 +43,8 @@ json name_of(Enum value, std::string_view names) {
 // -- operations ---------------------------------------------------------------
 
 /// Collects the permissions that a command may need. Unlike its counterpart in
-/// model/rights/needed_rights.cpp, it ignores their conditions.
+/// model/rights/needed_rights.cpp, it also lists those that are needed only
+/// under some condition.
 struct right_list {
   user_id sender;
   strings rows;
@@ -197,7 +198,8 @@ json operation_json(const operation& one) {
 
 // -- errors -------------------------------------------------------------------
 
-/// Adds the schema constraint that `code` determines `retry`.
+/// Adds the schema constraint that an error's `code` determines its `retry`
+/// field.
 description with_retry_rule(description failure) {
   strings codes;
   for (const auto code : choices_of<errc>(error_code))
@@ -232,7 +234,8 @@ void add_event(description added) {
                                                  : added);
 }
 
-/// Skips `entry_event`, because `describe_entry_events` covers each entry kind.
+/// Adds all events except `entry_event`. That one represents conversation
+/// entries (messages, edits, ...), which `describe_entry_events` adds by kind.
 template <class... Events>
 void add_other_events(type_list<frame::entry_event, Events...>) {
   (add_event(describe_struct<Events>()), ...);

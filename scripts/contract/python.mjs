@@ -60,7 +60,7 @@ ${names.map(name => declaration(contract, name)).join("\n")}`;
 
 // -- methods -------------------------------------------------------------------
 
-/// Returns a field's `parameter` in the signature, and its `item` in the command.
+/// Returns the Python source for a field: `parameter` for the method signature, and `item` for the command's dict.
 function argumentOf(contract, { name: key, schema, isRequired, description }) {
   const name = { from: "author", for: "for_" }[key] ?? key; // reserved words in Python
   let type = typeOf(contract, schema, "types.");

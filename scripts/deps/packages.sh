@@ -69,7 +69,7 @@ packages_of() {
       command -v docker-compose >/dev/null || echo docker-compose
       ;;
     redis)
-      # Includes the server binary (scripts/commands/simple.sh), but starts no system service.
+      # redis-tools includes the server binary (scripts/commands/simple.sh), but starts no system service.
       echo redis-tools
       ;;
     make)

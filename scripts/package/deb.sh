@@ -1,4 +1,4 @@
 # shellcheck shell=bash
-# ./dev package deb: see deploy/packaging/deb/.
+# ./dev package deb: builds the Debian package from deploy/packaging/deb/.
 
 run_cpack deb "$deb"

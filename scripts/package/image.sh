@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev package image: see the Dockerfile. Needs no daemon and no registry.
+# ./dev package image: builds the container image from the Dockerfile. Needs no daemon and no registry.
 
 [ -f "$tarball" ] || fail "the image is made from the tarball; run ./dev package tarball"
 mkdir -p "$work"/unpacked/{empty,tarball}

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev package tarball: see deploy/packaging/tarball/.
+# ./dev package tarball: builds the release tarball from deploy/packaging/tarball/.
 
 gzipped="$work/$(basename "$tarball" .xz).gz"
 run_cpack tarball "$gzipped"

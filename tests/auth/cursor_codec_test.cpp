@@ -88,7 +88,8 @@ TEST_CASE_FIXTURE(node, "plain cursors work until the upgrade's deadline") {
   const auto plain = codec.to_text(cursor);
   CHECK(plain == cursor.to_text(codec.user, codec.cluster));
   CHECK(parse(plain) == errc::none);
-  // An encrypted cursor may come from a node that saw the upgrade first.
+  // Encrypted cursors are accepted before the upgrade too, because another node
+  // may have learnt of the new cluster version first.
   CHECK(parse(text) == errc::none);
   codec.version = version_1_1;
   codec.plain_end_ms = 1;

@@ -1,4 +1,4 @@
-// Tests the ids of groups.
+// Tests the ids of group chats.
 #include "auth/group_id.hpp"
 #include "model/ids.hpp"
 

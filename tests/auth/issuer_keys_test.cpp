@@ -1,4 +1,4 @@
-// Tests the options and keys of external issuers.
+// Tests the options and keys of external JWT issuers.
 #include "tests/auth/issuer_rig.hpp"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Makes the keys and tokens of an external issuer.
+// Makes the keys and tokens of an external JWT issuer.
 #pragma once
 
 #include "auth/issuer.hpp"
@@ -69,7 +69,7 @@ struct token_text {
       jwt_add_header(raw, "kid", kid);
     if (critical != nullptr)
       jwt_add_headers_json(raw, critical);
-    // With `none`, libjwt accepts no key.
+    // libjwt rejects a signing key if the algorithm is `none`.
     const bool keyed = algorithm != JWT_ALG_NONE;
     REQUIRE(jwt_set_alg(raw, algorithm,
                         keyed

@@ -1,4 +1,4 @@
-// Tests the tokens of external issuers.
+// Tests JWTs from external issuers.
 #include "tests/auth/issuer_rig.hpp"
 
 namespace issuer_test {

@@ -1,4 +1,4 @@
-// Tests the codes in setup links and reset links.
+// Tests the codes in setup links and password reset links.
 #include "auth/signed_codes.hpp"
 #include "model/limits.hpp"
 

@@ -1,4 +1,5 @@
-// Tests which command the leading controller proposes next.
+// Tests which cluster management command the control group's leader proposes
+// next.
 #include "cluster/control_duty.hpp"
 #include "cluster/operator_rules.hpp"
 #include "model/limits.hpp"

@@ -1,4 +1,5 @@
-// Tests when a node must not lead because of its disk, and when it may again.
+// Tests when a slow or full disk bars a node from Raft leadership, and when the
+// node may lead again.
 #include "cluster/disk_health.hpp"
 #include "cluster/slots.hpp"
 #include "model/limits.hpp"
@@ -16,7 +17,7 @@ namespace {
 
 constexpr std::uint64_t min_free = 1000;
 
-/// A disk that is sampled at the same interval as by the disk guard.
+/// A simulated disk whose health is sampled as often as on a real node.
 struct disk {
   /// Repeats the same measurement for the given time.
   void watch(std::chrono::milliseconds time, std::chrono::milliseconds oldest) {
@@ -113,7 +114,7 @@ TEST_CASE("a node transfers leadership of a few groups at a time") {
   while (slots.enter(shard_id{begun}, 1))
     ++begun;
   CHECK(begun == limits::leadership_transfers_max);
-  // This group's transfer is already in progress.
+  // This Raft group's leadership transfer is already in progress.
   CHECK_FALSE(slots.enter(shard_id{0}, 1));
   CHECK(slots.leave(shard_id{0}));
   CHECK_FALSE(slots.leave(shard_id{0}));

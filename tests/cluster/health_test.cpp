@@ -15,7 +15,7 @@ using phrases = std::vector<std::string>;
 
 const node_id one{1}, two{2}, three{3}, four{4}, five{5};
 
-/// Three nodes, which all vote in all groups.
+/// Three nodes, which all vote in all Raft groups.
 struct trio : health_facts {
   trio() {
     nodes = {{one}, {two}, {three}};
@@ -195,7 +195,8 @@ TEST_CASE(
         == "no leader for 11 of 64 shards");
   CHECK(evaluate_readiness({3, 2, 0}).is_ready); // during elections
   CHECK(evaluate_readiness({6, 3, 30}).is_ready);
-  // The unreachable nodes had no replicas.
+  // The node reaches only 3 of 7 nodes, but is ready because all 64 shards have
+  // a leader.
   CHECK(evaluate_readiness({7, 3, 64}).is_ready);
   CHECK_FALSE(evaluate_readiness({6, 2, 11}).is_ready);
   CHECK_FALSE(evaluate_readiness({2, 1, 0}).is_ready);

@@ -41,7 +41,7 @@ TEST_CASE("temporary refusals are not remembered") {
     memory.keep(11, node_id{3}, {.error = why});
     CHECK_FALSE(memory.find(11, node_id{3}));
   }
-  // Attempt id 0 means none, so the result is not cached.
+  // The join attempt id 0 means "no id", so the result is not cached.
   memory.keep(0, node_id{3},
               {.fresh = true, .content = admission_result{node_id{3}}});
   CHECK_FALSE(memory.find(0, node_id{3}));

@@ -22,7 +22,7 @@ constexpr node_id b{2};
 constexpr node_id c{3};
 constexpr node_id d{4};
 
-/// A group whose leader is `a`, with 1000 entries in its log.
+/// A Raft group whose leader is `a`, with 1000 entries in its log.
 struct fixture {
   fixture() {
     for (auto node : {a, b, c, d}) {

@@ -1,4 +1,4 @@
-// Tests cluster/newest_log.hpp.
+// Tests from which replica a Raft group is recovered after losing its quorum.
 #include "cluster/newest_log.hpp"
 
 #include <doctest/doctest.h>
@@ -13,7 +13,7 @@ using namespace caucus;
 
 namespace {
 
-/// `terms` has the term of every entry, starting at index 1.
+/// `terms` has the term of every Raft log entry, starting at index 1.
 cluster::log_tail make_log(const std::vector<std::uint64_t>& terms,
                            std::size_t applied) {
   cluster::log_tail tail{log_index{applied},

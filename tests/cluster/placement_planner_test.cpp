@@ -217,7 +217,8 @@ TEST_CASE("new replicas are placed on reachable nodes") {
   const auto before = now.holds(1);
   now.plan();
   CHECK(now.holds(0) == 0);
-  CHECK(now.holds(1) == before - 1); // the control group has shrunk
+  // The control group has fewer replicas now.
+  CHECK(now.holds(1) == before - 1);
 }
 
 TEST_CASE("any history of nodes ends in an even placement") {

@@ -50,8 +50,8 @@ struct machine {
     start(cached);
   }
 
-  /// Writes and syncs the log. Returns the disk history that the next link
-  /// batch would carry.
+  /// Simulates synced writes. Returns the record of them that the node would
+  /// send to its peers for rollback detection.
   disk_history write(std::uint64_t count = 10) {
     synced = cached.sequence += count;
     durable = cached;
@@ -70,7 +70,7 @@ bool shake_hands(machine& dialer, machine& other) {
   return !dialer.detector->check_peer(other.detector->report()) && !refusal;
 }
 
-/// Only A has seen the writes that C has lost.
+/// Node C's disk has been rolled back. Only node A has seen the lost writes.
 struct rolled_back_c {
   rolled_back_c() {
     REQUIRE(b.detector->record(c.write()));

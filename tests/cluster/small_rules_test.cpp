@@ -136,8 +136,8 @@ TEST_CASE("leadership moves in several steps if there is no direct one") {
   const node_id a{1};
   const node_id b{2};
   const node_id c{3};
-  // `a` leads three groups, which it shares with `b`. `b` shares one group with
-  // `c`.
+  // Node `a` leads three Raft groups, which also have replicas on `b`. A fourth
+  // group has replicas on `b` and `c`.
   std::vector<std::vector<node_id>> rows{{a, b}, {a, b}, {a, b}, {b, c}};
   std::vector<std::vector<node_id>*> view;
   for (auto& row : rows)

@@ -1,4 +1,5 @@
-// Tests which nodes may have a link, and when the cluster version may rise.
+// Tests which node versions may connect to each other, and when the cluster
+// version may rise.
 #include "cluster/version_rules.hpp"
 
 #include <doctest/doctest.h>
@@ -12,8 +13,8 @@ using namespace caucus::cluster;
 
 namespace {
 
-/// Returns why two nodes cannot link. Also checks that both nodes come to the
-/// same result.
+/// Returns why two nodes cannot connect. Also checks that both nodes come to
+/// the same result.
 std::string refusal_between(program_format one, program_format other,
                             cluster_format heard_by_other = {}) {
   const link_end a{node_id{0}, one, {}};

@@ -1,4 +1,4 @@
-// Turns arbitrary bytes into Raft commands for one group, four bytes per
+// Turns arbitrary bytes into Raft commands for one group chat, four bytes per
 // command. No assertion of the state machine may fail. Two replicas must end up
 // equal, although one has no cache and the other applies everything in one
 // batch.

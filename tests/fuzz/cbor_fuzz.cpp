@@ -34,7 +34,8 @@ void check_cbor(std::string_view bytes) {
     std::abort();
 }
 
-/// A body from a JSON client must also reach a CBOR client.
+/// Any valid JSON must convert to CBOR, so that a JSON client's message can
+/// reach a CBOR client.
 void check_json(std::string_view text) {
   if (find_json_error(text, depth).empty() && json_to_cbor(text).empty())
     std::abort();

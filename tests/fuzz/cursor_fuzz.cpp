@@ -1,6 +1,6 @@
 // Treats arbitrary bytes as a `sync` cursor, and as the fields of a cursor with
 // a valid checksum, which a client can compute. Also parses them as a disk
-// stamp.
+// stamp, the part of a cursor that detects a rolled-back disk.
 #include "auth/cursor_codec.hpp"
 #include "cluster/rollback/disk_stamp.hpp"
 #include "model/conversations/sync_cursor.hpp"

@@ -1,5 +1,6 @@
-// Treats arbitrary bytes as a frame. The decoder must not crash and must always
-// give a result. A broken command must keep its `rid`.
+// Treats arbitrary bytes as a client's WebSocket frame. The decoder must not
+// crash and must always give a result. An invalid command must keep its request
+// id (`rid`).
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/json_reader.hpp"

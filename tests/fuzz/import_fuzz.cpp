@@ -24,7 +24,7 @@ void import_twice(Open open) {
         || !first.messages.adds_up() || !again.messages.adds_up()
         || again.messages.added > 0 || first.to_text().empty())
       std::abort();
-    // An invalid export is reported to the user.
+    // Not a bug: the importer rejects an invalid export by throwing.
   } catch (const std::runtime_error&) {
   }
 }
@@ -88,7 +88,7 @@ void import_as_own(const std::string& text) {
     if (!summary.users.adds_up() || !summary.rooms.adds_up()
         || !summary.messages.adds_up())
       std::abort();
-    // An invalid export is reported to the user.
+    // Not a bug: the importer rejects an invalid export by throwing.
   } catch (const std::runtime_error&) {
   }
 }

@@ -1,5 +1,5 @@
-// Treats arbitrary bytes as a row, a key or a Raft command. Whatever can be
-// decoded must survive a round trip.
+// Treats arbitrary bytes as a database row, a database key or a Raft command.
+// Whatever can be decoded must survive a round trip.
 #include "model/log/command.hpp"
 #include "storage/format/checksum.hpp"
 #include "storage/format/keys.hpp"

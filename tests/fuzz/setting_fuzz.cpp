@@ -1,6 +1,6 @@
-// Passes arbitrary bytes to each setting: first the value, then the content of
-// a file after each zero byte. Every node must be able to parse the canonical
-// form of an accepted value.
+// Passes arbitrary bytes to each setting's parser. Zero bytes split the input
+// into the value and the contents of files. Every node must be able to parse
+// the canonical form of an accepted value.
 #include "apps/caucusd/settings/setting_table.hpp"
 #include "support/text.hpp"
 

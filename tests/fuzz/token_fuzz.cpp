@@ -11,7 +11,7 @@
 
 namespace {
 
-/// Uses a secret that is in none of the seeds.
+/// Uses a signing key that is not in the seed corpus, so no input is valid.
 caucus::auth::token_authority make_authority() {
   using caucus::auth::signature_kind;
   const auto registry = std::make_shared<caucus::auth::issuer_registry>();

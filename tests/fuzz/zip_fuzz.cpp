@@ -1,4 +1,4 @@
-// Treats arbitrary bytes as a zip archive. Its files must stay within the
+// Treats arbitrary bytes as a zip archive. Its files must stay within the size
 // limit.
 #include "apps/caucus/import/chat_export.hpp"
 #include "model/limits/imports.hpp"
@@ -24,7 +24,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     const auto files = cli::open_zip(path);
     for (std::size_t file = 0; file < files.names.size(); ++file)
       bytes += files.read(file).size();
-    // An invalid archive is reported to the user.
+    // Not a bug: the reader rejects an invalid archive by throwing.
   } catch (const std::runtime_error&) {
   }
   if (bytes

@@ -171,8 +171,8 @@ TEST_CASE("the encoding of a command never changes") {
         == std::string_view{"\x05\x0a\x03g:1\x01"
                             "a\x02\x01\0\0",
                             12});
-  // This also fails if a struct's fields are reordered. After appending a
-  // field, update the hash.
+  // The hash pins the encoding, so it also changes if a struct's fields are
+  // reordered. After appending a field, update the hash.
   CHECK(stable_hash(batch_of(one_of_each())) == 0xba8c3e777c835202);
 }
 

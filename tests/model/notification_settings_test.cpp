@@ -34,7 +34,8 @@ TEST_CASE("quiet hours end on time when summer time begins or ends") {
   const auto user = sleeper({60, 7 * 60, "Europe/Berlin"});
   CHECK(paused_until(user, utc(March / 29, 10min)) == utc(March / 29, 5h));
   CHECK(paused_until(user, utc(October / 25, 10min)) == utc(October / 25, 6h));
-  // The quiet hours end at 2:30, which the clock change skips.
+  // The quiet hours end at 2:30, which the change to daylight saving time
+  // skips.
   const auto skipped = sleeper({60, 150, "Europe/Berlin"});
   CHECK(paused_until(skipped, utc(March / 29, 10min)) == utc(March / 29, 1h));
 }

@@ -17,7 +17,8 @@ TEST_CASE("a token is valid only in its own epoch") {
   const token_rule rule{3, 100, {}};
   CHECK(rule.allows({1, 3, 50, 0}));
   CHECK_FALSE(rule.allows({1, 2, 500, 0}));
-  // A later epoch can come only from data that was lost.
+  // The epoch rises when all of a user's tokens are revoked. A token with a
+  // future epoch can exist only after data loss, and is rejected too.
   CHECK_FALSE(rule.allows({1, 4, 500, 0}));
 }
 

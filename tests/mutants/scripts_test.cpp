@@ -35,7 +35,7 @@ bool propose(sim_raft& sim, std::size_t at, const people& who) {
                     replication::encode_configuration(who));
 }
 
-/// Starts four voters and a standby. All have the same entries.
+/// Starts four voters and a non-voting standby, all with the same Raft log.
 std::optional<std::size_t> four_and_a_standby(sim_raft& sim, people& who) {
   for (std::uint64_t id = 1; id <= 5; ++id)
     who.push_back({replica_id{id}, id < 5});
@@ -95,8 +95,8 @@ bool two_changes_at_once(std::uint64_t seed) {
   return !sim.failure().empty();
 }
 
-/// The leader of two voters demotes the other voter, then crashes and loses
-/// that entry.
+/// The leader of two voters demotes the other voter, then crashes and loses the
+/// Raft log entry with the demotion.
 bool demotion_forgotten(std::uint64_t seed) {
   sim_raft sim{seed, {.voters = 2}};
   const auto leader = sim.elect();
@@ -165,7 +165,7 @@ bool committed_change_undone(std::uint64_t /*seed*/) {
     [](const auto& one) { return one.to == replica_id{3}; });
 }
 
-/// The leader of term 5 gives up its vote, which makes this follower the only
+/// The leader of term 5 demotes itself, which makes this follower the only
 /// voter.
 void leave_alone(follower& it) {
   replication::message append;

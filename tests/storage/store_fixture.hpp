@@ -1,4 +1,5 @@
-// Helpers for tests of the store: entries, batches, a database in memory.
+// Helpers for storage tests: Raft log entries, command batches and an in-memory
+// database.
 #pragma once
 
 #include "model/log/command.hpp"
@@ -32,7 +33,7 @@ inline std::unique_ptr<storage::database> open_in_memory() {
   return storage::database::open({.dir = "/caucus", .in_memory = true}).value();
 }
 
-/// Applies commands in any shard. Each call makes one entry.
+/// Applies commands in any shard. Each call makes one Raft log entry.
 class applier {
 public:
   explicit applier(storage::database& db) : db_(db) {}

@@ -92,7 +92,7 @@ std::optional<T> read(std::string_view bytes) {
   return result;
 }
 
-// The same row in two releases.
+// `row_1` and `row_2` model one stored struct in an older and a newer release.
 struct row_1 {
   std::string name{};
 };

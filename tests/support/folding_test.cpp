@@ -1,4 +1,4 @@
-// Tests support/folding.hpp.
+// Tests case and accent folding for search.
 #include "support/folding.hpp"
 
 #include <doctest/doctest.h>

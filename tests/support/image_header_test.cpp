@@ -12,11 +12,12 @@ TEST_CASE(
   // All are 513 by 258 pixels.
   for (const auto bytes :
        {"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\2\1\0\0\1\2"sv,
-        // Metadata with a small frame, stray bytes, then a progressive frame.
+        // A JPEG whose metadata contains a small frame header. Stray bytes and
+        // the real, progressive frame header follow.
         "\xff\xd8\xff\xe1\0\13\xff\xc0\0\21\10\0\1\0\1"
         "xx\xff\xff\xc2\0\21\10\1\2\2\1"sv,
         "GIF87a\1\2\2\1\0\0\0,\0\0\0\0\1\0\1\0"sv,
-        // The first frame exceeds a canvas of one pixel.
+        // A GIF whose first frame is larger than its one-pixel canvas.
         "GIF89a\1\0\1\0\x80\0\0rgbrgb!\xfe\1,\0,\1\0\2\0\0\2\0\1"sv,
         "RIFFsizeWEBPVP8Xsize\2\0\0\0\0\2\0\1\1\0"sv,
         "RIFFsizeWEBPVP8 sizetag\x9d\1\x2a\1\xc2\2\1"sv,

@@ -13,7 +13,7 @@ namespace {
 
 constexpr auto password = "correct horse";
 
-/// Alice's user row, as her shard stores it, and one of her connections.
+/// A fixture with Alice's stored account and one of her connections.
 struct fixture : connection_fixture {
   fixture() {
     REQUIRE(auth::initialise());

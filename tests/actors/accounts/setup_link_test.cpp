@@ -1,5 +1,5 @@
-// Tests the setup link when a node crashes during setup, or a concurrent
-// request interferes.
+// Tests the setup link, which creates the first admin account, when a node
+// crashes during setup, or a concurrent request interferes.
 #include "actors/accounts/accounts.hpp"
 #include "auth/signed_codes.hpp"
 #include "model/log/command.hpp"

@@ -51,7 +51,7 @@ TEST_CASE("after guesses from many addresses, a new address gets one attempt") {
   wrong_passwords wrong;
   for (std::uint32_t i = 0; i < limits::wrong_passwords_crowd; ++i)
     wrong.add("ann", (1000 + i) << 16, 0);
-  // The new address may belong to the real user.
+  // A new IP address gets one attempt, because it may belong to the real user.
   CHECK(wrong.wait("ann", here, 0) == 0);
   wrong.add("ann", here, 0);
   CHECK(wrong.wait("ann", here, 0) == 1000);

@@ -1,4 +1,5 @@
-// Tests when the calls of a connection are sent.
+// Tests when a client connection sends its calls, the internal requests that
+// execute the client's commands.
 #include "actors/connection/call_scheduler.hpp"
 
 #include <doctest/doctest.h>
@@ -23,7 +24,8 @@ constexpr call_needs a_page{.admission = true,
                             .window = true,
                             .response_bytes = limits::page_bytes_max};
 
-/// Each call is named by a letter. The memory budget allows one page at a time.
+/// Names each request by a letter. The memory budget fits only one full-size
+/// paginated response at a time.
 struct fixture {
   fixture() {
     memory.move_to(
@@ -83,7 +85,7 @@ struct fixture {
   mono_ms now = 1000;
 };
 
-/// Mixes calls, responses, errors and load from other connections.
+/// Randomly mixes requests, responses, errors and load from other connections.
 struct random_client : fixture {
   static constexpr char count = 120;
   static constexpr call_needs kinds[]{a_send, a_receipt, a_check, a_page};
@@ -143,7 +145,8 @@ struct random_client : fixture {
   std::list<char> unsent;
   std::string in_flight;
   std::size_t finished = 0;
-  std::size_t others = 0; // calls of other connections in the window
+  // The number of requests that other connections have in flight.
+  std::size_t others = 0;
 };
 
 } // namespace
@@ -175,7 +178,8 @@ TEST_CASE_FIXTURE(fixture, "calls that failed together are retried in order") {
   CHECK(retry('a'));
   CHECK(sent_at_deadline() == "a");
   CHECK(!retry('a', errc::not_member));
-  finish('a', errc::not_member); // a rejection also comes from the leader
+  // Even a rejection proves that the shard has a leader again.
+  finish('a', errc::not_member);
   CHECK(sent() == "bc");
 }
 

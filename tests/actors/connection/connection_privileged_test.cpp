@@ -1,5 +1,5 @@
-// Tests what services and admins may do on a connection, and that others may
-// not.
+// Tests what services (backends with an API key) and admins may do on a
+// connection, and that others may not.
 #include "model/limits.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
@@ -236,7 +236,8 @@ TEST_CASE_FIXTURE(
   fixture, "a connection loses its permissions when the user loses the role") {
   auto conn = enter_as(user_role::service);
   role = user_role::member;
-  // This revocation leaves the token valid.
+  // This empty revocation leaves the token valid, but makes the connection pick
+  // up the user's new role.
   tell(relay, revoke_sessions{user_id{"shop"}, {}});
   run();
   CHECK_FALSE(out->closed);

@@ -53,7 +53,7 @@ TEST_CASE_FIXTURE(
   fixture,
   "a command with many names uses more of the quota, and the next one waits") {
   client_limits limits;
-  limits.user_commands_per_second = 100; // a burst of 200
+  limits.user_commands_per_second = 100; // allows a burst of 200
   allow(limits);
   auto conn = enter("alice", out);
   std::string names;
@@ -133,7 +133,8 @@ TEST_CASE_FIXTURE(
   };
   auto conn = enter("alice", out);
   CHECK(has(answer(conn, send(1)), R"("ok")"));
-  // 26 units are used, and the burst is 20.
+  // The commands so far have cost 26 rate-limit units, which exceeds the
+  // allowed burst of 20.
   const auto refused = answer(conn, mark);
   CHECK(has(refused, R"("retry_after_ms":700)"));
 }
@@ -168,7 +169,7 @@ TEST_CASE_FIXTURE(fixture, "a user over the daily limit can read and send "
   const auto refused = answer(other, send(1));
   CHECK(has(refused, R"("code":"quota_exceeded")"));
   CHECK(has(refused, R"("retry":false)"));
-  // The quota resets in 16 h, because it is 08:00.
+  // The daily quota resets in 16 h, because the test's clock shows 08:00.
   CHECK(has(refused, R"("retry_after_ms":57600000)"));
   CHECK(has(refused, "You have reached your daily write quota of 62 KiB. "
                      "You can write again in 16 h 1 min."));

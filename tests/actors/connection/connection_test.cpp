@@ -206,7 +206,7 @@ TEST_CASE_FIXTURE(connection_fixture,
   auto conn = enter("alice", out);
   say(conn, R"({"op":"presence.watch","users":["bob","bob","carol"]})");
   say(conn, R"({"op":"presence.watch","users":["dan"]})");
-  // Requests for the watched users' presence.
+  // Each `presence.watch` causes one request for the watched users' status.
   REQUIRE(script.user_calls.size() == 2);
   const auto& asked = get<frame::presence_watch>(script.user_calls[0].op);
   CHECK(asked.users.size() == 2);
@@ -314,7 +314,8 @@ TEST_CASE_FIXTURE(connection_fixture,
   script.on_conv_late = [&calls](auto to) { calls.push_back(std::move(to)); };
   const auto busy = enter("alice", out);
   const auto quiet = enter("bob", std::make_shared<fake_sink>());
-  // Other connections have filled the thread's limit of calls in flight.
+  // Simulate other connections using up the I/O thread's limit of requests in
+  // flight.
   *conn_services->calls_sent = limits::thread_calls_max;
   const auto send
     = [this](const connection_actor& conn, const std::string& cid) {
@@ -375,7 +376,8 @@ TEST_CASE_FIXTURE(
     crowd.push_back(
       enter(("u" + std::to_string(i)).c_str(), std::make_shared<fake_sink>()));
   constexpr auto read = R"({"op":"conv.info","conv":"g:1"})";
-  say(twin, read); // connections of one user share a slot
+  // All connections of one user share one slot of the concurrency limit.
+  say(twin, read);
   for (const auto& conn : crowd)
     say(conn, read);
   CHECK(calls.size() == slots + 1);
@@ -387,7 +389,8 @@ TEST_CASE_FIXTURE(
   run();
   CHECK(script.conv_calls.back().user.value()
         == "u" + std::to_string(slots + 1));
-  advance(2 * limits::admission_lease); // no other call completes
+  // No other request completes, so the slots are freed only by their timeout.
+  advance(2 * limits::admission_lease);
   CHECK(calls.size() == 3 * slots + 1);
 }
 

@@ -18,7 +18,8 @@ TEST_CASE("a client that honours the retry delay is never paused") {
   read_throttle throttle;
   for (mono_ms now = 1000; now < 60'000; now += 800) {
     CHECK_FALSE(throttle.on_refusal(now, 1400, now));
-    // This command was already in flight when the first was rejected.
+    // This command was already in flight when the previous one was rejected, so
+    // it does not count as ignoring the retry delay.
     CHECK_FALSE(throttle.on_refusal(now + 50, 600, now + 200));
   }
   CHECK(throttle.credit(0, false, 60'000) == limits::read_ahead_messages);

@@ -10,7 +10,8 @@ using namespace caucus;
 
 namespace {
 
-/// A fake call. As with CAF's promises, all copies share the answered state.
+/// A fake request. As with CAF's response promises, answering one copy marks
+/// all copies as answered.
 struct call {
   explicit call(int n) : number(n) {}
   [[nodiscard]] bool pending() const { return *open; }

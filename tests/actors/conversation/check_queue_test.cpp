@@ -6,8 +6,8 @@
 
 namespace caucus::check_queue_test {
 
-/// Returns a queue in which each message follows the previous one. A message's
-/// number serves as both its caller and its `cid`.
+/// Returns a queue in which each message names the previous one as its
+/// predecessor. A message's number is also its caller and idempotency key.
 check_queue<std::size_t> queue_of(std::size_t count) {
   check_queue<std::size_t> queue;
   for (std::size_t i = 1; i <= count; ++i)

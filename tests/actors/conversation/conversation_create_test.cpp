@@ -60,7 +60,8 @@ TEST_CASE_FIXTURE(with_people,
   created(direct("ann", "bob"));
   const auto memberships = disk->memberships(user_id{"ann"});
   REQUIRE(memberships.size() == 1);
-  // The peer is Ann herself until the first message is sent.
+  // `peer` normally names the other user of a direct conversation. Until the
+  // first message is sent, it names Ann herself.
   CHECK(memberships.at(0).peer == user_id{"ann"});
   CHECK(memberships.at(0).kind == conv_kind::direct);
   CHECK(memberships.at(0).since_ms == start_ms);

@@ -1,4 +1,5 @@
-// Tests which users get the events of entries that are not messages.
+// Tests which users are notified of conversation events other than messages,
+// such as edits and membership changes.
 #include "net/protocol/frame_codec.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
 
@@ -32,7 +33,7 @@ struct in_a_club : fake_node {
     return get<frame::entry_made>(*answer);
   }
 
-  /// The text of the only event of this kind.
+  /// Returns the JSON of the event of this kind. There must be exactly one.
   std::string text_of(const std::string& kind) {
     const auto found = events(kind);
     REQUIRE(found.size() == 1);
@@ -182,7 +183,8 @@ TEST_CASE_FIXTURE(in_a_club, "an event matches the stored entry") {
   made("ann", frame::conv_update{room, "new", {}});
   made("ann", frame::conv_roles{room, {user_id{"bob"}}, member_role::admin});
   made("ann", frame::conv_remove{room, {user_id{"cat"}, user_id{"bob"}}});
-  // Read the entries before the deletion clears the reaction's entry.
+  // Copy the conversation's history first, because deleting the message also
+  // clears the stored reaction.
   auto stored = disk->entries(room);
   made("ann", frame::msg_delete{room, message_seq{1}});
   stored.push_back(disk->entries(room).back());

@@ -132,7 +132,8 @@ TEST_CASE_FIXTURE(
   for (const auto& op : {frame::op{frame::conv_info{pair}},
                          frame::op{frame::conv_members{pair, {}, 0}}})
     CHECK(refusal("bob", pair, op) == "conv_not_found");
-  // Only the typing user gets the event.
+  // Only Ann gets her typing event, because Bob cannot see the conversation
+  // before its first message.
   CHECK(told("typing") == names_list{"ann"});
   CHECK(heard->size() == 1);
   CHECK_FALSE(disk->membership(user_id{"bob"}, pair));

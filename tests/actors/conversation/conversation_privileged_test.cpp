@@ -1,4 +1,5 @@
-// Tests how the conversation actor handles commands of services and admins.
+// Tests how the conversation actor handles commands of services (backends with
+// an API key) and admins.
 #include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
@@ -20,7 +21,7 @@ struct with_service : fake_node {
     disk->add_group(tea.value(), {"ann", "bob"});
   }
 
-  /// Sends a command with the permissions of a service.
+  /// Sends a command with the permissions of a backend (role `service`).
   caf::expected<frame::reply> act(const conv_id& conv, frame::op op,
                                   const std::string& as = "shop") {
     conv_call call{conv, user_id{as}, session_id{1}, std::move(op)};

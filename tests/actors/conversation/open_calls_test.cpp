@@ -1,4 +1,4 @@
-// Tests the count of a conversation's calls in flight.
+// Tests how a conversation actor counts its requests in flight.
 #include "actors/conversation/open_calls.hpp"
 
 #include <doctest/doctest.h>

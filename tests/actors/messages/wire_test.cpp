@@ -167,7 +167,7 @@ TEST_CASE("a list that claims four billion users is refused immediately") {
 
 TEST_CASE("an unknown kind is refused") {
   auto bytes = bytes_of(caf::make_message(some_fan_out()));
-  // The byte that encodes the traffic kind.
+  // Corrupt the byte after the frame's text, which encodes its `traffic` enum.
   auto& kind = bytes.at(bytes.find("frame") + 5);
   REQUIRE(kind == 1);
   kind = 9;

@@ -125,7 +125,7 @@ TEST_CASE(
   CHECK(users.each_gone(2, keep));
   CHECK(gone.size() == 2);
   while (users.each_gone(2, keep)) {
-    // One call for each tick.
+    // In production, each timer tick makes one such call.
   }
   CHECK(gone == std::vector<std::string>{"u4", "u3", "u1", "u0"});
   CHECK(users.of(user_id{"u2"}).row.status == presence_status::away);
@@ -136,7 +136,7 @@ TEST_CASE("a user who is shown as online without sessions gets an actor that "
   table users;
   users.remember({ann, presence_status::away, 3}, presence_status::away);
   users.up(ann, session_id{1}, here, true);
-  // Before any call has started a presence actor.
+  // Ann disconnects before any request has started her presence actor.
   users.down(ann, session_id{1});
   users.settle(ann, 0);
   std::vector<std::string> gone;

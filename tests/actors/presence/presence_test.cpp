@@ -108,7 +108,8 @@ TEST_CASE_FIXTURE(with_friends,
   CHECK(heard_by("bob", "ann") == list{"offline"});
   const auto saved = disk->logged<set_last_seen>();
   REQUIRE(saved.size() == 2);
-  // Also stored on connect, because the node may crash at any time.
+  // The last-seen time is also stored on connect, because the node may crash
+  // before the user disconnects.
   CHECK(saved[0].last_seen_ms == start_ms);
   CHECK(saved[1].last_seen_ms == start_ms + 1000);
   CHECK(system().registry().running() == with_ann - 1);
@@ -285,7 +286,7 @@ TEST_CASE_FIXTURE(with_friends, "a shard that is no longer led forgets its "
   lead(true);
   tell(shard, session_up{user_id{"ann"}, session_id{1}, {}, true});
   run();
-  // Ann was not stored as online.
+  // The new leader announces Ann, because her stored status was not `online`.
   CHECK(heard_by("bob", "ann") == list{"online"});
   CHECK(heard_by("bob", "eve").empty());
 }
@@ -410,7 +411,8 @@ TEST_CASE_FIXTURE(with_friends,
                   "a status chosen without a session applies to the next one") {
   choose("ann", presence_status::invisible);
   const auto told = events("presence");
-  // Sent to the user's own connections that do not count for presence.
+  // Only Ann is notified. She may have connections that do not make her appear
+  // online.
   REQUIRE(told.size() == 1);
   CHECK(names(*told[0].users) == list{"ann"});
   CHECK(told[0].content.own == presence_status::invisible);
@@ -449,7 +451,8 @@ TEST_CASE_FIXTURE(
   up("ann", 1);
   forget();
   script->hold = true;
-  // A query between the two changes would see `busy`.
+  // Bob must be notified although the changes cancel out, because a query
+  // between them would have returned `busy`.
   for (const auto status : {presence_status::busy, presence_status::online})
     tell(services->actors.router,
          user_call{user_id{"ann"}, session_id{1}, frame::presence_set{status}});
@@ -469,7 +472,8 @@ TEST_CASE_FIXTURE(with_friends,
   overload_for(5s);
   CHECK(heard_by("bob", "ann").empty());
   CHECK(heard_by("ann", "bob").empty());
-  // The status is stored, so a new leader would announce it.
+  // The overload delays only the event. The status is stored, so a new leader
+  // would announce it.
   CHECK(disk->logged<set_last_seen>().size() == 1);
   const auto with_bob = system().registry().running();
   SUBCASE("the overload ends") {

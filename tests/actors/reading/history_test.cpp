@@ -1,5 +1,5 @@
-// Tests pages of history and rows of sync with a real store: what they cover,
-// and how many rows they read.
+// Tests message history and `sync` responses with a real database: what they
+// cover, and how many database rows they read.
 #include "actors/reading/history.hpp"
 #include "actors/reading/reader_queries.hpp"
 #include "model/limits.hpp"
@@ -93,8 +93,8 @@ struct fixture {
              delete_message{tea, ann, message_seq{seq}, next_id()});
   }
 
-  /// Writes the row directly. Call this last, because the state machine caches
-  /// the row.
+  /// Sets the oldest readable seq directly in the conversation's database row.
+  /// Call this last, because the state machine caches the row.
   void set_first_seq(std::uint64_t seq) {
     auto row = store.conversation(tea).value();
     row.first_seq = message_seq{seq};
@@ -133,11 +133,12 @@ TEST_CASE_FIXTURE(fixture, "any number of edits adds one row to a page") {
   say(20);
   (void)read(newest(10));
   const auto without_edits = rows_read;
-  // 10 messages, one lookahead row and the conversation row.
+  // The query reads 10 messages, one lookahead row and the conversation's row.
   CHECK(without_edits == 12);
   edit(20, 300);
   const auto page = read(newest(10));
-  // The gap in the seqs causes one extra read, of `first_seq`.
+  // The edits leave a gap in the message seqs, which causes one extra read of
+  // `first_seq`, the oldest readable seq.
   CHECK(rows_read == without_edits + 1);
   CHECK(seqs(page.messages)
         == seq_list{11, 12, 13, 14, 15, 16, 17, 18, 19, 20});

@@ -1,4 +1,4 @@
-// Tests lists that span shards, with a real store whose shards are split
+// Tests lists that span shards, with a real database whose shards are split
 // between two nodes.
 #include "actors/reading/lists/list_pages.hpp"
 #include "model/limits/directory.hpp"
@@ -64,7 +64,7 @@ struct fixture {
     return found;
   }
 
-  /// Returns the store's own `rows_read` counter.
+  /// Returns how many rows the database has read, according to its own counter.
   std::size_t rows_read() const {
     const auto text = db->counters();
     return std::stoul(text.substr(text.find(' ', text.rfind("rows_read"))));

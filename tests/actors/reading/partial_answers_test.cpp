@@ -22,7 +22,8 @@ memberships named(const std::vector<std::string>& names) {
   return out;
 }
 
-/// "a..." is on node 1 and "b..." on node 2. Others have no node.
+/// Places conversations whose id starts with "a" on node 1, and with "b" on
+/// node 2. Others have no node.
 std::optional<node_id> where(const membership_row& membership) {
   switch (membership.conv.value()[0]) {
     case 'a': return node_id{1};
@@ -109,7 +110,8 @@ TEST_CASE("the list ends where a node's full page ends") {
     shared, all,
     {{row("a1", limits::page_bytes_max - 1000), row("a2", 1000)},
      {row("b1"), row("b2")}});
-  // The list ends here, because node 1 may also have a3.
+  // The merged list stops early, because node 1's response was full and may
+  // have omitted conversation a3.
   CHECK(ids(merged) == list{"a1", "b1"});
 }
 
@@ -129,7 +131,8 @@ TEST_CASE("sync continues after the node whose page was full") {
   const auto shared = group_by_node(all, where);
   const auto merged = merge_sync(
     shared, all, {synced({"a1", "a2"}, true), synced({"b2", "b3"}, false)});
-  // The page ends here, because a3 has not been read.
+  // The merged response omits conversation b3, because a3 comes before it and
+  // has not been read yet.
   CHECK(ids(merged) == list{"a1", "a2", "b2"});
   CHECK(merged.more);
 }

@@ -1,4 +1,5 @@
-// Tests the count of groups that are not yet in a user's list.
+// Tests the count of groups to which a user has been added, but which are not
+// yet in that user's conversation list.
 #include "actors/reading/pending_adds.hpp"
 
 #include <doctest/doctest.h>

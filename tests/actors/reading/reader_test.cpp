@@ -1,4 +1,4 @@
-// Tests the answers of the reader, with a real store.
+// Tests the responses of the disk reader actor, with a real database.
 #include "actors/messages/type_ids.hpp"
 #include "actors/reading/reader.hpp"
 #include "model/limits.hpp"

@@ -1,5 +1,5 @@
 // Tests `sync` with a cursor on a simulated cluster. At the end, each client's
-// local state must equal the tables, whatever frames and leaders were lost.
+// local state must equal the database, despite lost events and leader failures.
 // CAUCUS_RESUME_SEEDS=500 runs more seeds.
 #include "actors/services/dropped_frames.hpp"
 #include "actors/services/messaging.hpp"
@@ -29,8 +29,8 @@ struct picture {
   std::map<user_id, mark_pair> marks{};
 };
 
-/// A client that uses frames only as a trigger to sync, so all of its state
-/// comes from `sync`.
+/// A client that uses live events only as a trigger to sync, so all of its
+/// state comes from `sync`.
 struct device {
   user_id user;
   std::map<conv_id, picture> known{};
@@ -75,7 +75,8 @@ struct world : test::chat_cluster {
     call("", conv_call{group, users[0], {}, request, {}, false, true});
   }
 
-  /// Sends a call to any router. The response is stored in `answers`.
+  /// Sends a request to the router actor of any node. The response is stored in
+  /// `answers`.
   void call(const std::string& label, const auto& message) {
     caf::anon_send(system().spawn(test::client, any_router(), answers), label,
                    message);
@@ -86,7 +87,8 @@ struct world : test::chat_cluster {
                request.conv, user, {}, request, {}, below(4) == 0, privileged});
   }
 
-  /// Returns the tables of the replica that has applied the most entries.
+  /// Returns the tables of the replica that has applied the most Raft log
+  /// entries.
   storage::state_store& tables(const conv_id& conv) {
     return std::ranges::max_element(disks, {},
                                     [&](const auto& disk) {
@@ -161,7 +163,8 @@ struct world : test::chat_cluster {
     rows += page->conversations.size();
   }
 
-  /// Delivers the frames, but drops half of them, as a congested link would.
+  /// Delivers the pending events to clients, but drops half of them, as a
+  /// congested cluster link would.
   void deliver_frames() {
     dropped_frames busy_link;
     std::erase_if(*frames, [&](const fan_out& frame) {
@@ -188,7 +191,7 @@ struct world : test::chat_cluster {
         take(devices[std::stoul(answer.label)], answer);
   }
 
-  /// Crashes a node. The undelivered frames of the conversations that it leads
+  /// Crashes a node. The undelivered events of the conversations that it leads
   /// are lost.
   void crash(std::size_t node) {
     const auto& replicas = services[node]->actors.replicas;

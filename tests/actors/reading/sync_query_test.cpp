@@ -69,7 +69,7 @@ TEST_CASE_FIXTURE(fixture,
                   "new one with its id from its beginning") {
   talk(1, 5);
   fill.put(shard_of(conv(1)), delete_conversation{conv(1), ann, true});
-  // Seq 6 deleted the conversation, and seq 7 created it again.
+  // The conversation was deleted at seq 6, and is created again at seq 7.
   fill.converse(conv(1), {ann, bob});
   auto got = load({{conv(1), message_seq{3}}});
   REQUIRE(got.rows.size() == 1);

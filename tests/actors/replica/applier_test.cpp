@@ -1,4 +1,5 @@
-// Tests how the applier batches jobs, and what it does after a failure.
+// Tests how the applier, the actor that applies committed Raft log entries,
+// batches jobs, and what it does after a failure.
 #include "actors/messages/type_ids.hpp"
 #include "actors/replica/disk_writers.hpp"
 #include "model/log/command.hpp"
@@ -17,7 +18,7 @@ using caucus::test::user_in;
 
 namespace {
 
-/// Stores the results of the applier.
+/// A fake replica that records the results of applying Raft log entries.
 struct waiter_state {
   static inline const char* name = "waiter";
   explicit waiter_state(replica_actor::pointer) {}
@@ -59,7 +60,7 @@ struct fixture : caucus::test::deterministic {
             std::make_shared<const std::string>(std::move(payload))};
   }
 
-  /// An entry that creates two users in shard 1.
+  /// Returns a Raft log entry that creates two users in shard 1.
   static log_entry users(std::uint64_t index) {
     std::vector<std::string> commands;
     for (std::size_t n = 0; n < 2; ++n)

@@ -1,4 +1,4 @@
-// Tests the cache of log entries for followers that are behind.
+// Tests the cache of Raft log entries for followers that are behind.
 #include "actors/replica/catch_up_cache.hpp"
 
 #include <doctest/doctest.h>
@@ -24,7 +24,7 @@ std::vector<log_entry> ask(catch_up_cache& cache, std::uint64_t from,
   return cache.range(log_index{from}, log_index{to}, log_index{1000}, now);
 }
 
-/// Answers the next read with `count` entries.
+/// Completes the cache's next disk read with `count` Raft log entries.
 void read(catch_up_cache& cache, std::uint64_t count, mono_ms now = 0) {
   auto job = cache.next_read();
   REQUIRE(job.has_value());

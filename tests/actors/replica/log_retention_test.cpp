@@ -1,4 +1,4 @@
-// Tests when a snapshot is due, and how much of the log is kept.
+// Tests when a snapshot is due, and how much of the Raft log is kept.
 #include "actors/replica/log_retention.hpp"
 
 #include <doctest/doctest.h>
@@ -31,7 +31,7 @@ void append(log_retention& log, std::uint64_t from, std::uint64_t to,
     log.appended({log_index{i}, log_term{1}, entry_kind::command, payload});
 }
 
-/// The index of the first entry that stays.
+/// Returns the index of the first Raft log entry that compaction keeps.
 std::uint64_t first(log_retention& log, std::uint64_t snapshot, mono_ms now = 0,
                     bool alone = false) {
   return snapshot + 1 - log.trailing(log_index{snapshot}, alone, now);

@@ -1,4 +1,4 @@
-// Tests how the log writer batches writes and syncs.
+// Tests how the Raft log writer batches writes and syncs.
 #include "actors/messages/type_ids.hpp"
 #include "actors/replica/disk_writers.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
@@ -14,7 +14,7 @@ using caucus::test::shard_disk;
 
 namespace {
 
-/// A fake replica that records the tickets of completed writes.
+/// A fake replica that records which of its Raft log writes have completed.
 struct waiter_state {
   static inline const char* name = "waiter";
   explicit waiter_state(replica_actor::pointer) {}

@@ -1,4 +1,4 @@
-// Tests how commands share log entries.
+// Tests how several commands are batched into one Raft log entry.
 #include "actors/replica/proposal_batch.hpp"
 
 #include <doctest/doctest.h>
@@ -145,7 +145,8 @@ TEST_CASE("barriers share an entry with each other and with waiting commands") {
   CHECK(commands_in(*b.take(newest_version)) == 0);
   b.submitted(log_index{1});
   CHECK_FALSE(b.take(newest_version));
-  b.add_barrier(3); // cannot share the barrier in flight, which started earlier
+  // This read cannot share the read barrier in flight, which started earlier.
+  b.add_barrier(3);
   b.add(mark(1), 4);
   CHECK(answers(b, log_index{1}) == std::vector{1, 2});
   CHECK(commands_in(*b.take(newest_version)) == 1);

@@ -226,7 +226,7 @@ TEST_CASE("one replica grows to three, and the first one can be removed") {
                             close_replica{cluster.shard, first, term});
   };
   CHECK_FALSE(close());
-  // The group still needs this replica.
+  // The replica cannot be closed while its Raft group still needs it.
   CHECK(cluster.last_error == errc::unavailable);
   const auto to = cluster.status(1).self;
   REQUIRE(cluster.ask_void(cluster.replica(0),
@@ -239,7 +239,7 @@ TEST_CASE("one replica grows to three, and the first one can be removed") {
   cluster.advance(5s);
   CHECK_FALSE(cluster.ask_void(cluster.replica(0),
                                close_replica{cluster.shard, first, {}}));
-  // The request looks like one from a former leader.
+  // The request has an old Raft term, as if a former leader had sent it.
   CHECK(cluster.last_error == errc::conflict);
   REQUIRE(close());
   CHECK(cluster.status(0).self == replica_id{});
@@ -276,9 +276,10 @@ TEST_CASE(
   const auto before = cluster.status(to).last;
   REQUIRE(cluster.join(3, false));
   const auto after = cluster.status(to);
-  CHECK(after.last.value() == before.value() + 2); // the barrier and the change
+  // The new leader has appended a Raft barrier and the membership change.
+  CHECK(after.last.value() == before.value() + 2);
   CHECK(after.members.size() == 4);
-  // A repeated request succeeds without a new entry.
+  // A repeated request succeeds without a new Raft log entry.
   CHECK(cluster.change(cluster.members()));
   CHECK(cluster.status(to).last == after.last);
 }
@@ -293,7 +294,7 @@ TEST_CASE("invalid members are refused") {
   CHECK(cluster.last_error == errc::bad_request);
   CHECK_FALSE(cluster.change({}));
   CHECK(cluster.last_error == errc::bad_request);
-  // This would remove two members at once.
+  // The change is rejected, because it would remove two Raft members at once.
   CHECK_FALSE(cluster.change({cluster.members().front()}));
   CHECK(cluster.last_error == errc::unavailable);
   CHECK(cluster.members().size() == 3);
@@ -360,7 +361,7 @@ TEST_CASE("a leader with a hanging disk transfers leadership immediately") {
   auto from = cluster.spawn<client>(
     std::make_shared<replica_actor>(cluster.replica(*old)));
   *cluster.node(*old).disk_hangs = true;
-  // The entry reaches every disk except the leader's.
+  // The Raft log entry reaches every disk except the leader's.
   cluster.tell(from, caf::tick_atom_v);
   cluster.advance(500ms);
   CHECK(cluster.state<client>(from).acknowledged.empty());
@@ -368,7 +369,8 @@ TEST_CASE("a leader with a hanging disk transfers leadership immediately") {
   cluster.advance(100ms);
   CHECK(cluster.leader(0s) == next);
   CHECK(cluster.state<client>(from).failures == std::set<errc>{errc::timeout});
-  CHECK(cluster.has_user(next, 0)); // a retry would find the user
+  // The command was committed despite the timeout.
+  CHECK(cluster.has_user(next, 0));
   CHECK(
     cluster.ask<apply_result>(cluster.replica(next), replica_cluster::user(1)));
   cluster.kill(from);
@@ -390,7 +392,8 @@ TEST_CASE("a leader without free space refuses writes, and its successor "
   cluster.advance(100ms);
   CHECK(ask(next, 1));
   cluster.advance(1s);
-  // The old leader still replicates as a follower.
+  // Despite its low disk space, the old leader still stores new Raft log
+  // entries as a follower.
   CHECK(everywhere(cluster, 1));
   CHECK_FALSE(everywhere(cluster, 0));
 }
@@ -408,13 +411,13 @@ TEST_CASE("if no node has free space, clients are refused without retries") {
   };
   for (std::size_t i = 0; i < 3; ++i)
     cluster.node(i).services->status.space_level = disk_space_level::low;
-  // Retryable, because the next leader may have free space.
+  // The error is retryable, because the next leader may have free disk space.
   CHECK(refused(0) == errc::unavailable);
   cluster.advance(limits::leadership_transfer_timeout);
   CHECK(refused(1) == errc::overloaded);
   CHECK(cluster.ask<apply_result>(cluster.replica(*leader), read_barrier{}));
-  // While some space is left, users can still revoke tokens and become
-  // invisible.
+  // While some disk space is left, users can still revoke tokens and set their
+  // status to invisible.
   for (const command& small : {command{end_all_tokens{user_id{"u"}}},
                                command{set_password{user_id{"u"}}},
                                command{choose_status{user_id{"u"}}}})
@@ -482,7 +485,8 @@ TEST_CASE("a leader with free space respects the disk reserve of its quorum") {
   first.status.space_level = second.status.space_level = disk_space_level::low;
   auto& known = cluster.node(*leader).services->status.low_disks;
   known.put(first.actors.node, true);
-  // The second follower's low disk has not been reported to the leader yet.
+  // The second follower's low disk space has not been reported to the leader
+  // yet.
   CHECK(commit(replica_cluster::user(0)));
   known.put(second.actors.node, true);
   CHECK_FALSE(commit(replica_cluster::user(1)));

@@ -1,5 +1,5 @@
-// Tests when the tables of three replicas may be read, and what a barrier
-// guarantees.
+// Tests when each of three replicas may serve reads, and that a read after a
+// `read_barrier` sees all acknowledged writes.
 #include "tests/fixtures/cluster/replica_cluster.hpp"
 
 #include <doctest/doctest.h>
@@ -39,7 +39,7 @@ TEST_CASE(
   auto& services = cluster.node(away).services;
   cluster.stop(away);
   services->status.reads.gone(
-    replica_cluster::shard); // a restart loses the in-memory read floor
+    replica_cluster::shard); // a restart resets this in-memory read state
   cluster.cut(away, true);
   cluster.start(away);
   cluster.advance(5s);

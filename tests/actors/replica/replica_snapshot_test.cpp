@@ -1,5 +1,5 @@
-// Tests snapshot transfers to replicas that need entries which were already
-// compacted.
+// Tests snapshot transfers to replicas that need Raft log entries which were
+// already compacted.
 #include "tests/fixtures/cluster/replica_cluster.hpp"
 
 #include <doctest/doctest.h>
@@ -12,7 +12,7 @@ using caucus::test::replica_cluster;
 
 namespace {
 
-/// Keeps very few entries in the log.
+/// Returns limits that keep very few entries in the Raft log.
 log_bounds short_log() {
   log_bounds out;
   out.trailing_entries = 20;

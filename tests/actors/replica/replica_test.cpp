@@ -21,8 +21,8 @@ create_user user(std::size_t n, shard_id home = shard) {
   return {user_in(home, n), "name", "hash", 1};
 }
 
-/// Proposes a new user at each tick, and stores the answers in the order of
-/// their arrival.
+/// Proposes a `create_user` Raft command for each tick message, and stores the
+/// responses in the order of their arrival.
 struct proposer_state {
   static inline const char* name = "proposer";
   proposer_state(outbox_worker_actor::pointer self, replica_actor to,
@@ -51,7 +51,7 @@ private:
 };
 using proposer = outbox_worker_actor::stateful_impl<proposer_state>;
 
-/// A disk that hangs until it gets a flush.
+/// A Raft log writer that hangs until it receives a flush message.
 struct slow_writer_state {
   static inline const char* name = "slow_writer";
   slow_writer_state(log_writer_actor::pointer self, log_writer_actor to)

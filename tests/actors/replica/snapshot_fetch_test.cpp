@@ -176,7 +176,7 @@ TEST_CASE_FIXTURE(fixture,
   advance(3s);
   CHECK(*heard == errc::none);
   CHECK(install(meta) == 100);
-  // No request started from the beginning again.
+  // The transfer resumed after each failure instead of starting over.
   std::size_t firsts = 0;
   for (const auto& one : asked->all<snapshot_chunk_request>())
     firsts += one.after.empty() ? 1 : 0;

@@ -53,7 +53,7 @@ TEST_CASE("a source with missing or invalid data is given up") {
   gone.gone = true;
   CHECK(pull.take(gone, 0) == verdict::give_up);
   CHECK(pull.take(chunk("b"), 0) == verdict::good);
-  // The chunk makes no progress.
+  // A chunk that does not advance past the previous one aborts the transfer.
   CHECK(pull.take(chunk("b"), 0) == verdict::give_up);
   CHECK(pull.take(chunk("a"), 0) == verdict::give_up);
   auto large = chunk("c");
@@ -89,7 +89,7 @@ TEST_CASE("the speed is limited, and idle time is not saved up") {
   CHECK(pace.due() == 850);
   pace.spend(1'000'000, 10'000);
   CHECK(pace.due() == 11'000);
-  // Fractions of a millisecond add up.
+  // The rate limiter must accumulate delays of less than a millisecond.
   for (int i = 0; i < 1000; ++i)
     pace.spend(100, 10'000);
   CHECK(pace.due() == 11'100);

@@ -1,4 +1,4 @@
-// Tests the order of applying entries and installing snapshots.
+// Tests the order of applying Raft log entries and installing snapshots.
 #include "actors/replica/table_progress.hpp"
 
 #include <doctest/doctest.h>
@@ -18,8 +18,8 @@ snapshot_meta meta(std::uint64_t index) {
   return {log_index{index}, log_term{5}, "members", log_index{1}};
 }
 
-/// Returns tables at entry 10. Entries 11 and 12 are committed, and 11 is being
-/// applied.
+/// Returns the progress of a replica that has applied Raft log entry 10.
+/// Entries 11 and 12 are committed, and 11 is being applied.
 table_progress busy() {
   shard_log found;
   found.applied = log_index{10};

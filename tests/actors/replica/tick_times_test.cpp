@@ -1,4 +1,4 @@
-// Tests when a replica needs another tick.
+// Tests when a Raft replica must schedule another timer tick.
 #include "actors/replica/tick_times.hpp"
 
 #include <doctest/doctest.h>

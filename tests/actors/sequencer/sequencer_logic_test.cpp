@@ -14,7 +14,8 @@ namespace {
 constexpr unix_ms now = snowflake::epoch_ms + 1'000'000;
 constexpr node_id node{5};
 
-/// Returns a sequencer whose persisted high-water mark is in the far future.
+/// Returns an id generator whose persisted high-water mark, the upper bound for
+/// the timestamps in its ids, is in the far future.
 sequencer_logic ready() {
   sequencer_logic logic{node, 0};
   logic.high_water_mark_persisted(now + 1'000'000'000);

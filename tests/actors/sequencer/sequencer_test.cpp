@@ -18,7 +18,7 @@ using caucus::test::fatal_recorder;
 
 namespace {
 
-/// A node store in memory that can fail.
+/// An in-memory store for a node's own metadata. The test can make it fail.
 class small_store : public storage::node_store {
 public:
   std::optional<std::string> get(std::string_view key) override {
@@ -40,7 +40,7 @@ public:
   std::function<void()> on_put = [] {};
 };
 
-/// Leases an id at each tick.
+/// An actor that requests an id from the sequencer for each tick message.
 struct lessee_state {
   static inline const char* name = "lessee";
   lessee_state(outbox_worker_actor::pointer self, sequencer_actor from,

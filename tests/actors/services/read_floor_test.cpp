@@ -70,7 +70,7 @@ TEST_CASE("only a replica that missed a commit lacks entries") {
   read_floor floor;
   CHECK_FALSE(floor.lacks(five));
   floor.committed(five, log_index{3});
-  // A follower reports the same index as the leader.
+  // Another node reports a Raft log index that this replica already has.
   floor.heard({five, log_index{3}});
   CHECK_FALSE(floor.lacks(five));
   floor.heard({five, log_index{4}}); // committed by another leader

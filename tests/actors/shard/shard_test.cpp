@@ -86,7 +86,8 @@ TEST_CASE("a call that arrives while a conversation ends is not lost") {
     with_room node;
     std::mt19937 rng{seed};
     node.post("c0");
-    // The tick asks the conversation actor to stop while new calls arrive.
+    // The shard's timer tick asks the conversation actor to stop while new
+    // requests arrive.
     auto ann = node.new_client();
     for (int i = 1; i <= 5; ++i) {
       node.tick_proposer();

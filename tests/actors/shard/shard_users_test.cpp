@@ -88,13 +88,14 @@ TEST_CASE_FIXTURE(with_relay, "disabling a user ends the sessions on all "
   CHECK(revoked().empty());
   for (const std::size_t count : {2, 4}) {
     CHECK(put({.user = ann, .disabled = true}));
-    // Each revocation goes to the local relay and to the broker.
+    // Each revocation is sent twice: to the relay actor for local connections,
+    // and to the broker actor for other nodes.
     REQUIRE(revoked().size() == count);
     CHECK(revoked().back().user == ann);
     CHECK(revoked().back().rule.disabled);
   }
-  // Enabling must be announced too, or the relays would keep closing the user's
-  // new connections.
+  // Re-enabling the user must be announced too, or the nodes would keep closing
+  // the user's new connections.
   CHECK(put({.user = ann, .disabled = false}));
   REQUIRE(revoked().size() == 6);
   CHECK_FALSE(revoked().back().rule.disabled);

@@ -11,7 +11,8 @@ frame::msg_send message_with(std::string body) {
   return {conv_id{"a:1"}, "c1", std::move(body), {}};
 }
 
-/// Returns the reply of `script_page` for messages from seq `first` on.
+/// Returns Redis's reply to the history script `script_page`, with messages
+/// from seq `first` on.
 std::vector<answer> page_of(std::uint64_t head, std::uint64_t first,
                             const std::vector<std::string>& texts) {
   answer found;

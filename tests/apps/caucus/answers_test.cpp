@@ -1,4 +1,4 @@
-// Tests apps/caucus/admin/answers.hpp.
+// Tests how `caucus admin` formats API responses for the terminal.
 #include "apps/caucus/admin/answers.hpp"
 #include "apps/caucus/http_client.hpp"
 
@@ -73,7 +73,8 @@ TEST_CASE("a node is drained when it has, leads and is assigned no group") {
   CHECK_FALSE(drained(node));
   CHECK(drain_line(node) == "node 12: 0 leaders, 0 clients, 3 replicas left");
   node["replicas"] = 0;
-  CHECK_FALSE(drained(node)); // replicas may still be opened here
+  // The node is not drained while replicas are still assigned to it.
+  CHECK_FALSE(drained(node));
   node["placed"] = 0;
   node["connections"] = 1; // the CLI's own connection
   CHECK(drained(node));

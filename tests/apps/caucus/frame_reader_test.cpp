@@ -1,4 +1,4 @@
-// Tests apps/caucus/load/frames.hpp.
+// Tests how the load generator reads the JSON in a node's WebSocket frames.
 #include "apps/caucus/load/frames.hpp"
 
 #include <doctest/doctest.h>
@@ -84,7 +84,8 @@ TEST_CASE("a frame can be cut at any byte without a crash") {
   std::string frame
     = R"([{"ev":"message","b":{"n":[1,"\"x"]}},{"re":2,"ok":{}}])";
   for (std::size_t size = 0; size < frame.size(); ++size) {
-    // An exact copy lets the sanitizer notice a read past its end.
+    // A buffer of exactly this size lets the sanitizer notice a read past its
+    // end.
     std::vector<char> part(frame.begin(),
                            frame.begin() + static_cast<std::ptrdiff_t>(size));
     CHECK(all_of({part.data(), part.size()}).size() <= 2);

@@ -1,4 +1,4 @@
-// Tests apps/caucus/load/load.hpp.
+// Tests the options of `caucus load`.
 #include "apps/caucus/load/load.hpp"
 
 #include <doctest/doctest.h>

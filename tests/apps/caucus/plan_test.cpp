@@ -1,4 +1,4 @@
-// Tests apps/caucus/load/plan.hpp.
+// Tests how `caucus load` assigns users and conversations to connections.
 #include "apps/caucus/load/day/company.hpp"
 #include "apps/caucus/load/plan.hpp"
 

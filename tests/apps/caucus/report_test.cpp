@@ -1,4 +1,4 @@
-// Tests apps/caucus/load/report.hpp.
+// Tests how `caucus load` reports its results.
 #include "apps/caucus/load/report.hpp"
 
 #include <doctest/doctest.h>

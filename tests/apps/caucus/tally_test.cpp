@@ -1,4 +1,4 @@
-// Tests `tally` in apps/caucus/load/report.hpp.
+// Tests how `caucus load` counts lost and duplicated messages.
 #include "apps/caucus/load/report.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Tests apps/caucus/target.hpp.
+// Tests how the CLI determines the node to connect to.
 #include "apps/caucus/target.hpp"
 #include "net/admission/client_address.hpp"
 

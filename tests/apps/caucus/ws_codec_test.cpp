@@ -1,4 +1,4 @@
-// Tests apps/caucus/load/frames.hpp.
+// Tests how the load generator reads and writes WebSocket frames.
 #include "apps/caucus/load/frames.hpp"
 
 #include <doctest/doctest.h>
@@ -11,7 +11,7 @@ using namespace caucus::cli;
 
 namespace {
 
-/// A frame as a server sends it, without a mask.
+/// Returns a WebSocket frame as a server sends it, without a mask.
 std::string server_frame(char first, std::string_view head,
                          std::string_view payload) {
   return first + std::string{head} + std::string{payload};

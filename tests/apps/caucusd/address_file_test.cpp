@@ -1,4 +1,4 @@
-// Tests apps/caucusd/data_folder/address_file.hpp.
+// Tests the file in which a running node records its URL for `caucus admin`.
 #include "apps/caucusd/data_folder/address_file.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 

@@ -1,4 +1,4 @@
-// Tests apps/caucusd/file_limit.hpp.
+// Tests how a node budgets its file descriptors.
 #include "apps/caucusd/file_limit.hpp"
 #include "model/limits.hpp"
 

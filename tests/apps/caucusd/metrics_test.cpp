@@ -10,7 +10,7 @@ using namespace caucus;
 
 namespace {
 
-/// A link that does nothing. It takes a peer's place in the table.
+/// A fake cluster link that does nothing, so that a peer appears connected.
 caf::behavior silent_link(caf::event_based_actor*) {
   return {[](caf::tick_atom) {}};
 }

@@ -1,4 +1,4 @@
-// Tests apps/caucusd/metrics/refreshed_text.hpp.
+// Tests the cache for the parts of /metrics that are slow to compute.
 #include "apps/caucusd/metrics/refreshed_text.hpp"
 
 #include <doctest/doctest.h>

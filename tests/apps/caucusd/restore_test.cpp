@@ -41,7 +41,8 @@ std::vector<std::uint16_t> all_groups() {
 /// Backups of the nodes of an old cluster, and a data directory for the new
 /// cluster.
 struct backups {
-  /// Makes the backup of node `number`, with these groups and `said` messages.
+  /// Makes the backup of node `number`, with these Raft groups and `said`
+  /// messages.
   std::filesystem::path make(std::uint16_t number,
                              const std::vector<std::uint16_t>& groups, int said,
                              const std::string& horizon,
@@ -61,7 +62,7 @@ struct backups {
     return copy;
   }
 
-  /// Creates a replica of a group in which nodes 1, 2 and 3 vote.
+  /// Creates a replica of a Raft group in which nodes 1, 2 and 3 vote.
   static void begin(storage::database& db, std::uint16_t number,
                     shard_id shard) {
     const auto replica_on = [shard](std::uint16_t node) {
@@ -130,7 +131,7 @@ struct backups {
   std::string report;
 };
 
-/// A backup of node 3 that has all groups.
+/// A backup of node 3 that has all Raft groups.
 struct old_node : backups {
   std::filesystem::path backup = make(3, all_groups(), 1, "1800000000000");
 };
@@ -230,7 +231,7 @@ TEST_CASE_FIXTURE(backups,
           == (one.parent_path() / "node-9").string()
                + " is incomplete and cannot be used");
   }
-  // From the backup that has applied the most entries.
+  // The restore uses the backup that has applied the most Raft log entries.
   CHECK(messages_in_fresh() == 2);
   const auto db = open(fresh);
   identity self;
@@ -350,8 +351,8 @@ TEST_CASE_FIXTURE(old_node, "a recovery says where each shard comes from") {
   CHECK(reports("\n1 of 64 shards: from a replica that was being added"));
   CHECK(reports("\n60 of 64 shards: from the backup"));
   CHECK(reports("Node 3 at c:1 had 2 of the shards"));
-  // A surviving node's cluster map takes precedence over the backup's control
-  // group.
+  // A surviving node's cluster map takes precedence over the cluster settings
+  // in the backup.
   identity self;
   REQUIRE(load_identity(open(fresh)->node(), self).empty());
   CHECK(self.map.settings == "new");

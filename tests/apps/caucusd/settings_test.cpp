@@ -170,7 +170,8 @@ TEST_CASE_FIXTURE(key_folder, "only nodes with token.key can read a key") {
   const auto restored = start({}, map_of(1, stored), 'x');
   CHECK(restored.get().values.issuers.empty());
   CHECK(restored.get().problems.contains("jwt-issuer"));
-  // The setting is kept, because token.key may be restored later.
+  // The unreadable setting is kept, because the file token.key, which decrypts
+  // it, may be restored later.
   CHECK(restored.find_update({}).empty());
 }
 

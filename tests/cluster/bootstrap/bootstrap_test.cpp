@@ -1,4 +1,5 @@
-// ./dev check sim runs the same simulation with thousands of seeds.
+// Tests how empty nodes bootstrap a cluster. ./dev check sim runs the same
+// simulation with thousands of seeds.
 #include "cluster/bootstrap/bootstrap.hpp"
 #include "model/limits/cluster.hpp"
 #include "tests/fixtures/simulator/sim_bootstrap.hpp"
@@ -24,8 +25,8 @@ bool finds(bootstrap_mutant mutant, const std::string& failure) {
   return false;
 }
 
-/// Three voters have promised to accept the ballot of `self`, whose next step
-/// is to propose.
+/// A Paxos round for bootstrapping a cluster. Three voters have promised to
+/// accept the ballot of `self`, whose next step is to propose.
 struct three_voters {
   static greeting make_voter(std::uint64_t folder) {
     return {.row = {.cluster_address = std::to_string(folder)},

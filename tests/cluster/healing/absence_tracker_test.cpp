@@ -12,7 +12,8 @@ namespace {
 
 constexpr node_id peer{1};
 
-/// `peer` is down, and is replaced after 60 s.
+/// A fixture in which the node `peer` is down, and is due for replacement after
+/// 60 s.
 struct watching {
   watching() { watch.observe(map, facts, now); }
 

@@ -58,8 +58,8 @@ struct zoned_cluster : test::toy_cluster {
     });
   }
 
-  /// Stops, wipes or restarts each node of a zone, as long as every group keeps
-  /// its quorum.
+  /// Stops, wipes or restarts each node of a zone, as long as every Raft group
+  /// keeps its quorum.
   void disturb(std::mt19937& random, const std::string& zone,
                std::set<node_id>& wiped) {
     for (const auto& row : std::vector{map.nodes}) {

@@ -14,8 +14,8 @@ constexpr node_id here{1};
 constexpr node_id leader{2};
 constexpr node_id other{3};
 
-/// Node 2 holds all subscription registries. The test decides when they
-/// respond.
+/// Node 2 holds all pub/sub registries, which list each channel's subscribers.
+/// The test decides when they respond.
 struct one_node {
   one_node() {
     const registry_id registry{leader, boot_id{7}};

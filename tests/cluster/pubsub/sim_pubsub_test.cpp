@@ -1,4 +1,5 @@
-// ./dev check sim runs the same simulation with thousands of seeds.
+// Tests pub/sub between nodes. ./dev check sim runs the same simulation with
+// thousands of seeds.
 #include "tests/fixtures/simulator/sim_pubsub.hpp"
 
 #include <doctest/doctest.h>

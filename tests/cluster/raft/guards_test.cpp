@@ -1,4 +1,4 @@
-// Tests each of the guards around C-Raft 0.22.1.
+// Tests the guards: our workarounds for bugs in the library C-Raft 0.22.1.
 #include "cluster/raft/guards.hpp"
 #include "model/limits.hpp"
 
@@ -40,7 +40,8 @@ member standby(std::uint64_t id) {
   return {replica_id{id}, false};
 }
 
-/// Server 1 leads. The configuration is at index 50, the log ends at 200.
+/// A Raft group that server 1 leads. Its membership configuration is at log
+/// index 50, and the log ends at 200.
 struct leading {
   people current;
   std::map<std::uint64_t, std::uint64_t> match{{1, 200}, {2, 200}, {3, 200}};

@@ -1,4 +1,5 @@
-// Tests guard G9: a broken invariant ends the process. Uses child processes.
+// Tests that a broken Raft invariant ends the process (G9 in
+// docs/internals/raft_engine.md). Uses child processes.
 #include "cluster/raft/raft_peer.hpp"
 #include "model/limits.hpp"
 

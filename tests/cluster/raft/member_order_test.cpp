@@ -1,4 +1,5 @@
-// Tests guard G12: the members of a group keep their order.
+// Tests that a Raft group's members keep their order, because C-Raft tracks
+// their progress by list position (G12 in docs/internals/raft_engine.md).
 #include "cluster/raft/guards.hpp"
 
 #include <doctest/doctest.h>

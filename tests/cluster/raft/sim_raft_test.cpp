@@ -340,7 +340,8 @@ TEST_CASE("repeated and reordered messages are survived") {
 }
 
 TEST_CASE("a leader can demote the only other voter and remove it") {
-  // Regression test for guard G13, which the simulator hit once in 5,000 random
+  // An uncommitted demotion must not leave two servers without a leader (G13 in
+  // docs/internals/raft_engine.md). The simulator hit this once in 5,000 random
   // runs. Here the leader crashes at various times after the proposal.
   for (mono_ms wait = 0; wait < 40; ++wait) {
     CAPTURE(wait);

@@ -1,4 +1,4 @@
-// Runs a Raft group with one voter and no disk. The test drives the peer
+// Runs a Raft group with one voter and no disk. The test drives `raft_peer`
 // directly.
 #include "cluster/raft/raft_peer.hpp"
 #include "model/limits.hpp"
@@ -23,7 +23,7 @@ log_entry first_entry() {
           bytes(encode_configuration({{replica_id{1}, true}}))};
 }
 
-/// A peer with the log of a new shard. It never reads from the log.
+/// A `raft_peer` with the log of a new shard. It never reads from the log.
 struct alone {
   peer_options options{replica_id{1}, 7, limits::raft_election,
                        limits::raft_heartbeat};
@@ -196,7 +196,8 @@ TEST_CASE("the server restarts from a snapshot and the remaining log") {
   it.peer.snapshot_taken(meta, 5, it.now); // a repeated call does nothing
 
   alone after;
-  after.found = it.found; // "goes on" was never written
+  // The command "goes on" never reached the disk.
+  after.found = it.found;
   after.found.snapshot = meta;
   after.found.applied = log_index{20};
   auto& entries = after.found.entries;

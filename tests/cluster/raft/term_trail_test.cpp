@@ -1,4 +1,4 @@
-// Compares `term_trail` with a plain map from index to term.
+// Compares `term_index` with a plain map from Raft log index to term.
 #include "cluster/raft/term_index.hpp"
 
 #include <doctest/doctest.h>

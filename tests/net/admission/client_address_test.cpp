@@ -83,7 +83,8 @@ TEST_CASE("a connection counts once, directly or through a proxy") {
   address_guard guard{rules, limits};
   const auto direct = guard.enter("192.0.2.1", 1h);
   CHECK(direct.held);
-  // The connection is already counted.
+  // A request on a direct connection does not count towards the per-IP
+  // connection limit again.
   CHECK_FALSE(guard.begin_request("192.0.2.1", "", {}, 1h).held);
   CHECK(guard.begin_request("192.0.2.1", "", {}, 1h).wait_ms == 0);
   CHECK_FALSE(guard.enter("10.0.0.1", 1h).held);

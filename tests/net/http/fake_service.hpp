@@ -11,7 +11,7 @@
 
 namespace caucus::net::test {
 
-/// Records every well-formed call, without checking its token.
+/// Records every well-formed API request, without checking its token.
 class fake_service : public http_service {
 public:
   void run(std::shared_ptr<const http_ops::call> call,
@@ -30,7 +30,8 @@ public:
 
   [[nodiscard]] bool ready() const noexcept override { return is_ready; }
 
-  /// Returns the operation of the last call. Throws if it is not an `Op`.
+  /// Returns the operation of the last API request. Throws if it is not an
+  /// `Op`.
   template <class Op>
   const Op& last() const {
     return get<Op>(calls.at(calls.size() - 1)->op);

@@ -104,7 +104,7 @@ TEST_CASE("the header Caucus-User names for whom a service acts") {
   REQUIRE(commands);
   REQUIRE(commands->batch);
   const auto sent = json::parse(commands->batch->next_frame());
-  // The command whose `as` names another user is not sent.
+  // The command that tries to act as a different user (`as`) is not sent.
   REQUIRE(sent.size() == 2);
   CHECK(sent[0]["as"] == "ann");
   CHECK(sent[1]["as"] == "ann");
@@ -207,7 +207,8 @@ TEST_CASE("a page beyond the limit waits, and so do all commands behind it") {
                        {"op":"a"},{"op":"sync"},{"op":"b"}])");
   one.greet();
   CHECK(json::parse(one.owner->said.at(1)).size() == 5);
-  // This command is not a page request, so it frees no page slot.
+  // This response is for a non-paginated command, so the limit on paginated
+  // commands in flight still holds back the next `sync`.
   one.hears(R"({"re":6,"ok":{}})");
   CHECK(one.owner->said.size() == 2);
   one.hears(R"({"re":3,"ok":{}})");

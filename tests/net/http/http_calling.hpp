@@ -1,4 +1,4 @@
-// An HTTP call in progress, without a node.
+// A fixture that runs a REST API request without a node.
 #pragma once
 
 #include "model/limits.hpp"
@@ -40,7 +40,7 @@ inline unsigned refusal(const http_request& request) {
   return asked.refusal->status;
 }
 
-/// Stores what the client sends.
+/// A fake connection actor that records the commands that it receives.
 struct fake_owner final : session_events {
   void on_open(std::shared_ptr<frame_sink> frame_sink) override {
     out = std::move(frame_sink);
@@ -56,7 +56,7 @@ struct fake_owner final : session_events {
   int closed = 0;
 };
 
-/// An HTTP call in progress, with its answers.
+/// A REST API request in progress, and the responses that it has produced.
 struct calling {
   explicit calling(std::chrono::milliseconds wait = {})
     : calling(http_command{"t.o", R"({"op":"sync","rid":2})", wait}) {}
@@ -71,7 +71,8 @@ struct calling {
     call->start(owner);
   }
 
-  /// Breaks the reference cycle between an unfinished call and its owner.
+  /// Breaks the reference cycle between an unfinished request and its
+  /// `fake_owner`.
   ~calling() { owner->out = nullptr; }
 
   void hears(std::string text, traffic kind = traffic::control) {

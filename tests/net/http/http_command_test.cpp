@@ -1,4 +1,4 @@
-// Tests HTTP requests for commands, and the client that runs one of them.
+// Tests how HTTP requests are converted to commands and executed.
 #include "tests/net/http/http_calling.hpp"
 
 namespace caucus::net::http_command_test {
@@ -198,7 +198,7 @@ TEST_CASE("sync without changes waits for changes and asks again") {
   CHECK(one.owner->said.size() == 2);
   one.hears(R"({"ev":"message"})", traffic::message);
   CHECK(one.owner->said.size() == 3);
-  // A sync is already in flight.
+  // This event triggers no new `sync`, because one is already in flight.
   one.hears(R"({"ev":"message"})", traffic::message);
   CHECK(one.owner->said.size() == 3);
   // This response predates the second message, so another sync follows.

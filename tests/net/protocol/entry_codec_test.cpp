@@ -1,5 +1,5 @@
-// Tests the commands and events of entries that are not messages, such as edits
-// and new members.
+// Tests the JSON of conversation changes other than messages, such as edits and
+// new members.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "tests/net/protocol/decoded.hpp"
@@ -26,8 +26,8 @@ message_id id_at(unix_ms at) {
   return snowflake::make(at, node_id{3}, 1);
 }
 
-/// Returns the entry as a history page shows it. Checks that its event has the
-/// same fields.
+/// Returns a conversation entry's JSON in a history response. Checks that the
+/// live event has the same fields.
 json shown(const entry_content& content) {
   const conv_entry message{message_seq{5}, id_at(when), user_id{"ann"},
                            content};

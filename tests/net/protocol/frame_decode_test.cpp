@@ -1,4 +1,4 @@
-// Tests how frames become commands.
+// Tests how WebSocket frames are decoded into commands.
 #include "model/limits.hpp"
 #include "support/encoding/cbor.hpp"
 #include "tests/net/protocol/decoded.hpp"

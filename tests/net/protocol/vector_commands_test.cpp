@@ -1,5 +1,5 @@
 // Decodes the commands in tests/vectors (commands.json and cbor.json) and
-// compares them with each vector's `means` field.
+// compares them with the expected result in each test vector's `means` field.
 #include "net/protocol/frame_codec.hpp"
 #include "tests/net/protocol/vectors.hpp"
 #include "tests/support/encoding/hex.hpp"
@@ -27,7 +27,7 @@ json numbers(const frame::since_list& since) {
   return result;
 }
 
-/// Writes a command in the format of the vectors, without default values.
+/// Writes a command in the format of the test vectors, without default values.
 struct meaning {
   json operator()(const frame::hello& hello) const {
     json result{{"op", "hello"}, {"token", hello.token}};
@@ -330,7 +330,7 @@ struct meaning {
     result[has_url ? "url" : "token"] = device.target;
     if (device.kind == push_kind::webhook)
       result["secret"] = device.key;
-    // The vectors list only the key sizes.
+    // The test vectors list only the sizes of the Web Push keys.
     if (device.kind == push_kind::webpush) {
       result["p256dh_bytes"] = device.key.size();
       result["auth_bytes"] = device.auth.size();

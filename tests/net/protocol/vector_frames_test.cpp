@@ -497,7 +497,7 @@ std::optional<frame::reply> directory_reply(const std::string& op,
   return page;
 }
 
-/// Builds the reply to a backend command from its vector.
+/// Builds the reply to a backend command from its test vector.
 std::optional<frame::reply> backend_reply(const std::string& op,
                                           const json& from) {
   if (op == "user.put" || op == "user.info" || op == "user.remove"
@@ -564,7 +564,7 @@ frame::reply reply_of(const std::string& op, const json& from) {
            : frame::entry_made{conv(from), {}, {}};
 }
 
-/// Compares the bytes with the vector, as JSON, as CBOR and by value.
+/// Compares the bytes with the test vector, as JSON, as CBOR and by value.
 void check(const json& vector, const std::string& bytes) {
   CAPTURE(vector["name"].get<std::string>());
   CHECK(bytes == vector["json"].get<std::string>());

@@ -1,4 +1,5 @@
-// Tests the quotas of the buffer budget, and which connections it evicts.
+// Tests the memory quotas for socket buffers, and which connections are closed
+// when they are exceeded.
 #include "net/socket/connection_monitor.hpp"
 
 #include <doctest/doctest.h>

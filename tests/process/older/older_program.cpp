@@ -1,6 +1,6 @@
-// Turns caucusd into caucusd-older, which pretends to support only the first
-// cluster version. PRETEND_VERSION and PRETEND_SHARDS override its version and
-// shard count.
+// Turns caucusd into caucusd-older, which pretends to support only the oldest
+// storage and wire formats. PRETEND_VERSION and PRETEND_SHARDS override its
+// version and shard count.
 #include "model/limits.hpp"
 #include "model/version.hpp"
 

@@ -1,5 +1,6 @@
-// Tests who may claim an account, the account's import origin, and how changes
-// made with an API key are recorded and revoked.
+// Tests who may claim an account (set up its first login method), the `origin`
+// label that records which system created it, and how changes made with an API
+// key are recorded and revoked.
 #include "model/accounts/token_rule.hpp"
 #include "model/limits.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -82,7 +83,8 @@ TEST_CASE_FIXTURE(of_ann, "only the first claim of an account succeeds") {
   }
   SUBCASE("a token") {
     CHECK(by_token() == errc::none);
-    run(end_all_tokens{ann}); // a logout does not release the claim
+    // Logging out does not let anybody else claim the account.
+    run(end_all_tokens{ann});
   }
   SUBCASE("a password") {
     CHECK(put({.password_hash = "old"}) == errc::none);
@@ -111,7 +113,7 @@ TEST_CASE_FIXTURE(of_ann, "nobody claims a disabled account or a service") {
 
 TEST_CASE_FIXTURE(of_ann, "after the removal of a password, only a newer "
                           "activation sets another") {
-  // The link was issued by a node whose clock was ahead.
+  // The activation link was issued by a node whose clock was ahead.
   CHECK(by_activation(30) == errc::none);
   put({.now_ms = 20, .password_hash = ""});
   CHECK(by_issuer() == errc::user_exists);
@@ -271,7 +273,9 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(of_ann,
                   "an account at its token limit drops only expired tokens") {
   put({});
-  by_token(); // records two grants: the claim and the tokens
+  // This records two changes by the API key: claiming the account, and issuing
+  // tokens.
+  by_token();
   for (unix_ms i = 2; i < unix_ms{limits::key_grants_max}; ++i)
     REQUIRE(by_token({{"shop", i}}) == errc::none);
   const auto last_valid
@@ -288,7 +292,8 @@ TEST_CASE_FIXTURE(of_ann,
                   "an SSO account is accessible only to its own identity") {
   sign_on first{.user = ann, .identity = "1", .creates = true, .claims = true};
   CHECK(run(first).fresh);
-  // A repeated sign-on, as if the identity's link to the account was lost.
+  // Signing on again changes nothing. This happens if the mapping from the SSO
+  // identity to the account was lost.
   CHECK(run(first) == apply_result{});
   first.identity = "2";
   CHECK(run(first).error == errc::user_exists);

@@ -1,4 +1,5 @@
-// Tests a user's contacts and watchers.
+// Tests a user's contacts, and the reverse list of watchers: the users who have
+// added this user as a contact.
 #include "model/limits.hpp"
 #include "tests/fixtures/map_rows.hpp"
 
@@ -18,7 +19,8 @@ const user_id bob{"bob"};
 
 struct person : test::machine_fixture {
   person() : machine_fixture(shard_of(ann)) {
-    // A restricted user joins no default groups, so the outbox stays empty.
+    // Make Ann a restricted user, who joins no default groups. Creating her
+    // then queues no update for other shards in the outbox.
     run(create_user{.user = ann,
                     .name = "Ann",
                     .password_hash = "hash",

@@ -1,4 +1,5 @@
-// Tests the commands for nodes, placement and settings.
+// Tests the Raft commands for cluster membership, replica placement and
+// settings.
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -209,7 +210,8 @@ TEST_CASE_FIXTURE(of_control,
 TEST_CASE_FIXTURE(of_control,
                   "the version of the map is the index of its last change") {
   CHECK(version() == 0);
-  run(set_setting{"token_secret", "one"}); // entry 1, not in the map
+  // Raft log entry 1 does not change the cluster map.
+  run(set_setting{"token_secret", "one"});
   CHECK(version() == 0);
   admit("a:1"); // entry 2
   CHECK(version() == 2);
@@ -253,7 +255,8 @@ TEST_CASE_FIXTURE(of_control, "the number of keys is limited") {
   const auto name = [](std::size_t i) { return "key/" + std::to_string(i); };
   for (std::size_t i = 0; i < limits::keys_max; ++i)
     CHECK(run(set_setting{name(i), "x"}).fresh);
-  admit("a:1"); // another change to the map must preserve the key count
+  // Another change to the cluster map must preserve the API key count.
+  admit("a:1");
   CHECK(run(set_setting{name(limits::keys_max), "x"}).error == errc::too_large);
   CHECK(run(set_setting{name(0), "y"}).fresh);
   CHECK(run(set_setting{name(0), ""}).fresh);

@@ -21,7 +21,7 @@ const user_id bob{"auth0|bob"};
 const user_id bot{"shop"};
 const conv_id group{"g:1"};
 
-/// A group with two messages, a reaction, and members with devices.
+/// A group with two messages, a reaction, and members with push devices.
 struct club : test::machine_fixture {
   club() : machine_fixture(shard_of(group)) {
     create();
@@ -123,12 +123,12 @@ TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
   CHECK(run(edit_message{group, ann, message_seq{1}, "{}", next(), "e2"}).error
         == errc::message_not_found);
   CHECK_FALSE(run(finish_unpushed{group, message_seq{5}}).fresh);
-  // A `cid` of the old conversation is free again.
+  // The idempotency keys of the deleted conversation can be used again.
   const auto said = say("one");
   CHECK(said.fresh);
   CHECK(test::position_in(said).seq == message_seq{8});
-  // The membership version of an immediate leave is higher than that of the
-  // creation.
+  // Leaving must get a higher membership version than the group's creation, or
+  // Bob's shard would ignore the update as outdated.
   const auto gone = run(remove_people{group, bob, {bob}, next()});
   CHECK(test::position_in(gone).seq == message_seq{9});
   CHECK(work(works()).as<membership_row>()->version == message_seq{9});
@@ -151,7 +151,7 @@ TEST_CASE("a direct conversation can be deleted and begun again") {
   CHECK(shard.run(delete_conversation{direct, bot, true}).outbox_rows == 2);
   CHECK(create(cat).fresh);
   const auto said = say(cat, "1");
-  // Seq 2 deleted the conversation, and seq 3 created it again.
+  // The conversation was deleted at seq 2, and created again at seq 3.
   CHECK(test::position_in(said).seq == message_seq{4});
   CHECK(test::members_in(said) == std::vector{ann, cat});
 }

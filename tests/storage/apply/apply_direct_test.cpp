@@ -52,7 +52,8 @@ TEST_CASE_FIXTURE(
   CHECK(is_member(ann));
   CHECK_FALSE(is_member(bob));
   CHECK(work(1).user == ann);
-  // The peer is Ann herself, so that Bob does not receive her presence.
+  // Until the first message, `peer` names Ann herself instead of Bob, so that
+  // Bob does not receive her presence.
   CHECK(work(1).as<membership_row>()->peer == ann);
   CHECK(create(ann) == apply_result{});
 }
@@ -65,7 +66,8 @@ TEST_CASE_FIXTURE(of_two, "the first message adds the other user") {
   CHECK(first.outbox_rows == 2);
   CHECK_FALSE(conv().unannounced);
   CHECK(is_member(bob));
-  for (const auto number : {2, 3}) { // both lists now name the other user
+  // Both users' conversation lists now name the other user.
+  for (const auto number : {2, 3}) {
     const auto membership = std::get<membership_row>(work(number).work);
     CHECK(membership.peer == (work(number).user == ann ? bob : ann));
     CHECK(membership.version == message_seq{1});

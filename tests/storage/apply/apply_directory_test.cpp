@@ -1,4 +1,4 @@
-// Tests storage/apply/apply_directory.cpp.
+// Tests the search index of the user and group directory.
 #include "model/limits/directory.hpp"
 #include "model/snowflake.hpp"
 #include "storage/format/directory_terms.hpp"

@@ -78,7 +78,7 @@ TEST_CASE_FIXTURE(talk,
   CHECK(message(1).edited_ms == snowflake::time_of(message_id{last}));
   CHECK(message(1).cid == "c1");
   CHECK(entry(2).from == bob);
-  // The stored edit entry has no body.
+  // The stored edit event has no body. The new text is in the edited message.
   CHECK(content<edit_entry>(2) == edit_entry{first});
   auto told = entry(2);
   told.seq = message_seq{2}; // on disk, the seq is part of the key
@@ -215,7 +215,7 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   const auto edit_as = [this](const char* cid, const char* body) {
     return run(edit_message{group, bob, first, body, next(), cid});
   };
-  // A message already uses this cid.
+  // A message already uses this idempotency key.
   CHECK(edit_as("c1", "{\"a\":4}").error == errc::conflict);
   const auto done = edit_as("e1", "{\"a\":2}");
   CHECK(done.fresh);
@@ -224,8 +224,8 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   CHECK(again == apply_result{.content = test::position_in(done)});
   CHECK(message(1).body == "{\"a\":3}");
   CHECK(edit_as("e2", "{\"a\":4}").error == errc::conflict);
-  // No conflict is detected, because the hash was removed with the replaced
-  // text.
+  // Reusing the idempotency key "e1" with another body counts as a retry,
+  // because the second edit erased the hash of the first edit's text.
   CHECK(edit_as("e1", "{\"a\":4}") == again);
 }
 

@@ -1,4 +1,5 @@
-// Tests the life cycle of a file's row, and the storage quota.
+// Tests the life cycle of an uploaded file's database row, and the storage
+// quota.
 #include "model/limits/files.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"

@@ -46,7 +46,8 @@ struct conversation : test::machine_fixture {
   conversation_row row_now() {
     return row<conversation_row>(keys.conversation(conv)).value();
   }
-  /// Computes the unread count as the reader does, but ignores deletions.
+  /// Computes the unread count as the disk reader actor does, but ignores
+  /// deletions.
   std::uint64_t unread(const user_id& user) {
     const auto member = row<member_row>(keys.member(conv, user.value()));
     return row_now().ordinal - member.value().read_ordinal;

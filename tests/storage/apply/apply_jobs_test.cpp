@@ -1,4 +1,5 @@
-// Tests long jobs: the deletion of a large conversation, and purges.
+// Tests background jobs: the deletion of a large conversation, and purges,
+// which erase deleted data from disk.
 #include "model/limits/jobs.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -155,9 +156,10 @@ TEST_CASE_FIXTURE(
   run(delete_conversation{group, ann, true, noon + in_ms(12h)});
   CHECK_FALSE(queue().needs_purge(noon + in_ms(11h), 24h));
   CHECK(queue().needs_purge(noon + in_ms(12h), 24h));
-  // The deletion's time is in the future, so a clock was ahead.
+  // A deletion time far in the future means that a clock was wrong, so the
+  // purge is due at once.
   CHECK(queue().needs_purge(noon - in_ms(48h), 24h));
-  // One purge in each half of the interval is enough.
+  // After a purge, the next one is not due for half of the 24 h interval.
   CHECK_FALSE(queue().needs_purge(noon + in_ms(13h), 24h, noon + in_ms(12h)));
   CHECK(queue().needs_purge(noon + in_ms(24h), 24h, noon + in_ms(12h)));
   run(start_purge{noon});

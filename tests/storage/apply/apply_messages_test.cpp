@@ -116,8 +116,8 @@ TEST_CASE_FIXTURE(chat, "each sender has its own cids") {
   CHECK(conv().head == message_seq{2});
 }
 
-/// Advances the log's clock by `how_long`, by letting Bob send one message per
-/// minute.
+/// Advances the shard's clock by `how_long`. One Raft log entry advances it by
+/// at most a minute, so Bob sends one message per minute.
 void pass(chat& where, unix_ms from, unix_ms how_long) {
   constexpr auto step = in_ms(limits::log_step_max);
   for (unix_ms t = step; t <= how_long; t += step)
@@ -130,7 +130,7 @@ TEST_CASE_FIXTURE(chat, "a cid can be reused after its retention time") {
   CHECK(run(said(ann, "c1", "2", start + age_max)).error == errc::conflict);
   auto fresh = run(said(ann, "c1", "2", start + age_max + 1000));
   CHECK(fresh.fresh);
-  // The new message now owns the cid.
+  // The idempotency key now belongs to the new message.
   CHECK(run(said(ann, "c1", "1", start + age_max + 2000)).error
         == errc::conflict);
 }
@@ -159,7 +159,7 @@ TEST_CASE_FIXTURE(chat,
                   "a leader whose clock is days ahead does not expire cids") {
   constexpr unix_ms days = 8 * 24 * 3600 * 1000LL;
   const auto first = run(said(ann, "c1", "1"));
-  // Commands with the wrong and the correct time alternate repeatedly.
+  // Simulate nodes with a wrong and a correct clock that propose in turn.
   for (int i = 0; i < 100; ++i) {
     CHECK(
       test::position_in(run(said(ann, "c1", "1", start + days + i * 1000))).seq
@@ -169,7 +169,7 @@ TEST_CASE_FIXTURE(chat,
           == test::position_in(first).seq);
     run(said(bob, "b" + std::to_string(i), "{}", start + i * 1000));
   }
-  // A cid that was stored with the wrong time is deduplicated too.
+  // An idempotency key that was stored with the wrong time is deduplicated too.
   run(said(ann, "c2", "2", start + days));
   CHECK_FALSE(run(said(ann, "c2", "2", start)).fresh);
 }
@@ -220,7 +220,8 @@ TEST_CASE_FIXTURE(chat,
   CHECK(bobs().read == message_seq{2});
   CHECK(bobs().read_ordinal == 2);
   CHECK(bobs().shown == mark_pair{message_seq{1}, message_seq{1}});
-  // The same read position, but Bob is no longer invisible.
+  // Repeating the read position counts as a change, because Bob is no longer
+  // invisible and other members may now see it.
   CHECK(run(advance_mark{group, bob, message_seq{3}, message_seq{2}}).fresh);
   CHECK_FALSE(bobs().shown);
   CHECK_FALSE(
@@ -287,9 +288,10 @@ TEST_CASE_FIXTURE(chat, "an append reads one row and writes each row once") {
   for (int i = 0; i < 100; ++i)
     apply(said(ann, std::to_string(i), "{}"));
   end_batch();
-  CHECK(rows.reads == 100); // one cid lookup per message
-  // Each message writes its entry, its cid and its feed event. The conversation
-  // and the member are written once.
+  // Each message needs one read, for its idempotency key.
+  CHECK(rows.reads == 100);
+  // Each message writes three rows: itself, its idempotency key and its feed
+  // event. The conversation and the member are written once.
   CHECK(rows.writes == 300 + 2);
 }
 

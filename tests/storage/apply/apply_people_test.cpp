@@ -1,4 +1,5 @@
-// Tests group members, their permissions, and the outbox rows for their shards.
+// Tests group members, their permissions, and the updates that are queued for
+// the members' shards.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -267,7 +268,7 @@ TEST_CASE("an older membership does not replace a newer one in a user's list") {
   CHECK(membership(0, false).fresh);
   CHECK_FALSE(membership(0, false).fresh);
   CHECK(membership(9, true).fresh);
-  // Version 5 arrives late.
+  // A delayed membership update (version 5) must not undo the newer removal.
   CHECK(membership(5, false)
         == apply_result{.content = kept_result{message_seq{9}}});
   CHECK_FALSE(kept());

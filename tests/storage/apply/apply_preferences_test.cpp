@@ -1,5 +1,5 @@
-// Tests edge cases of blocks and mentions that are hard to reach on a real
-// node.
+// Tests edge cases of blocked users and mentions that are hard to reach on a
+// real node.
 #include "model/limits.hpp"
 #include "tests/fixtures/map_rows.hpp"
 

@@ -1,5 +1,6 @@
-// Tests what services and admins may do in conversations of which they are not
-// members, and groups that a backend has created.
+// Tests what services (backends with an API key) and admins may do in
+// conversations of which they are not members, and groups that a backend has
+// created.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -30,8 +31,8 @@ struct conversation : test::machine_fixture {
     return snowflake::make(snowflake::epoch_ms + ++last, node_id{1}, 0);
   }
 
-  /// Runs a command as the service. If `privileged` is false, the command lacks
-  /// the service's permissions.
+  /// Runs a command as the backend `shop`. If `privileged` is false, the
+  /// command lacks a backend's permissions.
   template <class Command>
   apply_result act(Command command, bool privileged = true) {
     command.conv = conv;
@@ -72,7 +73,7 @@ struct owned : conversation {
   }
 };
 
-/// A group that the service has made.
+/// A group that a backend has created with an id of its choice.
 struct named : conversation {
   named() : conversation(conv_id{"a:order-1"}) {
     const auto made = run(create_conversation{.conv = conv,

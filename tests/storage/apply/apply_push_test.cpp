@@ -1,4 +1,4 @@
-// Tests devices and the rows for push notifications.
+// Tests how push devices and pending push notifications are stored.
 #include "model/limits.hpp"
 #include "storage/format/records.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -24,7 +24,8 @@ push_device device(std::string name, std::string target = "https://x/") {
 
 struct person : test::machine_fixture {
   person() : machine_fixture(shard_of(ann)) {
-    // A restricted user joins no default groups, so the outbox stays empty.
+    // Make Ann a restricted user, who joins no default groups. Creating her
+    // then queues no update for other shards in the outbox.
     run(create_user{.user = ann,
                     .name = "Ann",
                     .password_hash = "hash",
@@ -94,7 +95,8 @@ TEST_CASE_FIXTURE(person,
   set(device("a", "https://old/"));
   CHECK(set(device("a", "https://new/")).fresh);
   CHECK(devices() == 1);
-  // The old endpoint is reported as dead, but the device already has a new one.
+  // The old push endpoint is reported as dead, but the device already has a new
+  // one.
   CHECK_FALSE(set(device("a", "https://old/"), false).fresh);
   CHECK(devices() == 1);
   CHECK(set({.device = "a"}, false).fresh);
@@ -184,7 +186,8 @@ TEST_CASE_FIXTURE(group, "messages leave one unpushed row for members with a "
   CHECK(reach(bob, 1, true).fresh);
   CHECK(reachable() == 1);
   CHECK(say().outbox_rows == 1);
-  CHECK(say().outbox_rows == 0); // there is a row already
+  // The conversation is already queued for push notifications.
+  CHECK(say().outbox_rows == 0);
   CHECK(unpushed().value().seq == message_seq{2});
   CHECK_FALSE(run(finish_unpushed{tea, message_seq{1}}).fresh);
   CHECK(run(finish_unpushed{tea, message_seq{2}}).fresh);

@@ -46,7 +46,7 @@ TEST_CASE_FIXTURE(of_ann, "a revoked token is stored once, and expired ones "
   // Even a clock that is far ahead does not make revoked tokens valid again.
   run(end_token{ann, 8, 200, 100});
   CHECK(kept().tokens.ended == std::vector<ended_token>{{7, 100}, {8, 200}});
-  // Expired tokens make room for new ones.
+  // Expired tokens are dropped from the revocation list to make room.
   for (std::uint64_t i = 9; i < 7 + limits::ended_tokens_max; ++i)
     run(end_token{ann, i, 200, 90});
   CHECK(kept().tokens.ended.size() == limits::ended_tokens_max);
@@ -85,8 +85,8 @@ TEST_CASE_FIXTURE(of_ann, "revoking too many single tokens revokes all") {
   CHECK(kept().tokens.epoch == 0);
   run(end_token{ann, 1000, 100, 10});
   CHECK(kept().tokens.epoch == 1);
-  // The new epoch also covers the individually revoked tokens, so their list is
-  // cleared and has space again.
+  // Revoking all tokens also covers the individually revoked ones, so their
+  // list is cleared.
   CHECK(kept().tokens.ended.empty());
 }
 

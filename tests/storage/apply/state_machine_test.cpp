@@ -1,4 +1,5 @@
-// Tests the commands for users, lists, conversations and the outbox.
+// Tests the Raft commands for users, conversation lists, conversations and the
+// outbox.
 #include "model/limits.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "tests/fixtures/map_rows.hpp"
@@ -40,8 +41,8 @@ const create_conversation create_group{group, conv_kind::group, bob,
 } // namespace
 
 TEST_CASE("a command is either for the control group or for the shards") {
-  // A command with empty names fails in this shard, but not as an unknown
-  // command.
+  // The commands below have empty ids, so use the shard of the empty id. They
+  // may fail there, but not with errc::internal, which means "unknown command".
   const shard_id shard = shard_of(conv_id{});
   const auto try_all = [&]<class... Commands>(type_list<Commands...>) {
     const auto try_one = [&](const command& command) {
@@ -95,7 +96,7 @@ TEST_CASE_FIXTURE(of_ann, "the latest report about being online wins") {
   CHECK(row<user_row>(keys.user(ann))->status == presence_status::away);
   CHECK(row<online_row>(keys.online("ann")));
   CHECK_FALSE(run(set_last_seen{ann, 9, presence_status::online}).fresh);
-  // The status changes even though the report has an older time.
+  // The status changes even though the presence update has an older time.
   CHECK(run(set_last_seen{ann, 3, presence_status::offline}).fresh);
   CHECK(row<user_row>(keys.user(ann))->status == presence_status::offline);
   CHECK(row<user_row>(keys.user(ann))->last_seen_ms == 9);
@@ -112,11 +113,11 @@ TEST_CASE_FIXTURE(of_ann,
   CHECK(run(choose_status{ann, invisible, 7}).fresh);
   CHECK_FALSE(run(choose_status{ann, invisible, 8}).fresh);
   CHECK(row<user_row>(keys.user(ann))->status == invisible);
-  // The time when Ann became invisible.
+  // The last-seen time is the moment when Ann became invisible.
   CHECK(row<user_row>(keys.user(ann))->last_seen_ms == 7);
   run(set_last_seen{ann, 7, presence_status::offline});
   CHECK(row<user_row>(keys.user(ann))->chosen == invisible);
-  // This report was sent before its sender saw the newly chosen status.
+  // A delayed `online` update must not override the invisible status.
   run(set_last_seen{ann, 7, presence_status::online});
   CHECK(row<user_row>(keys.user(ann))->status == invisible);
   CHECK(run(choose_status{ann, presence_status::offline, 9}).error
@@ -222,7 +223,7 @@ TEST_CASE_FIXTURE(of_group, "the numbers of outbox rows are never reused") {
   CHECK(run(finish_outbox{{1, 2, 3}}).fresh);
   CHECK_FALSE(run(finish_outbox{{1, 2, 3, 99}}).fresh);
   CHECK_FALSE(row<outbox_row>(keys.outbox(1)));
-  // Another group of the same shard continues the numbers.
+  // Another group chat in the same shard gets the next outbox row numbers.
   auto other = create_group;
   for (int i = 2; shard_of(other.conv) != shard || other.conv == group; ++i)
     other.conv = conv_id{"g:" + std::to_string(i)};
@@ -279,7 +280,7 @@ TEST_CASE("a time in the future is corrected once the clock is right") {
   };
   CHECK(seen(now + days_8) == now + days_8);
   CHECK(seen(now) == now);
-  // A slightly older time is a reordered report, and is ignored.
+  // A slightly older last-seen time means a reordered update, and is ignored.
   CHECK(seen(now - 1000) == now);
 }
 

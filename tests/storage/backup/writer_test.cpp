@@ -1,4 +1,4 @@
-// Writes, prunes and unpacks backups of a real store, with crashes and with
+// Writes, prunes and unpacks backups of a real database, with crashes and with
 // other writers at each step.
 #include "model/files/store_layout.hpp"
 #include "model/limits.hpp"
@@ -52,8 +52,8 @@ struct memory_store final : files::object_store {
     return {};
   }
 
-  /// Counts one store operation towards the interruption. Operations on idle
-  /// shards do not count.
+  /// Counts one object store operation, and calls `interrupt` when `steps_left`
+  /// reaches zero. Operations on idle shards do not count.
   void step(const std::string& name) {
     if ((name.find("shard-") == name.npos
          || name.find(folder_of(shard_of(group))) != name.npos)

@@ -1,4 +1,4 @@
-// Tests the keys of rows.
+// Tests the encoding of RocksDB keys.
 #include "storage/format/keys.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Tests the encoding of rows.
+// Tests the encoding of database rows.
 #include "storage/format/records.hpp"
 
 #include <doctest/doctest.h>
@@ -57,7 +57,7 @@ const membership_row to_bob{conv_id{}, conv_kind::direct, user_id{"bob"}, 5};
 
 const watcher_row watched{user_id{"bob"}, 0, true};
 
-/// One entry of each kind.
+/// Returns one conversation entry of each kind: message, edit and so on.
 std::vector<conv_entry> all_entries() {
   const message_seq target{3};
   const std::vector users{user_id{"ann"}, user_id{"bob"}};
@@ -214,8 +214,8 @@ TEST_CASE("rows are the same after encoding and decoding, except for the key's "
 }
 
 TEST_CASE("the encoding of a row never changes") {
-  // This also fails if a struct's fields are reordered. After appending a
-  // field, update the hash.
+  // The hash pins the encoding, so it also changes if a struct's fields are
+  // reordered. After appending a field, update the hash.
   std::string all;
   for (const auto& one : samples())
     all += one.value;

@@ -1,4 +1,5 @@
-// Tests that a damaged store can be repaired, and that the losses are reported.
+// Tests that a damaged database can be repaired, and that the losses are
+// reported.
 #include "model/snowflake.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
@@ -30,7 +31,7 @@ const shard_id shard = shard_of(group);
 constexpr std::uint64_t count = 400;
 
 /// A single node with `count` messages. Like a real node, it has written each
-/// one to the log first and then to the tables.
+/// one to the Raft log first and then to the tables.
 struct damaged_node : test::folder {
   damaged_node() {
     const auto db = open_good();

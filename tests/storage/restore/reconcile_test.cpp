@@ -1,4 +1,4 @@
-// Tests storage/restore/reconcile.hpp.
+// Tests how shards restored from different points in time are made consistent.
 #include "storage/restore/reconcile.hpp"
 #include "tests/storage/store_fixture.hpp"
 
@@ -17,8 +17,8 @@ const user_id ann{"ann"};
 const user_id bob{"bob"};
 const conv_id group{"g:1"};
 
-/// Shards whose outbox rows are never delivered, as if the receiving shard had
-/// been restored from an older backup.
+/// Shards whose updates for other shards are never delivered, as if the
+/// receiving shard had been restored from an older backup.
 struct uneven_shards {
   uneven_shards() {
     commit(ann, create_user{ann});
@@ -135,7 +135,8 @@ TEST_CASE_FIXTURE(uneven_shards, "blocks, watchers and push reachability are "
   commit(ann, set_block{ann, bob, true});
   commit(ann, add_contact{ann, bob});
   commit(ann, register_device{ann, {"phone", push_kind::fcm, "token"}});
-  // Bob's shard has lost the rows from which these were derived.
+  // Store copies of a block, a contact and a push device state whose originals
+  // are missing from Bob's shard.
   commit(ann, note_block{bob, ann, true, 500});
   commit(ann, note_watcher{ann, {bob, 501}});
   commit(group, note_reach{group, bob, 502, true});

@@ -1,4 +1,5 @@
-// Tests reading contacts and watchers.
+// Tests reading contacts and watchers, the users who have added a user as a
+// contact.
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>
@@ -23,7 +24,7 @@ TEST_CASE("contacts are listed in pages, and watchers while they watch") {
   CHECK(store.contacts_of(ann, "bob", 1) == names{user_id{"cat"}});
   CHECK(store.contacts_of(ann, "dan", 9).empty());
   CHECK(store.contacts_of(bob, "", 9).empty());
-  // Skips the `newcomer` row.
+  // Skip the first outbox task, which adds Ann to the default groups.
   const auto rows = store.outbox(shard_of(ann), 1, 9);
   REQUIRE(rows.size() == 3);
   CHECK(rows[1].user == bob);

@@ -24,14 +24,15 @@ public:
   static constexpr std::uint64_t never
     = std::numeric_limits<std::uint64_t>::max();
 
-  /// The power fails at step `cut_at`, counted from 1.
+  /// Restores the power, and makes it fail again at write number `cut_at`,
+  /// counted from 1.
   void restore(std::uint64_t cut_at) {
     std::lock_guard guard{mutex_};
     steps_ = 0;
     cut_at_ = cut_at;
   }
 
-  /// Counts a step. Returns false once the power has failed.
+  /// Counts a write. Returns false once the power has failed.
   bool step() {
     std::lock_guard guard{mutex_};
     return ++steps_ < cut_at_;
@@ -157,7 +158,7 @@ public:
     return rocksdb::IOStatus::OK(); // only a hint: nothing becomes durable
   }
 
-  // True for real files too. `SyncWAL` requires it.
+  // Returns true, as real files do, because RocksDB's `SyncWAL` requires it.
   bool IsSyncThreadSafe() const override { return true; }
 
 private:
@@ -215,8 +216,8 @@ private:
   power& power_;
 };
 
-/// An Env that never sleeps. RocksDB would otherwise sleep for a second after
-/// each failed flush.
+/// A RocksDB Env that never sleeps. RocksDB would otherwise sleep for a second
+/// after each failed flush.
 class sleepless_env final : public rocksdb::EnvWrapper {
 public:
   explicit sleepless_env(const std::shared_ptr<rocksdb::FileSystem>& files)

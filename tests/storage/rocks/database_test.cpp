@@ -169,7 +169,8 @@ TEST_CASE("compaction drops only old dedupe rows") {
       = rocksdb::BottommostLevelCompaction::kForce;
     REQUIRE(handles.db->CompactRange(all, handles.data, nullptr, nullptr).ok());
   };
-  // Rows age by the log's clock, so a jump of the wall clock expires nothing.
+  // Rows expire by the shard's own clock, which advances at most a minute per
+  // Raft log entry. So a jump of the wall clock expires nothing.
   apply(group, said("new", start + 2 * age_max));
   compact();
   CHECK(has("old"));

@@ -1,4 +1,4 @@
-// Tests the rows of the event feed.
+// Tests how the event feed is stored.
 #include "model/snowflake.hpp"
 #include "storage/rocks/state_store.hpp"
 #include "tests/storage/store_fixture.hpp"
@@ -32,7 +32,8 @@ struct feed_fixture {
     return {group, ann, cid, "{}", {}, id_at(1000)};
   }
 
-  /// Returns the rows from `from` on, each as its numeric kind and its seq.
+  /// Returns the feed events from `from` on, each as its numeric kind and its
+  /// seq.
   std::string rows(feed_position from = 0, std::size_t limit = 100) {
     std::string text;
     for (const auto& row : store.feed(home, from, limit))
@@ -102,7 +103,7 @@ TEST_CASE_FIXTURE(feed_fixture, "a changed user has an event") {
   const auto before = count();
   apply(bob, put_user{.user = bob, .name = "Bob", .now_ms = 8});
   CHECK(count() == before + 1);
-  // Changes nothing.
+  // An update that changes nothing adds no feed event.
   apply(bob, put_user{.user = bob, .name = "Bob", .now_ms = 9});
   CHECK(count() == before + 1);
   apply(bob, put_user{.user = bob, .name = "Bobby", .now_ms = 10});
@@ -133,7 +134,7 @@ TEST_CASE_FIXTURE(feed_fixture, "each imported message has an event") {
   for (unix_ms i = 0; i < 3; ++i)
     past.messages.push_back({.id = id_at(5000 + i),
                              .from = user_id{"gone"},
-                             // The last message repeats a cid.
+                             // The last message reuses an idempotency key.
                              .cid = std::to_string(i % 2),
                              .body = "{}",
                              .ts = 1'500'000'000'000});

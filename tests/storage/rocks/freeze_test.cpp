@@ -37,8 +37,8 @@ TEST_CASE_FIXTURE(two_nodes,
   from.change("four voters");
   CHECK(offer(1) == meta);
   CHECK(from.snapshots.held(shard) == meta.index);
-  // Once the log after a snapshot is compacted, the other node needs a newer
-  // snapshot.
+  // Once the Raft log after a snapshot is compacted, the other node needs a
+  // newer snapshot.
   auto newer = offer(2, log_index{meta.index.value() + 1});
   CHECK(newer.index == log_index{4});
   CHECK(newer.configuration == "four voters");
@@ -101,7 +101,8 @@ TEST_CASE_FIXTURE(two_nodes, "the number of frozen states is limited") {
       from.snapshots.offer(shard_id{other}, {}, 0);
       ++i;
     }
-  auto meta = offer(0); // an offer is still returned at the limit
+  // At the limit, a snapshot is still offered, but it cannot be read.
+  auto meta = offer(0);
   chunk_rows rows;
   CHECK_FALSE(from.snapshots.held(shard));
   CHECK_FALSE(from.snapshots.read(shard, meta.index, "", 0, rows));

@@ -26,7 +26,8 @@ using test::snapshot_side;
 
 namespace {
 
-// The keys omit the shard and the generation.
+// Database rows by key. The keys omit the prefix that identifies the shard and
+// the copy of its tables, so that rows can be compared across nodes.
 using rows = std::map<std::string, std::string>;
 
 const shard_id shard = snapshot_side::shard;
@@ -35,7 +36,8 @@ std::unique_ptr<database> open_on(rocksdb::Env* env) {
   return database::open({.dir = "/caucus"}, env).value_or(nullptr);
 }
 
-/// Returns the shard's rows. Checks that they all belong to one generation.
+/// Returns the shard's rows. Checks that they all belong to one generation,
+/// that is, to one copy of the shard's tables.
 rows tables_of(const rocks_handles& handles) {
   rows found;
   data_generation only;
@@ -46,7 +48,7 @@ rows tables_of(const rocks_handles& handles) {
     REQUIRE(place);
     CHECK(place->first == shard);
     if (place->second == data_generation{})
-      continue; // the state row
+      continue; // skip the row that names the current generation
     if (only == data_generation{})
       only = place->second;
     CHECK(place->second == only);
@@ -56,7 +58,7 @@ rows tables_of(const rocks_handles& handles) {
   return found;
 }
 
-/// Another node, with a log and the tables that it produces.
+/// The node that sends the snapshot, with its Raft log and its tables.
 struct other_node {
   other_node() {
     side.change("conf");
@@ -175,8 +177,9 @@ private:
     return db.snapshots().complete(shard);
   }
 
-  // A sync for another shard would also make the staged rows durable. Sync
-  // first, so that the power cut can lose only the install's own writes.
+  // A sync for another shard would also make the received snapshot rows
+  // durable. Sync first, so that the power cut can lose only the install's own
+  // writes.
   bool install(database& db) {
     if (!db.log().sync().ok())
       return false;
@@ -283,8 +286,8 @@ TEST_CASE("an incomplete install is undone, wherever it stopped") {
   test::cut_disk whole{test::seed()};
   life untroubled{other, whole};
   REQUIRE(untroubled.run());
-  // Also try neighbouring writes, because the timing of background writes
-  // varies.
+  // Also cut the power just before and after the snapshot is installed, because
+  // the timing of background writes varies.
   const auto begin = untroubled.install_begin - 1;
   for (auto cut = begin; cut <= untroubled.install_end + 1; ++cut)
     for (std::uint64_t round = 0; round < 4; ++round) {

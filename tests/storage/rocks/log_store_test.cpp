@@ -148,7 +148,8 @@ TEST_CASE_FIXTURE(log_fixture,
     {.shard = shard, .entries = {entry(2, 1, "a"), entry(4, 1, "b")}}};
   CHECK_FALSE(log.write(hole).ok());
   CHECK(load().entries.size() == 1);
-  // The write succeeds, because the store does not track where the log ends.
+  // A gap between two writes is detected only on loading, because the store
+  // does not track where the Raft log ends.
   write({.entries = {entry(5, 1, "x")}});
   shard_log found;
   auto status = log.load(shard, found);
@@ -221,7 +222,7 @@ TEST_CASE_FIXTURE(log_fixture,
   REQUIRE(log.write(all).ok());
   CHECK(load().replica == replica_id{43});
   CHECK(load().entries.empty());
-  // The replica exists now.
+  // Creating the shard's replica a second time fails.
   all = {{.shard = shard_id{8}, .create = replica_id{45}}};
   CHECK(log.write(all).error == "shard 8: already exists as replica 44");
 }

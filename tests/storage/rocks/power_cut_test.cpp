@@ -1,5 +1,5 @@
 // Cuts the power at each write. After that, all synced data must be there, the
-// log must have no gap, and a replay must complete the tables.
+// Raft log must have no gap, and a replay must complete the tables.
 #include "model/snowflake.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/rocks_handles.hpp"
@@ -49,7 +49,7 @@ rows tables_of(database& db) {
 struct shard_story {
   conv_id conv;
   std::vector<log_entry> log{}; // log[0] has Raft index 1
-  /// By index: every payload that was ever written there.
+  /// For each Raft log index, every payload that was ever written there.
   std::map<std::uint64_t, std::vector<std::string>> versions{};
   std::uint64_t certain = 0; // synced up to here, and not truncated since
   std::uint64_t applied = 0;
@@ -130,8 +130,8 @@ private:
     return db.log().write(writes).ok() && sync(db);
   }
 
-  // Replaces the last entry unless it is applied, as a follower does with an
-  // old leader's entry.
+  // Replaces the last Raft log entry unless it is applied, as a follower does
+  // with an old leader's entry.
   static void replace_last(shard_story& story, log_write& write) {
     auto index = story.log.size();
     if (story.applied >= index)
@@ -153,7 +153,7 @@ private:
     return true;
   }
 
-  // Applies all but the newest entry, which may still be replaced.
+  // Applies all but the newest Raft log entry, which may still be replaced.
   bool apply(database& db) {
     std::vector<apply_request> requests;
     for (auto& story : stories) {
@@ -169,7 +169,8 @@ private:
     return true;
   }
 
-  // Flushes the tables at different times, compacts the log, and purges.
+  // Depending on `round`, flushes the tables, compacts the Raft log, or purges
+  // deleted data from disk.
   bool tidy_up(database& db, int round) {
     const auto& handles = db.handles();
     if (round == 5 && !handles.db->Flush({}, handles.data).ok())
@@ -189,7 +190,8 @@ private:
     return db.log().write(writes).ok() && purge(db);
   }
 
-  // Purges while neither the log compaction nor the tables are synced.
+  // Purges deleted data while neither the Raft log compaction nor the tables
+  // are synced.
   bool purge(database& db) const {
     const auto [first, second]
       = std::minmax({stories[0].shard(), stories[1].shard()});
@@ -250,7 +252,8 @@ private:
     return log;
   }
 
-  // The tables after the first `count` entries, without RocksDB.
+  // Computes the expected tables after the first `count` Raft log entries,
+  // without RocksDB.
   static rows replay(shard_id shard, const std::vector<log_entry>& log,
                      std::uint64_t count) {
     test::machine_fixture machine{shard};
@@ -267,7 +270,8 @@ private:
   std::vector<shard_story> stories{{.conv = conv_id{"g:1"}},
                                    {.conv = conv_id{"g:2"}}};
   bool named = false;
-  std::uint64_t synced = 0; // see sync_mark.hpp
+  // The last RocksDB sequence number that was synced.
+  std::uint64_t synced = 0;
 };
 
 } // namespace
@@ -308,7 +312,8 @@ TEST_CASE("a power cut between a new WAL and its flush damages nothing") {
       rocksdb::FlushOptions later;
       later.wait = false;
       REQUIRE(handles.db->Flush(later, handles.raft).ok());
-      // Write a MANIFEST, as a compaction would if it finished at this moment.
+      // Make RocksDB write its MANIFEST file, as a compaction would if it
+      // finished at this moment.
       REQUIRE(
         handles.db->SetOptions(handles.data, {{"max_write_buffer_number", "4"}})
           .ok());

@@ -29,7 +29,7 @@ const user_id ann{"ann"};
 const conv_id group{"g:1"};
 const shard_id shard = shard_of(group);
 const auto id = snowflake::make(snowflake::epoch_ms + 1, node_id{1}, 0);
-// Compressible, so a plain byte search would miss it in SST files.
+// This text is compressible, so a plain byte search would miss it in SST files.
 const std::string secret(200, 's');
 const std::string harmless(200, 'h');
 
@@ -70,7 +70,8 @@ struct purged_node : test::folder {
       REQUIRE(rocks.db->CompactRange({}, family, nullptr, nullptr).ok());
   }
 
-  /// Compacts the log and starts a purge, as the purger and the replica do.
+  /// Compacts the Raft log and starts erasing deleted data from disk, as a real
+  /// node does.
   void begin_purge() {
     const auto tasks = db->purges().tasks();
     REQUIRE(tasks.size() == 1);
@@ -210,7 +211,7 @@ TEST_CASE_FIXTURE(
   delete_secret();
   const auto task = db->purges().tasks().at(0);
   write({.compact_to = task.through});
-  // The snapshot transfer is still in progress.
+  // The purge must wait, because a snapshot transfer is still in progress.
   CHECK_FALSE(db->purges().is_ready(task));
   REQUIRE(db->snapshots().complete(shard));
   purge();

@@ -11,7 +11,7 @@
 
 namespace caucus::test {
 
-/// A node's store with one conversation.
+/// A node's database with one conversation.
 struct snapshot_side {
   static inline const user_id ann{"ann"};
   static inline const conv_id group{"g:1"};

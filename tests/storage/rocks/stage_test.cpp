@@ -33,7 +33,7 @@ TEST_CASE_FIXTURE(two_nodes,
   CHECK(found.applied == meta.index);
   CHECK(found.snapshot == meta);
   CHECK(found.entries.empty());
-  // The snapshot includes the deduplication rows.
+  // The snapshot includes the idempotency keys, so a retry is recognised.
   CHECK_FALSE(to.say("3").fresh);
   CHECK(test::position_in(to.say("after the freeze")).seq == message_seq{6});
 }
@@ -81,7 +81,7 @@ TEST_CASE_FIXTURE(two_nodes,
   CHECK(to.head() == 2);
   CHECK(to.load().entries.empty());
   CHECK(test::position_in(to.say("mine")).seq == message_seq{3});
-  // The sweep removes only the old tables.
+  // `sweep` deletes only the tables that the snapshot has replaced.
   REQUIRE(to.snapshots.sweep().ok());
   CHECK(to.messages() == 3);
 }
@@ -114,7 +114,8 @@ TEST_CASE_FIXTURE(two_nodes,
   REQUIRE(to.snapshots.stage(shard, rows.rows, how).ok());
   CHECK(how == snapshot_store::staging::given_up);
   CHECK_FALSE(to.snapshots.complete(shard));
-  // A new replica starts empty, and the sweep keeps its data.
+  // A new replica starts empty, and deleting the old replica's tables (`sweep`)
+  // does not affect it.
   REQUIRE(to.db->log().create(shard, replica_id{6}, nullptr).ok());
   to.make_group();
   to.say("mine");

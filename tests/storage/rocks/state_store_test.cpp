@@ -1,4 +1,4 @@
-// Tests the tables: reading pages, and applying entries.
+// Tests paginated reads from the database, and applying Raft log entries.
 #include "model/snowflake.hpp"
 #include "storage/rocks/state_store.hpp"
 #include "support/codec.hpp"
@@ -310,7 +310,7 @@ TEST_CASE_FIXTURE(state_fixture, "readers never see a gap while others write") {
   std::atomic<bool> whole = true;
   std::thread reader{[&] {
     while (!stop) {
-      // The page must have everything that was applied before the read.
+      // The result must include every message that was applied before the read.
       auto head = store.conversation(group)->head;
       auto page = store.messages(group, message_seq{0}, no_end, 1000, false);
       for (std::size_t i = 0; i < page.size(); ++i)

@@ -77,7 +77,7 @@ struct rig {
     return bytes.str().find(text) != std::string::npos;
   }
 
-  /// Reads all pages.
+  /// Searches for `text`, and returns the seqs from all result pages.
   seqs find(const std::string& text, const user_id& user = ann) {
     seqs found;
     times.clear();
@@ -163,7 +163,8 @@ TEST_CASE_FIXTURE(rig, "only members find a message") {
 TEST_CASE_FIXTURE(
   rig,
   "pages have each match once, by time, even if times are mixed or equal") {
-  // Equal rowids can occur only within one shard.
+  // Use conversations of one shard, because rowids in the search index can
+  // collide only within a shard.
   for (int i = 2; convs.size() < 4; ++i)
     if (const conv_id conv{"g:" + std::to_string(i)};
         shard_of(conv) == shard_of(club))

@@ -1,4 +1,4 @@
-// Tests storage/search/pattern.hpp.
+// Tests whether and where a message matches a search query.
 #include "model/frames/back_end_ops.hpp"
 #include "model/frames/frame_ops.hpp"
 #include "model/frames/stream_ops.hpp"

@@ -148,8 +148,8 @@ TEST_CASE("invalid characters in text are kept, as in JSON") {
 }
 
 TEST_CASE("malformed CBOR is refused") {
-  // Incomplete, reserved values, a misplaced break, a chunk of another type,
-  // and a map that ends after a key.
+  // Malformed CBOR: truncated input, reserved values, a misplaced break, a
+  // chunk of another type, and a map that ends after a key.
   for (auto hex : {"",
                    "18",
                    "1b00",

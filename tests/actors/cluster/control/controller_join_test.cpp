@@ -83,7 +83,8 @@ TEST_CASE_FIXTURE(
     tell(controller, map_of({"a:1", "b:1", "a:1"}, 5));
   }
   advance(4 * limits::control_interval);
-  CHECK(got->all<std::string>().empty()); // the dialer was not used
+  // The node has not tried to connect to any peer.
+  CHECK(got->all<std::string>().empty());
 }
 
 TEST_CASE_FIXTURE(

@@ -13,7 +13,8 @@ service_key key_of(const std::string& text) {
   return {"billing", user_role::service, auth::hash_of_key(text), now, 0, 0};
 }
 
-/// A node that leads the control group, and the shard of the user `billing`.
+/// A node that leads both the control Raft group and the shard that stores the
+/// user `billing`.
 class key_node : public controller_node {
 public:
   key_node() {
@@ -63,10 +64,12 @@ TEST_CASE_FIXTURE(key_node,
   run();
   CHECK(find(text) == errc::bad_token);
   const auto ended = got->all<revoke_sessions>();
-  REQUIRE(ended.size() == 1); // sent only to the one local relay
+  // The revocation goes only to this node's single relay actor.
+  REQUIRE(ended.size() == 1);
   CHECK(ended[0].user == user);
   CHECK_FALSE(ended[0].rule.may_allow(auth::facts_of(key_of(text))));
-  // The new map is distributed without waiting for a tick.
+  // The controller distributes the new cluster map at once, without waiting for
+  // its timer.
   CHECK(got->all<cluster_map>().back().keys.empty());
   CHECK(operate(admin_op::remove_key, {"billing"}) == errc::user_not_found);
 }
@@ -129,7 +132,8 @@ TEST_CASE_FIXTURE(outer_node, "a node takes its keys from the newest map") {
   run();
   CHECK(keys->find("text", now, found) == errc::bad_token);
   CHECK(got->all<revoke_sessions>().size() == 1);
-  map.version = 5; // an old map
+  // An outdated cluster map must not restore the API key.
+  map.version = 5;
   map.keys = {key_of("text")};
   tell(controller, map);
   run();

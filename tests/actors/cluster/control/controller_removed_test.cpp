@@ -50,7 +50,8 @@ TEST_CASE_FIXTURE(
     return answer ? errc::none : to_errc(answer.error());
   };
   CHECK(answer_to(11) == errc::node_removed);
-  // This caller only claims to be node 1.
+  // A join request with another attempt id is not from the removed node. It
+  // only asks for the same node id.
   CHECK(answer_to(12) == errc::node_taken);
 }
 
@@ -70,7 +71,8 @@ TEST_CASE_FIXTURE(outer_node,
   verdict = errc::node_removed;
   advance(4 * limits::control_interval);
   CHECK(removals == 1);
-  got->answer = nullptr; // break the reference cycle with the gate
+  // Break the reference cycle between `got` and `gate`.
+  got->answer = nullptr;
 }
 
 } // namespace

@@ -1,5 +1,5 @@
-// Tests a node's controller: the cluster map, node reports and the leader's
-// tasks.
+// Tests the controller actor, which manages cluster membership: the cluster
+// map, the nodes' status reports and the leader's tasks.
 #include "tests/fixtures/cluster/controller_node.hpp"
 
 #include <doctest/doctest.h>
@@ -185,7 +185,8 @@ TEST_CASE_FIXTURE(
   CHECK(written().placement[5].nodes == std::vector{node_id{0}});
   REQUIRE(ask_for(admin_op::remove, 1));
   CHECK(written().nodes[1].state == node_state::removed);
-  // The removed node receives the new map before its link is closed.
+  // The removed node receives the new cluster map before its cluster link is
+  // closed.
   CHECK(got->who_got<cluster_map>().back() == "link");
   advance(limits::control_interval + limits::control_tick);
   const auto kept = got->rows();
@@ -232,7 +233,8 @@ TEST_CASE_FIXTURE(controller_node,
   CHECK(unsettled() == 0);
   link(node_id{1});
   REQUIRE(admit(11) == node_id{1});
-  // The leaders still report the old state.
+  // All Raft groups count as unsettled, because their leaders have not reported
+  // the new node's replicas yet.
   tell(controller, report_of(node_id{1}));
   run();
   CHECK(unsettled() == limits::raft_group_count);
@@ -294,7 +296,8 @@ TEST_CASE_FIXTURE(outer_node, "clients leave a draining node in small groups") {
   advance(limits::control_tick);
   const auto told = got->all<go_away>();
   REQUIRE_FALSE(told.empty());
-  // The 80 clients are spread over limits::drain_spread.
+  // The draining node disconnects its 80 clients gradually over
+  // limits::drain_spread, two per timer tick.
   CHECK(told[0].clients == 2);
   CHECK(told[0].url == "http://b");
   connections = 0;

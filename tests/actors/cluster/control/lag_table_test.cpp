@@ -20,8 +20,8 @@ node_report leader(std::uint64_t commit, std::uint64_t applied) {
   return report;
 }
 
-/// Returns the report of a follower that has applied every entry that it has
-/// received.
+/// Returns the status report of a follower that has applied all Raft log
+/// entries that it has received.
 node_report follower(std::uint64_t applied) {
   node_report report;
   report.node = node_id{2};
@@ -55,7 +55,8 @@ TEST_CASE("a leader that does not make progress with applying lags, too") {
 
 TEST_CASE("a follower that keeps up with many writes does not lag") {
   lag_table table;
-  // 1000 entries a second. Each report is up to a second old.
+  // The leader commits 1000 Raft log entries per second, and the follower's
+  // status reports are a second old.
   for (mono_ms now = 5000; now < 60'000; now += interval) {
     const auto at = static_cast<std::uint64_t>(now);
     table.heard(leader(at, at), now);

@@ -63,9 +63,10 @@ public:
   std::shared_ptr<record> ours = std::make_shared<record>();
   std::shared_ptr<record> theirs = std::make_shared<record>();
   replica_status led;
-  // The replica on the other node; 0 if there is none.
+  // The id of the replica on the other node; 0 if there is none.
   replica_id copy;
-  bool copies_slowly = false; // the other node has no entries yet
+  // Whether the other node has not received any Raft log entries yet.
+  bool copies_slowly = false;
   std::vector<node_id> given; // nodes that were given leadership
   rebalancer_actor rebalancer;
 
@@ -86,7 +87,8 @@ private:
     return caf::make_message();
   }
 
-  /// Returns a member's match index. Only an existing replica receives entries.
+  /// Returns the last Raft log index that is replicated to `who`. A replica
+  /// that does not exist yet receives nothing.
   [[nodiscard]] log_index match(replica_id who) const {
     return who == led.self || (who == copy && !copies_slowly) ? led.last
                                                               : log_index{};
@@ -172,7 +174,8 @@ TEST_CASE_FIXTURE(
   place({here, there});
   REQUIRE(given.empty());
   tell(rebalancer, node_fitness{here, lead_obstacle::slow_disk});
-  run(); // without waiting for the next check
+  // The transfer starts without waiting for a timer.
+  run();
   CHECK(given == std::vector{there});
   const auto told = theirs->all<node_fitness>();
   REQUIRE(told.size() == 1);

@@ -10,7 +10,8 @@ using cluster::voter_state;
 
 const shard_id shard{5};
 
-/// Node 0 leads, and its log ends at `last`. Node i has applied `applied[i]`.
+/// Returns the status responses of all replicas. Node 0 leads, its Raft log
+/// ends at `last`, and node i has applied up to `applied[i]`.
 replica_survey::responses
 make_round(std::uint64_t last, const std::vector<std::uint64_t>& applied) {
   replica_status status;

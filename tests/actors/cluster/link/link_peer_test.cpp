@@ -106,7 +106,8 @@ TEST_CASE_FIXTURE(rude_peer, "an answer from an earlier epoch is not sent") {
   for (const auto& shard : a.services->actors.shards)
     kill(shard);
   for (const auto& batch : said->all<link_batch>())
-    CHECK(batch.epoch == 1); // nothing in epoch 2
+    // No response is sent over the reconnected link (epoch 2).
+    CHECK(batch.epoch == 1);
 }
 
 TEST_CASE_FIXTURE(

@@ -13,7 +13,7 @@ namespace {
 
 constexpr mono_ms start_ms = 1000;
 
-/// Sends full batches until the link allows no more.
+/// Sends full batches until the cluster link's flow control window is full.
 void fill_window(link_session& link) {
   for (std::size_t i = 0; i < limits::link_batches_in_flight_max; ++i) {
     link.add(10);
@@ -217,7 +217,7 @@ TEST_CASE("the number of pending `heads` entries is limited") {
   for (std::size_t i = 0; i < limits::link_heads_max; ++i)
     REQUIRE(heads.dropped(frame_of("g:" + std::to_string(i), 1, {})));
   CHECK_FALSE(heads.dropped(frame_of("g:one more", 1, {})));
-  // This conversation already has an entry.
+  // A conversation that is already tracked is accepted even at the limit.
   CHECK(heads.dropped(frame_of("g:7", 2, {})));
 }
 

@@ -1,4 +1,4 @@
-// Tests the links between two real nodes.
+// Tests the cluster links between two real nodes.
 #include "actors/cluster/link/link_items.hpp"
 #include "actors/cluster/link/link_session.hpp"
 #include "actors/cluster/link/link_target.hpp"
@@ -119,7 +119,8 @@ TEST_CASE_FIXTURE(two_nodes,
     REQUIRE(ask<frame::reply>(to_b(), call("g:1")));
   }
   CHECK(floors == std::vector{log_index{5}, log_index{6}, log_index{7}});
-  // Responses carry the read floor too.
+  // Responses also carry the read floor: the highest Raft log index that
+  // clients may have seen.
   a.got->answer = [&](const caf::message&) {
     a.services->status.reads.heard({shard, log_index{9}});
     return sent_reply(1);
@@ -141,7 +142,7 @@ TEST_CASE_FIXTURE(
   connect();
   const auto heard = request_from(to_b(), open_replica{shard_id{1}});
   run();
-  // The request stays unanswered.
+  // The request has reached the other node, which never responds.
   REQUIRE(b.got->all<open_replica>().size() == 1);
   CHECK_FALSE(*heard);
   kill(caf::actor_cast<caf::actor>(
@@ -216,7 +217,8 @@ TEST_CASE_FIXTURE(two_nodes,
   broadcast.content.outgoing.frame
     = std::make_shared<const std::string>("late");
   tell(to_b(), broadcast);
-  // No timer fires: the message arrives before the link checks for silence.
+  // Advance the clock without firing timers, so that the message arrives before
+  // the cluster link notices its timeout.
   dynamic_cast<caf::scheduler::test_coordinator&>(system().scheduler())
     .clock()
     .current_time
@@ -317,7 +319,8 @@ TEST_CASE_FIXTURE(two_nodes,
     CAPTURE(caf::to_string(message.types()));
     CHECK((to.one || to.relays));
     link_items_writer writer;
-    // The message can be serialised for a link.
+    // The message must be serialisable, or it could not be sent to another
+    // node.
     CHECK(writer.add(link_item_kind::post, 0, message) > 0);
   }
 }

@@ -1,4 +1,4 @@
-// Tests links between nodes of different versions.
+// Tests cluster links between nodes of different versions.
 #include "actors/cluster/link/link_items.hpp"
 #include "actors/connection/rights.hpp"
 #include "tests/fixtures/cluster/link_pair.hpp"
@@ -28,7 +28,8 @@ std::string problem_at(two_nodes& nodes,
   return all->at(0).problem;
 }
 
-/// Encodes a link item by hand, as another release might send it.
+/// Encodes one message of a cluster link batch by hand, as another release
+/// might send it.
 std::string raw_item(link_item_kind kind, std::uint64_t number,
                      version_number version, const std::string& content) {
   std::string bytes;

@@ -39,8 +39,8 @@ public:
     run();
   }
 
-  /// Breaks the direct path between two nodes. The dialer is always the node
-  /// with the higher number.
+  /// Breaks the direct connection between two nodes. `dialer` is the node that
+  /// connects, which is always the one with the higher id.
   void cut(std::size_t dialer, std::size_t dialed) {
     known[dialer]->erase(std::to_string(dialed));
   }
@@ -74,7 +74,7 @@ public:
   }
 
   /// Returns the message that a peer sends through a third node when the direct
-  /// path is silent.
+  /// connection has timed out.
   static std::string bye(std::uint64_t epoch) {
     link_items_writer words;
     words.add(link_item_kind::post, 0, caf::make_message(link_bye{epoch}));
@@ -125,7 +125,8 @@ TEST_CASE_FIXTURE(
   };
   CHECK(ask<frame::reply>(link(1, 0), call("g:1")));
 
-  // The link stays up, although both nodes keep trying to connect directly.
+  // The indirect cluster link stays up, although both nodes keep trying to
+  // connect directly.
   const auto changed = nodes[0].got->all<link_changed>().size();
   advance(30s);
   CHECK(link(0, 1));
@@ -154,7 +155,8 @@ TEST_CASE_FIXTURE(three_nodes,
   std::size_t changes = 0;
   for (int i = 0; i < 600; ++i) {
     advance(1s);
-    // The peer reports the direct path as broken.
+    // Whenever the nodes are connected directly, simulate the peer's
+    // notification that this connection is broken.
     if (link(1, 0) && !between(1, 0)) {
       const auto epoch = epoch_of(1, 0);
       tell(caf::actor_cast<caf::actor>(link(1, 0)),

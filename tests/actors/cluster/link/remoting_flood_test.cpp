@@ -124,8 +124,9 @@ TEST_CASE_FIXTURE(member, "a member can call only the gate's handlers") {
   CHECK(peer.is_let_in(node.address()));
 }
 
-// Members are trusted, see docs/internals/link_security.md. In a complete node
-// the supervisor would now end the process.
+// Cluster members are trusted (docs/internals/link_security.md), so one can
+// kill the gate, the actor that accepts other nodes. In a complete node the
+// supervisor would then end the process.
 TEST_CASE_FIXTURE(member, "if a member ends the gate, no node can join") {
   caf::scoped_actor watch{node.system};
   watch->monitor(node.gate);

@@ -75,7 +75,7 @@ TEST_CASE("the TLS handshake fails without a certificate of the cluster") {
   }
   SUBCASE("a certificate of the cluster: the handshake succeeds") {
     untrusted_tls_peer who{two.node.port, two.files.node("n2")};
-    // The start of CAF's BASP server handshake.
+    // The first byte starts the server handshake of BASP, CAF's protocol.
     CHECK(who.heard(32).front() == '\0');
   }
   CHECK(two.peer.is_let_in(two.node.address()));

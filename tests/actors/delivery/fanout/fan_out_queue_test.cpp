@@ -15,8 +15,8 @@ fan_out frame_in(const char* conv, std::uint64_t seq, std::size_t bytes = 2) {
             conv_id{conv}, message_seq{seq}}}};
 }
 
-/// Serves one turn. A frame of "room" reaches 100 connections, any other frame
-/// reaches 2.
+/// Runs one round-robin turn of the queue. An event in the conversation "room"
+/// reaches 100 connections, any other event reaches 2.
 std::vector<net::outgoing> serve(fan_out_queue& queue) {
   std::vector<net::outgoing> served;
   queue.serve_next([&](const auto& next) -> std::size_t {

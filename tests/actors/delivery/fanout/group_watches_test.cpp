@@ -69,7 +69,8 @@ TEST_CASE(
   REQUIRE(groups.ask(1, tea));
   groups.changed(row("ann"), {tea}, 0);
   CHECK(groups.due(batch_ms).empty());
-  groups.drop(1, tea); // removed before the permission check finished
+  // The subscription ends before its permission check has finished.
+  groups.drop(1, tea);
   groups.grant(1, tea);
   groups.changed(row("ann"), {tea}, batch_ms);
   CHECK(groups.due(9 * batch_ms).empty());

@@ -141,7 +141,7 @@ namespace {
 struct watching : connection_fixture {
   using names = std::vector<std::string>;
 
-  /// Makes a connection of `user` that watches these users.
+  /// Makes a connection of `user` that subscribes to the presence of `whom`.
   connection_actor watch(const char* user, std::shared_ptr<fake_sink> box,
                          const names& whom) {
     auto conn = enter(user, std::move(box));

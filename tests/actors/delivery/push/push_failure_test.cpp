@@ -1,4 +1,4 @@
-// Tests what users and operators learn about a failed push.
+// Tests what users and operators learn about a failed push notification.
 #include "actors/delivery/push/push_failure.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Tests the steps of one push.
+// Tests the steps of delivering one push notification.
 #include "actors/delivery/push/push_job.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,5 @@
-// A conversation of two users. One of them is offline and has a device.
+// A fixture with a conversation of two users. One is offline and has a device
+// registered for push notifications.
 #pragma once
 
 #include "actors/delivery/push/pusher.hpp"
@@ -28,8 +29,8 @@ struct fake_sender : outbound::sender {
   std::vector<std::pair<outbound::request, outbound::on_answer>> requests;
 };
 
-/// Ann and Bob share a conversation, and Bob has a push device. The outbox
-/// worker and the pusher are real.
+/// Ann and Bob share a conversation, and Bob has a push device. The actors that
+/// queue and send push notifications are real.
 struct pusher_fixture : replica_node {
   pusher_fixture() {
     for (const auto shard : {home, shard_of(ann), shard_of(bob)})
@@ -152,7 +153,7 @@ struct pusher_fixture : replica_node {
     return hub;
   }
 
-  /// Queues a push in the user's shard for each of `conversations`
+  /// Queues a push notification in the user's shard for each of `conversations`
   /// conversations.
   void note(const user_id& user, std::size_t conversations) {
     const auto shard = shard_of(user);
@@ -163,8 +164,8 @@ struct pusher_fixture : replica_node {
     run();
   }
 
-  /// Waits for both stages of a push: the conversation's shard, then the
-  /// recipient's shard.
+  /// Waits until a push notification has been processed by the conversation's
+  /// shard and then by the recipient's shard.
   void settle() {
     advance(limits::push_delay);
     wake(shard_of(bob));

@@ -80,7 +80,7 @@ TEST_CASE_FIXTURE(pusher_fixture,
   const auto next = make_people(1, 1).front(); // comes after Bob by name
   note(bob, limits::push_jobs_max + 9);
   note(next, 1);
-  // Without the replica, no push can complete.
+  // Remove the shard's replica, so that all push notifications stay pending.
   auto lost = replicas->extract(shard);
   tell(pusher, outbox_ready{shard});
   advance(limits::push_delay);
@@ -93,7 +93,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "failing pushes do not block others") {
   constexpr auto each = limits::push_user_requests_max;
   for (const auto& user : make_people(limits::push_waiting_max / each + 1, 1))
     note(user, each);
-  // Without the replica, no push can complete.
+  // Remove the shard's replica, so that all push notifications stay pending.
   auto lost = replicas->extract(shard);
   tell(pusher, outbox_ready{shard});
   advance(limits::push_delay);
@@ -104,7 +104,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "failing pushes do not block others") {
 TEST_CASE_FIXTURE(pusher_fixture, "each user has a quota of pending pushes") {
   const auto shard = shard_of(bob);
   note(bob, 2 * limits::push_user_jobs_max);
-  // Without the replica, no push can complete.
+  // Remove the shard's replica, so that all push notifications stay pending.
   auto lost = replicas->extract(shard);
   tell(pusher, outbox_ready{shard});
   std::size_t most = 0;

@@ -1,4 +1,4 @@
-// Tests that users who are offline get pushes.
+// Tests that offline users get push notifications.
 #include "tests/actors/delivery/push/pusher_fixture.hpp"
 
 namespace pusher_test {

@@ -1,4 +1,5 @@
-// Tests cursors of the event feed, and how pages are merged.
+// Tests cursors of the event feed, and how the events of all shards are merged
+// into one response.
 #include "actors/integrations/feed/feed_pager.hpp"
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"

@@ -1,5 +1,5 @@
-// Tests how rows of the event feed become events, and how the router collects
-// them from all shards.
+// Tests how stored event feed records become JSON events, and how the router
+// collects them from all shards.
 #include "actors/reading/feed_queries.hpp"
 #include "actors/reading/reader.hpp"
 #include "actors/shard/routing/router.hpp"
@@ -21,7 +21,7 @@ const user_id ann{"ann"};
 const user_id bob{"bob"};
 const conv_id tea{"g:1"};
 
-/// The part of an event after `{"ev":"`, up to the next quote.
+/// Returns an event's name. The JSON must begin with `{"ev":"`.
 std::string name_of(const std::string& json) {
   return json.substr(7, json.find('"', 7) - 7);
 }
@@ -72,7 +72,8 @@ TEST_CASE_FIXTURE(with_tables, "feed events carry the current content") {
   const auto now = read({});
   CHECK(now.events.empty());
   CHECK(now.shards.front().begin == shard.next);
-  // A recently replaced leader may be behind the cursor.
+  // A cursor beyond the end of the event feed is kept, because the node that
+  // responds may be a former leader that lacks the newest events.
   const auto ahead = read({.position = shard.next + 99});
   CHECK(ahead.events.empty());
   CHECK(ahead.shards.front().next == shard.next + 99);
@@ -171,7 +172,8 @@ TEST_CASE_FIXTURE(
 
 namespace {
 
-/// A router with a real reader. This node leads all shards.
+/// A fixture with the router actor and a real disk reader. This node leads all
+/// shards.
 struct with_node : test::deterministic, with_tables {
   with_node() {
     services->now = [] { return unix_ms{1}; };
@@ -209,8 +211,8 @@ struct with_node : test::deterministic, with_tables {
 
 namespace {
 
-/// A node with long-polling feed readers. A relay notifies the router of new
-/// events.
+/// A node whose clients long-poll the event feed. A relay actor, which delivers
+/// events to connections, notifies the router of new ones.
 struct with_readers : with_node {
   using answer = std::shared_ptr<std::optional<caf::expected<frame::reply>>>;
 
@@ -252,7 +254,8 @@ struct with_readers : with_node {
 TEST_CASE_FIXTURE(with_readers, "a reader waits until something happens") {
   const auto got = wait({});
   CHECK(services->status.feed_awaited.load() == node_status::stored_event);
-  services->status.feed_awaited = 0; // as the relay does
+  // Clear the flag, as a relay actor does when it reports an event.
+  services->status.feed_awaited = 0;
   advance(std::chrono::seconds{5});
   CHECK(services->status.feed_awaited.load()
         == 0); // the feed is not polled while there are no events
@@ -404,7 +407,7 @@ TEST_CASE_FIXTURE(with_node, "pages have every event once and in order") {
   CHECK(count == 60);
   for (const auto& conv : convs)
     CHECK(found[conv.value()] == "12345");
-  // The cursor of an event continues after it.
+  // Reading from an event's cursor returns the events after that event.
   const auto first = page({.after = begin.next, .limit = 3});
   const auto second = page({.after = first.events[0].cursor, .limit = 2});
   REQUIRE(second.events.size() == 2);

@@ -105,7 +105,9 @@ TEST_CASE_FIXTURE(fixture, "a retry has the current text and a new id") {
   attempt({message(1, "secret"), message(2, "b")});
   answer(500);
   CHECK(job.question().after == "c0");
-  CHECK(job.question().limit == 2); // newer events would change the id
+  // The retry reads only the same two events, because adding newer ones would
+  // change the `webhook-id` header.
+  CHECK(job.question().limit == 2);
   const auto retry = attempt({message(1, "edited"), message(2, "b")});
   CHECK(retry.body.find("secret") == std::string::npos);
   CHECK(retry.headers[1] == "webhook-id: msg_2");
@@ -148,7 +150,8 @@ TEST_CASE_FIXTURE(fixture, "an event that is too large alone is truncated") {
     const auto whole = attempt({message(1, "long")}).body;
     answer(413);
     CHECK(attempt({message(1, "long")}).body == truncated);
-    // A second 413 is an error, because the size was not the cause.
+    // HTTP 413 for the truncated event counts as a failure, because the size
+    // cannot have been the cause.
     CHECK_FALSE(answer(413).error.empty());
     CHECK(job.due() > now);
     CHECK(attempt({message(1, "long")}).body == whole);
@@ -180,8 +183,8 @@ TEST_CASE_FIXTURE(fixture, "a webhook without events asks again soon") {
   CHECK(job.due() == now + 1'000);
   now = job.due();
   CHECK(job.question().after == "c1");
-  // An idle webhook stores its cursor periodically, so that the cursor does not
-  // expire.
+  // An idle webhook stores its event feed cursor periodically, so that the
+  // cursor does not expire.
   find({}, "c2");
   now += 3'600'000;
   find({}, "c3");

@@ -18,7 +18,8 @@ namespace {
 
 const user_id ann{"ann"};
 
-/// A fake file actor that has no partial uploads and never answers a delete.
+/// A fake file store actor that has no partial uploads and never answers a
+/// delete.
 caf::behavior
 idle_files(caf::stateful_actor<std::vector<caf::response_promise>>* self) {
   return {[](caf::get_atom) { return mono_ms{0}; },
@@ -78,8 +79,8 @@ struct three_nodes : test::replica_cluster {
   log_index first_entry(std::size_t at) {
     return node(at).disk.load(shard).entries.at(0).index;
   }
-  /// Requests log compaction repeatedly for `time`, at the purger's polling
-  /// interval.
+  /// Requests Raft log compaction repeatedly for `time`, as often as a purge of
+  /// deleted data would.
   void cut_for(std::chrono::milliseconds time, std::size_t at,
                log_index through) {
     for (; time > 0ms; time -= limits::purge_poll) {
@@ -108,7 +109,8 @@ TEST_CASE_FIXTURE(three_nodes,
   CHECK(shown.kind == "conv.delete");
   CHECK(shown.done == 2 * limits::job_step_entries);
   CHECK(shown.total == 5000);
-  // A purge is queued, because the deletion is old enough.
+  // The waiting job is a purge, which erases deleted data from disk. It is due
+  // because the deletion is old enough.
   CHECK(shown.waiting == 1);
   kill(runners[first]);
   stop(first);

@@ -1,4 +1,5 @@
-// Tests when an operator's purge is done.
+// Tests when a purge, an operator's request to erase deleted data from disk,
+// counts as finished.
 #include "actors/maintenance/jobs/purge_call.hpp"
 #include "actors/maintenance/jobs/removal_wait.hpp"
 
@@ -17,8 +18,8 @@ node_jobs replica_at(std::uint64_t applied, bool pending) {
   return {.purges = {{shard_id{3}, log_index{applied}, pending}}};
 }
 
-/// The purge is Raft log entry 10 in every shard, and the first node has
-/// finished.
+/// A purge of deleted data that started at Raft log index 10 in every shard.
+/// The first of two nodes has finished.
 struct started_call : purge_call {
   started_call() : purge_call({one, two}, 0) {
     for (const auto shard : shards_to_start(0))

@@ -153,8 +153,8 @@ struct full_tables : node_tables {
       empty_outbox(shard_id{i});
     run(shard_of(alice),
         finish_push{.user = alice, .conv = group, .pushed = pushed_row{}});
-    // Add the contact last: being added to a group by a contact creates no row
-    // in `adder`.
+    // Add the contact last, or the table `adder` would stay empty. It counts
+    // only the groups to which a non-contact has added a user.
     run(shard_of(bruno), add_contact{bruno, alice});
   }
 
@@ -285,8 +285,8 @@ struct full_tables : node_tables {
 } // namespace
 
 TEST_CASE_FIXTURE(full_tables, "owners: the test has a row in every table") {
-  // The remaining tables get rows only during a deletion, or their rows have no
-  // owner.
+  // Fill the remaining tables. Their rows exist only during a deletion, or
+  // belong to no user, conversation or message.
   start_long_job();
   const conv_id left{"g:left"};
   run(shard_of(left), delete_conversation{left, alice, true, now});

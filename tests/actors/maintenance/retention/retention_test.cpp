@@ -1,4 +1,5 @@
-// Tests which entries expire, and what is left of them, with a real store.
+// Tests which messages and other conversation events the retention policy
+// deletes, and what is left of them, with a real database.
 #include "actors/maintenance/retention/expired_count.hpp"
 #include "actors/maintenance/retention/expiry_scan.hpp"
 #include "actors/maintenance/retention/retention_clock.hpp"
@@ -103,7 +104,8 @@ TEST_CASE_FIXTURE(fixture, "a retry does not bring an expired message back") {
   CHECK(retry.as<duplicate_result>()->seq == message_seq{1});
   // Unlike a retry, a second import restores the expired message.
   CHECK(fill.put(shard_of(tea), imported).fresh);
-  // The original body is gone, so a different body is not a conflict.
+  // The original body has expired, so reusing the idempotency key with a
+  // different body counts as a retry, not as a conflict.
   sent.body = R"({"text":"a guess"})";
   CHECK(fill.put(shard_of(tea), sent).as<duplicate_result>() != nullptr);
 }

@@ -1,4 +1,5 @@
-// Tests the order in which the rows of one outbox are processed.
+// Tests the processing order of a shard's outbox, its persistent queue of
+// updates for other shards.
 #include "actors/shard/outbox/outbox_sweep.hpp"
 #include "model/limits.hpp"
 
@@ -74,14 +75,14 @@ TEST_CASE("a failed row waits for its retry and does not block others") {
   (void)sweep.row_done(1, false);
   CHECK(sweep.row_done(2, true).done == std::vector<std::uint64_t>{2});
   CHECK(sweep.finished(true).action == kind::retry);
-  // A new row is handled at once, although an earlier one has failed.
+  // A new outbox task is handled at once, although an earlier one has failed.
   auto step = sweep.wake();
   CHECK(step.action == kind::read);
   CHECK(step.after == 2);
   (void)sweep.found(rows(3, 3));
   CHECK(sweep.row_done(3, true).action == kind::finish);
   CHECK(sweep.finished(true).action == kind::retry);
-  // The retry starts from the beginning.
+  // The retry starts from the beginning of the outbox.
   step = sweep.retry_due();
   CHECK(step.action == kind::read);
   CHECK(step.after == 0);

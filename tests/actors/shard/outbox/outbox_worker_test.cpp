@@ -1,4 +1,5 @@
-// Tests how the outbox worker carries outbox rows to other shards.
+// Tests how the outbox worker delivers a shard's queued updates, such as new
+// memberships, to other shards.
 #include "actors/shard/outbox/outbox_worker.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/actors/fake_actors.hpp"
@@ -220,7 +221,7 @@ TEST_CASE_FIXTURE(fixture, "a new leader deletes old events from the feed") {
     say(minute);
   const auto lead_again = [&](unix_ms keep) {
     services->settings.set({.keep_events = std::chrono::seconds{keep / 1000}});
-    // A clock that is years ahead does no harm.
+    // A wall clock that is years ahead must not expire feed events early.
     services->now = [] { return unix_ms{4'000'000'000'000}; };
     lead(outbox_worker, false);
     lead(outbox_worker);
@@ -360,7 +361,8 @@ TEST_CASE_FIXTURE(contacts,
   REQUIRE(rows_of.size() == 2);
   work();
   CHECK(watchers().empty());
-  // A former leader may send the first watcher update again.
+  // A former leader may resend the first, outdated update of Ann's subscription
+  // to Bob's presence.
   watcher_row late = std::get<watcher_row>(rows_of[0].work);
   late.version = rows_of[0].row;
   const auto done = ask<apply_result>(

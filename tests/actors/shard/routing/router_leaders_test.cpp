@@ -1,4 +1,4 @@
-// Tests how the router learns of shard leaders and announces its node's
+// Tests how the router learns of shard leaders and announces its node's client
 // connections to them.
 #include "actors/shard/routing/router.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
@@ -9,8 +9,8 @@
 namespace caucus::test::router_leaders_test {
 namespace {
 
-/// Node 0 with two relays and a link to node 5. All three record their
-/// messages.
+/// Node 0 with a cluster link to node 5 and two relays, the actors that deliver
+/// events to clients. The link and the relays only record messages.
 class router_and_peer : public deterministic {
 public:
   router_and_peer() {
@@ -18,7 +18,7 @@ public:
   }
   ~router_and_peer() { here.services->actors.clear(); }
 
-  /// Breaks or restores the link to node 5.
+  /// Breaks or restores the cluster link to node 5.
   void link(bool up) {
     tell(router, link_changed{peer, boot_id{1}, up});
     run();
@@ -29,7 +29,8 @@ public:
     run();
   }
 
-  /// Lets one relay report that it has announced all its connections.
+  /// Notifies the router that one relay actor has reported all its client
+  /// connections to the shard's leader.
   void told(log_term term) {
     tell(router, sessions_told{shard, node_id{0}, term});
     run();
@@ -39,7 +40,7 @@ public:
 
   const node_id peer{5};
   const shard_id shard{3};
-  // The messages sent to the link.
+  // The messages sent to node 5 over the cluster link.
   std::shared_ptr<record> got = std::make_shared<record>();
   link_node here{node_id{0}, boot_id{100},
                  [this](std::string who, std::shared_ptr<record> into) {
@@ -59,7 +60,8 @@ TEST_CASE_FIXTURE(router_and_peer, "a new leader is notified once, when all "
   CHECK(here.got->all<announce_sessions>().size() == 2);
   told(log_term{2});
   CHECK(heard().empty());
-  told(log_term{1}); // for an earlier leader
+  // A notification for an earlier Raft term is ignored.
+  told(log_term{1});
   CHECK(heard().empty());
   told(log_term{2});
   REQUIRE(heard().size() == 1);
@@ -73,13 +75,14 @@ TEST_CASE_FIXTURE(
   leads(log_term{2});
   link(false);
   link(true);
-  // The term is the same, but the leader may have lost the announced
-  // connections.
+  // The Raft term is unchanged, but the client connections are announced again,
+  // because the leader may have dropped them while the nodes were disconnected.
   leads(log_term{2});
   CHECK(here.got->all<announce_sessions>().size() == 4);
   told(log_term{2});
   told(log_term{2});
-  CHECK(heard().empty()); // both reports belong to the first announcement
+  // Both notifications belong to the round from before the reconnect.
+  CHECK(heard().empty());
   told(log_term{2});
   told(log_term{2});
   CHECK(heard().size() == 1);
@@ -102,7 +105,7 @@ TEST_CASE_FIXTURE(
     CHECK(successor_after(limits::link_timeout) == 0);
   }
   SUBCASE("replaced later: resync") {
-    // One resync for each of the two relays.
+    // Both relay actors are asked to send `resync` to their clients.
     CHECK(successor_after(3 * limits::link_timeout) == 2);
   }
 }
@@ -121,7 +124,7 @@ TEST_CASE_FIXTURE(
   link(true);
   tell(router, report);
   run();
-  // One resync for each of the two relays.
+  // Both relay actors are asked to send `resync` to their clients.
   CHECK(here.got->all<resync_clients>().size() == before + 2);
 }
 
@@ -139,7 +142,7 @@ TEST_CASE_FIXTURE(router_and_peer,
   }
   SUBCASE("it stays dead") {}
   advance(3 * limits::resync_absence);
-  // One resync for each of the two relays.
+  // Both relay actors are asked to send `resync` to their clients.
   CHECK(here.got->all<resync_clients>().size() == 2);
 }
 

@@ -1,4 +1,4 @@
-// Tests where the router sends calls and queries.
+// Tests to which shard or node the router actor sends each request.
 #include "actors/services/requests.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
@@ -390,7 +390,7 @@ TEST_CASE_FIXTURE(
   run();
   CHECK(heard->all<shard_moved>().empty()); // this node was the leader
   tell(router, leader_change{shard, log_term{2}, node_id{5}, true});
-  // A report from an old term.
+  // A leader announcement from an old Raft term is ignored.
   tell(router, leader_change{shard, log_term{1}, node_id{6}, true});
   run();
   CHECK(heard->all<shard_moved>().empty());

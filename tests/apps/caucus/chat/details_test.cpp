@@ -1,5 +1,4 @@
-// Display names and quotes: apps/caucus/chat/detail_loader.hpp and
-// name_cache.hpp.
+// Tests how the terminal client loads display names and quoted messages.
 #include "tests/fixtures/cli/chat_rig.hpp"
 
 #include <doctest/doctest.h>

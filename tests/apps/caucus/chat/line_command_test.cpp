@@ -1,4 +1,4 @@
-// Tests apps/caucus/chat/line_command.hpp.
+// Tests how the terminal client parses the user's input.
 #include "apps/caucus/chat/line_command.hpp"
 
 #include <doctest/doctest.h>

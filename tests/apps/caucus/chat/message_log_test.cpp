@@ -1,4 +1,4 @@
-// Tests apps/caucus/chat/message_log.hpp.
+// Tests how the terminal client stores a conversation's messages.
 #include "apps/caucus/chat/message_log.hpp"
 
 #include <doctest/doctest.h>
@@ -109,7 +109,7 @@ TEST_CASE("a page of older entries is added before the known ones") {
   CHECK(log.lines().size() == 3);
   CHECK(log.base() == 2);
   CHECK(log.lines().front().seq == 3);
-  // A page that would leave a gap is ignored.
+  // A page of history is ignored if it would leave a gap in the messages.
   log.prepend(page(1, 1, {message(1)}));
   CHECK(log.lines().size() == 3);
   CHECK(log.base() == 2);

@@ -1,4 +1,4 @@
-// Tests apps/caucus/chat/packet.hpp.
+// Tests how the terminal client parses events and responses.
 #include "apps/caucus/chat/packet.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Tests apps/caucus/chat/screen/paste_filter.hpp.
+// Tests how the terminal client distinguishes pasted text from typed keys.
 #include "apps/caucus/chat/screen/paste_filter.hpp"
 
 #include <doctest/doctest.h>

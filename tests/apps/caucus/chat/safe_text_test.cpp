@@ -1,4 +1,4 @@
-// Tests apps/caucus/chat/safe_text.hpp.
+// Tests how untrusted text is made safe to print in a terminal.
 #include "apps/caucus/chat/safe_text.hpp"
 #include "support/scripts.hpp"
 

@@ -30,7 +30,8 @@ TEST_CASE("a second import gives no role to a user who has left before") {
 
 TEST_CASE("a second import gives no role if a demotion may have expired") {
   CHECK(promotes_ann(R"("first_seq":1)"));
-  // The group's id was used before, so the log starts later.
+  // A deleted group had the same id, so this group's history starts at a later
+  // seq although nothing has expired.
   CHECK(promotes_ann(R"("start":7,"first_seq":8)"));
   CHECK(!promotes_ann(R"("first_seq":2)"));
 }

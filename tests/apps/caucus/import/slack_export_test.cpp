@@ -36,7 +36,7 @@ TEST_CASE_FIXTURE(with_export,
   CHECK(summary.users.left_out == reason_counts{{"users without an id", 2}});
   CHECK(users.at("ann@x.org").name == "Ann");
   CHECK(users.at("ann@x.org").origin == "slack:U1");
-  // The id is Slack's, because the name is not a valid user id.
+  // The user keeps the Slack id U2, because no valid user id can be derived.
   CHECK(users.at("U2").disabled);
   CHECK(conversations.at("a:slack-C1").title == "tea");
 }
