@@ -25,7 +25,7 @@ function addRow(name, value, unit, max) {
   if (!isMet && !isSmokeTest) process.exitCode = 1;
 }
 
-// The limits scale with the group size, to check that the cost is linear.
+// The pass thresholds scale with the number of group members, to check that the cost grows linearly.
 for (const people of sized([50, 100], [10])) {
   const readers = people / 5;
   const { events, bytes } = await measure(countMessageMarks, { people, readers, spreadMs: 1000 });

@@ -1,6 +1,6 @@
-// Measures CBOR: converting the frame of one message, which happens once for
-// each I/O thread, and decoding a command. For comparison, it also decodes the
-// same command from JSON.
+// Measures two CBOR operations: converting an outgoing message from JSON, which
+// happens once for each I/O thread, and decoding a command. For comparison, it
+// also decodes the same command from JSON.
 #include "bench/sample_send.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/cbor.hpp"

@@ -151,7 +151,7 @@ class Person:
                 time.sleep(0.1)
 
     def read(self, conv, seq, last=float("inf")):
-        """The cids of all messages after SEQ, up to the message LAST."""
+        """Returns the idempotency keys (cids) of the messages after SEQ, up to seq LAST."""
         found = set()
         while seq < last:
             page = self.retry(lambda after=seq: self.ask("msg.history", conv=conv, after=after, limit=100))["messages"]
@@ -180,7 +180,7 @@ def write(person, conv, number, over, confirmed):
 
 
 def measure(server):
-    """Returns the cells `away` and `killed` of the table."""
+    """Returns two table cells: the messages that an offline client catches up on, and those lost in a crash."""
     people = [Person(server, f"writer{i}") for i in range(WRITERS)]
     reader = Person(server, "reader")
     conv = people[0].ask(
@@ -215,7 +215,7 @@ def measure(server):
 
 
 def rooms(build, peer, folder):
-    """Returns the cells that caucus_rooms measures."""
+    """Runs the chat room benchmark (caucus_rooms) against PEER, and returns the results as table cells."""
     subprocess.run(
         [ROOT / "scripts/bench/peers.sh", build, peer],
         check=True,

@@ -1,5 +1,6 @@
-// Measures messages on their way through router, shard and conversation to an
-// in-memory replica, on one thread. The baseline is `bare_request`.
+// Measures messages on their way through the router, shard and conversation
+// actors to an in-memory replica, on one thread. The baseline is
+// `bare_request`.
 #include "tests/fixtures/actors/fake_node.hpp"
 
 #include <benchmark/benchmark.h>

@@ -17,10 +17,10 @@ import { isSmokeTest } from "./smoke.mjs";
 const P99_MAX_US = 100_000;
 /// A run also fails if history reads, searches and reconnects are slower than this.
 const ANSWER_P99_MAX_US = 1_000_000;
-const COMPANY = 300; // habits::company_size
-/// The search ends when the bounds are this close, or one company apart.
+const COMPANY = 300; // users per simulated company, as in habits::company_size
+/// The search for the maximum user count ends when its bounds differ by this fraction, or by COMPANY users.
 const PRECISION = 0.12;
-/// Each user needs a file descriptor and a port in the generator.
+/// Each user needs a file descriptor and a port in the load generator.
 const PEOPLE_MAX = COMPANY * Math.floor(Math.min(25_000, 0.9 * execFileSync("sh", ["-c", "ulimit -n"])) / COMPANY);
 
 const {
@@ -79,7 +79,7 @@ async function findCapacity(generator, firstSize) {
   return best;
 }
 
-/// Saves the median run, with the results of all.
+/// Repeats the capacity search, and saves the median run's report together with every run's result.
 async function recordCapacity(generator) {
   const runs = [];
   while (runs.length < options.runs)
@@ -88,7 +88,7 @@ async function recordCapacity(generator) {
   save(`day-${generator.nodes.length}`, { ...runs[runs.length >> 1], runs: runs.map(({ users }) => users) });
 }
 
-/// Writes messages all over the shards. Returns a function that deletes and purges them.
+/// Writes messages across the shards. Returns a function that deletes them and purges their text from disk.
 async function preparePurge({ nodes: [node], key }) {
   const client = await Client.open(node, { user: "load", token: key });
   const messages = await parallel(Array.from({ length: 100 }), 8, async (_, i) => {
@@ -102,7 +102,7 @@ async function preparePurge({ nodes: [node], key }) {
   };
 }
 
-/// One long run with a purge in the middle.
+/// Records one long load test, with a purge of deleted text from disk in the middle.
 async function recordTimeline(generator) {
   const seconds = 60 * options.minutes;
   const purge = await preparePurge(generator);

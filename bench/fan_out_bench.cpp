@@ -1,5 +1,6 @@
-// Sends one frame to N connection actors, from the relay's mailbox to N
-// outboxes. The baseline enqueues the same shared message N times.
+// Measures fan-out: the relay actor passes one WebSocket frame to N connection
+// actors, which queue it for their sockets. The baseline enqueues one shared
+// CAF message N times.
 #include "bench/io_fixture.hpp"
 
 #include <benchmark/benchmark.h>
@@ -51,7 +52,8 @@ private:
   frame_counter* frames_;
 };
 
-/// Like the relay, it sends on the thread on which the receivers run.
+/// The baseline. Like the relay actor that fans out messages, it sends from the
+/// receivers' own thread.
 void bare_enqueue(benchmark::State& state) {
   io_fixture services{0};
   std::vector<caf::actor> actors;

@@ -1,5 +1,6 @@
-// One I/O thread with real pinned actors, and sockets that only count frames.
-// Measures what a frame costs between the relay and a socket's frame sink.
+// A benchmark fixture: one I/O thread with real actors pinned to it, and fake
+// sockets that only count WebSocket frames. Measures the cost of fan-out from
+// the relay actor to the sockets.
 #pragma once
 
 #include "actors/connection/connection.hpp"

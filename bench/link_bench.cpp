@@ -1,7 +1,7 @@
-// Sends items of 200 bytes from one node to another over a real link on
-// loopback, with and without TLS. The argument is the number of items sent at
-// once. Both nodes run in this process, so the figures include both ends.
-// The baseline writes the same bytes to a TCP socket.
+// Sends items of 200 bytes from one node to another over a real inter-node
+// connection on loopback, with and without TLS. The argument is the number of
+// items sent at once. Both nodes run in this process, so the figures include
+// both ends. The baseline writes the same bytes to a TCP socket.
 #include "actors/runtime/scheduler.hpp"
 #include "bench/io_fixture.hpp"
 #include "tests/fixtures/cluster/gate_node.hpp"
@@ -22,7 +22,7 @@ namespace {
 constexpr std::size_t item_bytes = 200;
 constexpr auto up_max = std::chrono::seconds{10};
 
-/// Stands in for any actor that gets items from the link, and counts them.
+/// A fake actor that counts the items that it receives from the other node.
 class counting : public caf::event_based_actor {
 public:
   counting(caf::actor_config& cfg, frame_counter& into)
@@ -43,7 +43,8 @@ public:
     : config_(options), system_(config_),
       parts_(node_id{id}, boot_id{100u + id},
              [this](const std::string& who, const auto&) {
-               // Only replicas get items in this benchmark.
+               // This benchmark sends only to Raft replicas, so other actors
+               // use a separate counter.
                auto made
                  = system_.spawn<counting>(who == "replica" ? items : others_);
                all_.push_back(made);
@@ -78,7 +79,8 @@ public:
   }
   void learn(const cluster_map& map) { caf::anon_send(link_manager_, map); }
 
-  /// Waits until the link is up. Returns an empty handle after `up_max`.
+  /// Waits until the connection to `peer` is up. Returns an empty handle after
+  /// `up_max`.
   link_actor link_to(node_id peer) {
     caf::scoped_actor self{system_};
     const auto end = std::chrono::steady_clock::now() + up_max;
@@ -160,8 +162,8 @@ void link_tls(benchmark::State& state) {
 }
 BENCHMARK(link_tls)->Arg(1)->Arg(32)->Arg(256)->Arg(4096)->UseRealTime();
 
-/// Writes as many items at once as the link does. The argument must be a
-/// multiple of that.
+/// The baseline: writes to a plain TCP socket, in batches as large as those
+/// between nodes. The benchmark argument must be a multiple of the batch size.
 void bare_socket(benchmark::State& state) {
   namespace asio = boost::asio;
   using tcp = asio::ip::tcp;

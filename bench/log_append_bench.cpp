@@ -1,5 +1,5 @@
-// Measures durable log appends by batch size, as the log writer does them: one
-// batch, then one sync. The baseline writes the same bytes on the same disk
+// Measures durable Raft log appends by batch size, as the log writer does them:
+// one batch, then one sync. The baseline writes the same bytes on the same disk
 // with one synced RocksDB batch at a time. See also `caucus probe disk`.
 #include "storage/rocks/database.hpp"
 #include "tests/fixtures/temp_dir.hpp"

@@ -14,7 +14,8 @@ import { Generator, UNLIMITED } from "./generator.mjs";
 import { isSmokeTest, sized } from "./smoke.mjs";
 
 const [SESSIONS, ROOM] = sized([2000, 3000], [64, 8]);
-/// Workloads that ignore `rate_limited`. A first run with `window` messages in flight measures the capacity.
+/// Workloads that keep sending despite `rate_limited` errors. A first run with `window` messages in flight measures the
+/// capacity.
 const SHAPES = {
   pairs: { window: 1024, options: ["--connections", SESSIONS, "--users", 64] },
   room: { window: 128, options: ["--scenario", "fanout", "--connections", ROOM, "--members", ROOM] },
@@ -24,14 +25,14 @@ const TIMES_CAPACITY = 3;
 const PEAK_SECONDS = sized(15, 1);
 const OVERLOAD_SECONDS = sized(60, 1);
 const FAILOVER_PEOPLE = sized(9000, 300);
-/// The last third of a run may be this many times slower than the first. With a queue
-/// that grows steadily, it is five times as slow.
+/// Latency in the last third of a run may be at most this multiple of that in the first third. A steadily growing queue
+/// would give a factor of five.
 const GROWTH_MAX = 2;
 const NOISE_MS = 50;
 
 const [results, ...shapes] = process.argv.slice(2);
 
-/// Returns the pair's latency percentiles, and the median of each third of the period.
+/// Returns the message latency percentiles of two well-behaved users, and the median of each third of the period.
 async function timePair(pair, seconds) {
   const thirds = [];
   for (let i = 0; i < 3; ++i) {
@@ -69,7 +70,7 @@ async function flood({ window, options }) {
   };
 }
 
-/// Kills one of three nodes during the `day` scenario. Its users all reconnect at once.
+/// Kills one of three nodes under the load of simulated web clients. That node's users all reconnect at once.
 async function failOver() {
   const cluster = await Cluster.start(3, { args: UNLIMITED });
   const [survivor, , victim] = cluster.nodes;

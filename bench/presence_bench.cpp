@@ -9,7 +9,8 @@ namespace caucus::bench {
 
 namespace {
 
-/// A fake reader that only returns the list of peers.
+/// A fake database reader actor that returns only the user's direct
+/// conversations.
 class peers_reader_state {
 public:
   static inline const char* name = "peers_reader";

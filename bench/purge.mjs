@@ -15,12 +15,12 @@ const [results, smallest] = process.argv.slice(2);
 const conv = "a:history";
 const range = (length, make) => Array.from({ length }, (_, i) => make(i));
 const wordAt = rank => ((rank * 2654435761) % 36 ** 5).toString(36);
-/// Ten words out of 22,000, by Zipf's law.
+/// Returns ten random words from a vocabulary of 22,000, with Zipf-distributed frequencies.
 const sentence = () => range(10, () => wordAt(Math.floor(Math.exp(10 * Math.random())))).join(" ");
 const written = ({ pid }) => Number(/wchar: (\d+)/.exec(readFileSync(`/proc/${pid}/io`))[1]);
 
-/// Returns the megabytes written by each of four purges. The first one also moves the new history
-/// out of RocksDB's memtables and level 0.
+/// Returns the megabytes written by each of four purges of deleted text. The first one also moves the new history out
+/// of RocksDB's memtables and level 0.
 async function measure(node, count) {
   const client = await Client.open(node, { user: "shop", token: await makeKey(node, "shop") });
   await client.ask("conv.put", { conv });
@@ -42,7 +42,7 @@ async function measure(node, count) {
         }),
     );
   }
-  await rest(1100); // the indexer's next round
+  await rest(1100); // wait for the search indexer's next pass
   await until("the index", async () => /^caucus_search_shards_behind 0$/m.test(await node.metrics()), {
     ms: 3600e3,
     pause: 500,

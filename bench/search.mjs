@@ -17,7 +17,7 @@ const range = (length, make) => Array.from({ length }, (_, i) => make(i));
 const sum = numbers => numbers.reduce((a, b) => a + b, 0);
 
 const wordAt = rank => ((rank * 2654435761) % 36 ** 5).toString(36);
-/// Ten words out of 22,000, by Zipf's law.
+/// Returns ten random words from a vocabulary of 22,000, with Zipf-distributed frequencies.
 const sentence = () => range(10, () => wordAt(Math.floor(Math.exp(10 * Math.random())))).join(" ");
 const searches = {
   common: "hello",
@@ -90,7 +90,7 @@ async function measureSends(node, count, window, sends) {
   return { per_s, index_us, send_us };
 }
 
-/// A tenth of the messages are in one conversation. The others have 90 each.
+/// Measures search on a prefilled database. One conversation has a tenth of the messages, and the others have 90 each.
 async function measureFilled(node) {
   const conversations = Math.floor(messages / 100);
   const users = Math.floor((conversations * 2) / 3);

@@ -1,5 +1,5 @@
-// Measures leases of message ids from the sequencer, for one id and for a full
-// lease. The baseline is `bare_request` in conversation_bench.cpp.
+// Measures reserving message ids from the sequencer actor, singly and in the
+// largest batch. The baseline is `bare_request` in conversation_bench.cpp.
 #include "actors/sequencer/sequencer.hpp"
 #include "model/limits.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
@@ -15,7 +15,8 @@ void lease_ids_by_actor(benchmark::State& state) {
   const auto count = static_cast<std::uint32_t>(state.range(0));
   event_log events;
   test::deterministic services;
-  // Responds immediately, because this benchmark does not measure the disk.
+  // A fake for the actor that persists the message id high-water mark. It
+  // responds immediately, because this benchmark does not measure the disk.
   const auto mark_writer = services.system().spawn(
     []() -> high_water_mark_writer_actor::behavior_type {
       return {[](std::int64_t horizon_ms) { return horizon_ms; }};

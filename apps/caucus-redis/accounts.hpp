@@ -151,7 +151,7 @@ private:
 
   caf::actor_system& sys_;
   const hub_services& services_;
-  /// Half of the cores stay free for the clients and for Redis.
+  /// Password hashing uses half of the cores. The rest serve clients and Redis.
   password_workers workers_{
     std::max(std::thread::hardware_concurrency() / 2, 1U)};
 };

@@ -19,8 +19,8 @@ constexpr std::string_view known_commands
     R"("conv.members","msg.send","msg.history","mark.read","sync","typing",)"
     R"("presence.set"])";
 
-/// Seqs are clamped to this value, so that a Redis score (a double) represents
-/// them exactly. No room has this many messages.
+/// Message sequence numbers are clamped to this value, so that a Redis score (a
+/// double) represents them exactly. No room has this many messages.
 constexpr std::uint64_t seq_max = 1'000'000'000'000'000;
 
 std::string text_of(std::optional<message_seq> seq) {
@@ -33,12 +33,13 @@ std::string text_of(std::uint32_t limit, std::size_t otherwise) {
 
 /// How much work a script may cause in Redis.
 enum class load {
-  light, // a few rows
-  heavy, // up to thousands of rows
+  light, // touches a few Redis values
+  heavy, // touches up to thousands of Redis values
   page,  // heavy and read-only, with a large response
 };
 
-/// Receives the client's frames, and `close_atom` when its socket closes.
+/// Receives the client's WebSocket frames, and `close_atom` when its socket
+/// closes.
 using client_actor = caf::typed_actor<caf::result<void>(std::string),
                                       caf::result<void>(caf::close_atom)>;
 
@@ -94,7 +95,8 @@ private:
       visit([&](const auto& op) { on(command.rid, op); }, command.op);
   }
 
-  /// Queues a command until `hello` has completed.
+  /// Queues a client command until the `hello` handshake has authenticated the
+  /// user.
   void hold(const frame::command& command) {
     if (held_.size() >= limits::commands_behind_hello_max)
       return fail(command.rid, errc::too_many_in_flight);
@@ -155,7 +157,8 @@ private:
 
   // -- stage 1: Bob opens the chat --------------------------------------------
 
-  /// Steps 1 and 2: the WebSocket is open, and the token identifies the user.
+  /// Steps 1 and 2 in README.md: the WebSocket is open, and the token
+  /// identifies the user.
   void on(rid_type rid, const frame::hello& hello) {
     auth::claims who;
     const auto code = services_.tokens.verify(hello.token, now_ms(), who);
@@ -192,7 +195,8 @@ private:
     for (const auto& room : found[1].items)
       services_.here.add_room(*user_, room.text);
     user_->sockets.push_back(socket_.get());
-    if (!hello.quiet) // step 7: publish Bob's presence to his rooms
+    // Step 7 in README.md: publish the user's presence to their rooms.
+    if (!hello.quiet)
       services_.here.show(topic_member_add, *user_, ok.status);
     for (const auto& command : std::exchange(held_, {}))
       run(command);
@@ -223,8 +227,8 @@ private:
       });
   }
 
-  /// Returns rows without messages. The client fetches those with
-  /// `msg.history`.
+  /// Returns conversation summaries without messages. The client fetches those
+  /// with `msg.history`.
   void on(rid_type rid, const frame::sync& wanted) {
     read_rooms(
       rid, load::page, {wanted.after, text_of(0, limits::list_page_max)},
@@ -284,7 +288,8 @@ private:
 
   // -- stage 2: Bob writes to Alice -------------------------------------------
 
-  /// Steps 1 and 2. Alice receives the message through pub/sub (hub.cpp).
+  /// Stores and publishes a message (README.md, stage 2, steps 1 and 2).
+  /// Recipients receive it through Redis pub/sub (hub.cpp).
   void on(rid_type rid, const frame::msg_send& message) {
     if (message.reply_to != message_seq{} || !message.files.empty()
         || !message.card_code.empty() || message.buttons || message.stream)
@@ -303,7 +308,9 @@ private:
   // -- rooms and presence -----------------------------------------------------
 
   void on(rid_type rid, const frame::mark_delivered&) {
-    if (rid) // delivery receipts without a `rid` are silently ignored
+    // Delivery receipts are unsupported. Without a request ID, the client
+    // expects no response, so send no error.
+    if (rid)
       fail(rid, errc::unknown_op);
   }
 
@@ -328,20 +335,23 @@ private:
     if ((is_direct && others.size() > 1) || wanted.open || !wanted.topic.empty()
         || !wanted.data.empty())
       return fail(rid, errc::bad_request);
-    // A retry with the same `cid` gets the same group.
+    // A group's ID derives from the idempotency key (`cid`), so a retry creates
+    // no second group.
     const auto id = is_direct
                       ? direct_conv_id(own, others.empty() ? own : others[0])
                     : wanted.cid.empty()
                       ? auth::new_group_id()
                       : auth::group_id_for(services_.secret, own, wanted.cid);
-    const auto room = is_direct ? id.value() : id.value().substr(2); // no `g:`
+    // A group's Redis room name is its ID without the `g:` prefix.
+    const auto room = is_direct ? id.value() : id.value().substr(2);
     command create{room, wanted.title,
                    std::to_string(services_.limits.user_bytes_per_day)};
     for (const auto& user : others)
       create.push_back(user.value());
     ask(rid, load::heavy, script_create, std::move(create),
         [=, this](const found& is_new) {
-          services_.here.add_room(*user_, room); // pub/sub may be slower
+          // Add the room now: its pub/sub announcement may arrive later.
+          services_.here.add_room(*user_, room);
           reply(rid, frame::conv_created{conv_of(room), is_new[0].text == "1"});
         });
   }

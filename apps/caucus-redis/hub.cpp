@@ -13,10 +13,10 @@ namespace {
 using net::field_reader;
 using enum presence_status;
 
-/// Well below the 300 s TTL of a presence key, so that one lost heartbeat does
-/// no harm.
+/// How often to renew presence keys in Redis. It is well below their 300 s TTL,
+/// so that one lost renewal does no harm.
 constexpr auto heartbeat = std::chrono::seconds{100};
-/// The rooms that a user has created, plus those the user was added to.
+/// A user can create `redis_rooms_max` rooms, and be added to as many again.
 constexpr std::size_t rooms_max = 2 * limits::redis_rooms_max;
 
 net::outgoing frame_of(const frame::event& event, net::traffic kind,
@@ -109,7 +109,8 @@ void hub::take(const publication& heard) {
     on_presence(in);
 }
 
-/// Pub/sub messages may have been lost, so all clients must resync.
+/// Called after a Redis subscription reconnects. Pub/sub messages may have been
+/// lost, so all clients must resync.
 void hub::on_gap() {
   const auto event = frame_of(frame::resync_event{static_cast<std::uint32_t>(
                                 in_ms(limits::resync_spread))},
@@ -121,7 +122,8 @@ void hub::on_gap() {
   }
 }
 
-/// Stage 2, step 3: Alice's clients receive the message.
+/// Delivers a published chat message to the room's connected members
+/// (README.md, stage 2, step 3).
 void hub::on_message(field_reader& in, const std::string& text) {
   const auto room = in.text("room", limits::conv_bytes_max);
   const auto seq = in.seq("seq", 1);
@@ -155,7 +157,8 @@ void hub::on_room(field_reader& in) {
   tell(room, frame_of(event, net::traffic::message, event.conv.conv));
 }
 
-/// Stage 1, step 8: the others see that Bob is online.
+/// Delivers a user's presence change to the members of their rooms (README.md,
+/// stage 1, step 8).
 void hub::on_presence(field_reader& in) {
   frame::presence_row row;
   row.user = in.user("user");
@@ -166,7 +169,9 @@ void hub::on_presence(field_reader& in) {
     return;
   if (const auto own = people_.find(row.user);
       own != people_.end() && own->second.status != offline) {
-    if (row.status == offline) // left another process, but is still here
+    // The user disconnected from another server process, but is still connected
+    // to this one, so publish the current status again.
+    if (row.status == offline)
       return show(topic_presence, own->second, own->second.status);
     own->second.status = row.status;
   }

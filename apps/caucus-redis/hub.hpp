@@ -59,7 +59,7 @@ private:
   std::unordered_map<std::string, std::vector<person*>> rooms_;
 };
 
-/// Spawns the actor that passes pub/sub messages to `here`.
+/// Spawns the actor that passes pub/sub messages to this process's hub, `here`.
 [[nodiscard]] hub_actor spawn_hub(caf::actor_system& sys, io_unit& unit,
                                   hub& here);
 

@@ -14,16 +14,18 @@ inline constexpr std::size_t redis_rooms_max = 1000;
 /// How many rooms one user can add another to. If exceeded: `too_large`.
 inline constexpr std::size_t redis_rooms_of_one_max = 250;
 
-/// One unit of the `user_commands_per_second` rate limit covers this many rows
-/// that a script reads or writes, or bytes to and from Redis. Notifying
-/// `redis_people_per_row` members counts as one row.
+/// Rate-limit costs. Each of these counts as one command towards
+/// `user_commands_per_second`: `redis_rows_per_unit` rows (values that a script
+/// reads or writes), or `redis_bytes_per_unit` bytes to and from Redis.
+/// Notifying `redis_people_per_row` members counts as one row.
 inline constexpr std::size_t redis_rows_per_unit = 8;
 inline constexpr std::size_t redis_bytes_per_unit = 2048;
 inline constexpr std::size_t redis_people_per_row = 25;
 
 /// Queries pipelined to Redis in one write. The rest wait for the next batch.
 inline constexpr std::size_t redis_batch_max = 128;
-/// A query that may take milliseconds occupies this many slots of a batch.
+/// A slow query, which may take milliseconds, counts as this many queries
+/// towards `redis_batch_max`.
 inline constexpr std::size_t redis_heavy_weight = 32;
 /// Queued commands per user. If exceeded: `too_many_in_flight`.
 inline constexpr std::size_t redis_user_queries_max = 1024;

@@ -55,7 +55,7 @@ net::server_options options_of(const host_port& listen) {
 }
 
 /// Returns the signals that stop the process. Call this before the first thread
-/// starts, because threads inherit the settings.
+/// starts, because threads inherit the signal mask.
 sigset_t take_signals() {
   sigset_t signals;
   sigemptyset(&signals);
@@ -111,8 +111,9 @@ void add_limits(CLI::App& app, client_limits& into) {
                  boost::asio::post(server.context(0), std::move(work));
                }};
   const auto hub = spawn_hub(sys, unit, shared.here);
-  // A new room must reach clients before its first message, so these two topics
-  // share a connection. Presence and typing need no such ordering.
+  // The announcement of a new room must reach clients before its first message,
+  // so these two topics share a connection. Presence and typing need no such
+  // ordering.
   spawn_subscriber(sys, where, {topic_messages, topic_room_add}, hub);
   spawn_subscriber(sys, where, {topic_member_add, topic_presence, topic_typing},
                    hub);

@@ -17,8 +17,9 @@ namespace caucus::redis {
 /// Thread safe.
 class password_workers {
 public:
-  /// Called exactly once. `has_turn` is false if the client has disconnected,
-  /// the queue is full, or the job has timed out.
+  /// A hashing job, called exactly once. `has_turn` is false, meaning "do not
+  /// hash", if the client has disconnected, the queue is full, or the job has
+  /// timed out.
   using work = std::function<void(bool has_turn)>;
 
   explicit password_workers(std::size_t threads) {

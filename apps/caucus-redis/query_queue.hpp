@@ -60,7 +60,8 @@ public:
     return batch;
   }
 
-  /// Charges the user, even if the client no longer waits for the response.
+  /// Completes a query, and charges its cost to the user's rate limit, even if
+  /// the client no longer waits for the response.
   void finish(const job& ended, answer got, time now) {
     quotas_.enter(ended.asked.user, now)
       .held.owe(now, rate_cost_of(ended.asked, got));
@@ -70,8 +71,9 @@ public:
   [[nodiscard]] bool empty() const noexcept { return jobs_.empty(); }
 
 private:
-  /// The rate-limit cost in addition to the one unit that `take_batch` charged.
-  /// It is derived from the measured work, so commands need no cost table.
+  /// The query's rate-limit cost, beyond the base cost of 1 that `take_batch`
+  /// charged. It is derived from the measured work, so commands need no cost
+  /// table.
   static std::uint32_t rate_cost_of(const query& asked, const answer& got) {
     auto bytes = bytes_of(got);
     for (std::size_t i = 2; i < asked.words.size(); ++i) // skip EVAL and script
@@ -92,7 +94,7 @@ private:
       waiting_.erase(gone.asked.user);
   }
 
-  /// Large enough for one heartbeat per user.
+  /// The queue is large enough to hold a presence renewal for every user.
   fair_queue<user_id, job> jobs_{limits::connections_max};
   std::unordered_map<user_id, std::size_t> waiting_; // jobs of each user
   net::quota_table<user_id> quotas_;

@@ -24,8 +24,9 @@ constexpr timeval patience{5, 0};
 constexpr std::chrono::milliseconds retry_min = 100ms, retry_max = 2s;
 constexpr const char* secret_key = "chat:token_secret";
 
-/// Counts reconnects of the data connection. It may now point to another Redis
-/// server, so the subscriber connections reconnect when this changes.
+/// Counts reconnects of the Redis connection that runs queries. It may now
+/// point to another Redis server, so the subscriber connections reconnect when
+/// this changes.
 std::atomic<std::uint64_t> reconnects{0};
 
 /// After a failover, the old primary is a replica and rejects writes. Redis 6
@@ -195,8 +196,8 @@ private:
     return promise;
   }
 
-  /// Flushes through the mailbox, so that pending queries join the fair queue
-  /// first.
+  /// Schedules `flush` with a message to this actor, so that the queries
+  /// already in its mailbox can compete for the next batch.
   void flush_later() {
     if (!queue_.empty() && !std::exchange(will_flush_, true))
       self_->send(self_, caf::tick_atom_v);

@@ -20,11 +20,13 @@ using command = std::vector<std::string>;
 
 struct query {
   command words;
-  /// The user who is charged for the query. Empty for logins and registrations.
+  /// The user whose rate limit is charged for the query. Empty for logins and
+  /// registrations.
   user_id user{};
-  /// Whether limits may reject the query, because a client can retry it.
+  /// Whether the query may be rejected when a limit is exceeded. True for
+  /// queries that a client can retry.
   bool may_refuse = false;
-  /// The query reads and writes only a few rows.
+  /// The query reads and writes only a few Redis values.
   bool is_light = false;
   /// The query is skipped if this client has disconnected.
   cancel_token client{};
@@ -38,7 +40,7 @@ struct answer {
   /// so the outcome is unknown.
   errc error = errc::none;
   std::uint32_t retry_after_ms = 0; // errors only; 0: unknown
-  std::size_t rows = 0;             // read or written by a script
+  std::size_t rows = 0;             // values that a script read or wrote
 };
 
 /// A pub/sub message. An empty topic means that the subscriber has just
@@ -54,7 +56,8 @@ struct address {
   std::string password{}; // empty: none
 };
 
-/// Whether the data connection is up. Readable from any thread.
+/// Whether the Redis connection that runs queries is up. Readable from any
+/// thread.
 inline std::atomic<bool> redis_is_up{false};
 
 /// Responds to each query exactly once. One user's queries run in order.

@@ -19,8 +19,8 @@ std::string text_body(std::string_view text) {
   return json_of([&](json_fields& put) { put("text", text); });
 }
 
-/// Whether the room name is valid: its key must not collide with another room's
-/// `:members`, `:info` or `:read` key.
+/// Whether the room name is valid: its Redis key must not collide with another
+/// room's `:members`, `:info` or `:read` key.
 bool is_room(const std::string& room) {
   if (room.starts_with("d:"))
     return std::ranges::all_of(
@@ -95,7 +95,8 @@ conv_entry read_message(std::string_view json, message_seq seq, unix_ms ts) {
         : text_body(in.opaque("msg", limits::body_bytes_max, optional));
   if (out.from.value().empty()) // not a chat message
     out.from = user_id{"unknown"};
-  if (message.cid.empty()) // other applications store no `cid`
+  // Other applications store no idempotency key (`cid`).
+  if (message.cid.empty())
     message.cid = std::to_string(seq.value());
   if (message.body.empty())
     message.body = "{}";
@@ -172,8 +173,8 @@ std::string constant(const char* name, std::size_t value) {
   return "local " + std::string{name} + " = " + std::to_string(value) + '\n';
 }
 
-/// Wraps a script so that `redis.call` counts rows for rate limiting. `body`
-/// must return a table or an error code.
+/// Wraps a Lua script so that it counts the values (`rows`) that it reads or
+/// writes, for rate limiting. `body` must return a table or an error code.
 std::string counted(const std::string& body) {
   return R"lua(
 local rows, call = 0, redis.call
@@ -191,7 +192,8 @@ return {rows, result}
 )lua";
 }
 
-// Publishes an event to a room, and adds the fan-out to the script's cost.
+// A Lua function that publishes an event to a room. The script's rate-limit
+// cost grows with the number of members.
 const std::string tell
   = constant("people_per_row", limits::redis_people_per_row) + R"lua(
 local function tell(room, topic, text)
@@ -248,11 +250,10 @@ answer read_script_answer(answer got) {
   return result;
 }
 
-// Stage 2, step 2: stores and publishes a message. A retry finds the identical
-// JSON and gets the original response. Scores increase strictly, so a message's
-// `seq` is its rank + 1.
-// ARGV: user, room, message, prefix of the JSON to publish, bytes per day.
-// Returns seq and score.
+// Stores and publishes a message (README.md, stage 2, step 2). A retry finds
+// the identical JSON and gets the original response. Scores increase strictly,
+// so a message's `seq` is its rank + 1. ARGV: user, room, message, prefix of
+// the JSON to publish, bytes per day. Returns seq and score.
 const std::string script_send = counted(tell + may_store + R"lua(
 local room = 'chat:room:' .. ARGV[2]
 if redis.call('SISMEMBER', room .. ':members', ARGV[1]) == 0 then return 'conv_not_found' end
@@ -272,9 +273,10 @@ tell(room, 'messages', string.format('%s,"seq":%d,"score":"%s",%s',
 return {seq, score}
 )lua");
 
-// ARGV: user, room, after, before, limit (empty if absent).
-// Returns the latest seq, the seq of the first message, and the messages with
-// their scores. Reads one message at a time until the page is full.
+// Reads a page of message history. ARGV: user, room, after, before, limit
+// (empty if absent). Returns the latest seq, the seq of the first message, and
+// the messages with their scores. Reads one message at a time until the page is
+// full.
 const std::string script_page = counted(page_bytes + R"lua(
 local room = 'chat:room:' .. ARGV[2]
 if redis.call('SISMEMBER', room .. ':members', ARGV[1]) == 0 then return 'conv_not_found' end
@@ -293,8 +295,9 @@ end
 return {head, step == 1 and seq - #found / 2 or seq + 1, found}
 )lua");
 
-// ARGV: owner, room, title, bytes per day, other members. Returns 1, or 0 if
-// the room exists. `rooms_by:NAME` counts a user's rooms that NAME has created.
+// Creates a room. ARGV: owner, room, title, bytes per day, other members.
+// Returns 1, or 0 if the room exists. `rooms_by:NAME` counts a user's rooms
+// that NAME has created.
 const std::string script_create
   = counted(constant("rooms_max", limits::redis_rooms_max)
             + constant("rooms_of_one_max", limits::redis_rooms_of_one_max)
@@ -327,9 +330,9 @@ redis.call('PUBLISH', 'room_add', cjson.encode({room = room, title = ARGV[3],
 return {1}
 )lua");
 
-// ARGV: user, after, limit, and optionally 'last' to include each room's last
-// message. For a single room: user, room.
-// Returns the next page's cursor, and a row for each of the user's rooms.
+// Lists a user's rooms. ARGV: user, after, limit, and optionally 'last' to
+// include each room's last message. For a single room: user, room. Returns the
+// next page's cursor, and a summary of each room.
 const std::string script_rooms = counted(page_bytes + page_of + R"lua(
 local rooms, next = {ARGV[2]}, ''
 if ARGV[3] then
@@ -353,9 +356,8 @@ if #found == 0 and not ARGV[3] then return 'conv_not_found' end
 return {next, found}
 )lua");
 
-// ARGV: user, room, after, limit.
-// Returns the next page's cursor, and each member's name, status and last-seen
-// time.
+// Lists a room's members. ARGV: user, room, after, limit. Returns the next
+// page's cursor, and each member's name, status and last-seen time.
 const std::string script_members = counted(page_of + R"lua(
 local key = 'chat:room:' .. ARGV[2] .. ':members'
 if redis.call('SISMEMBER', key, ARGV[1]) == 0 then return 'conv_not_found' end
@@ -367,15 +369,15 @@ end
 return {next, users}
 )lua");
 
-// ARGV: user. Returns the user's chosen status and rooms, or `bad_token` if the
-// account no longer exists in Redis.
+// Runs when a client authenticates. ARGV: user. Returns the user's chosen
+// status and rooms, or `bad_token` if the account no longer exists in Redis.
 const std::string script_hello = counted(R"lua(
 local user = 'user:' .. ARGV[1]
 if redis.call('HEXISTS', user, 'password') == 0 then return 'bad_token' end
 return {redis.call('HGET', user, 'status'), redis.call('SMEMBERS', user .. ':rooms')}
 )lua");
 
-// ARGV: user, room, seq.
+// Advances the user's read position in a room. ARGV: user, room, seq.
 const std::string script_mark = counted(R"lua(
 local room = 'chat:room:' .. ARGV[2]
 if redis.call('SISMEMBER', room .. ':members', ARGV[1]) == 0 then return 'conv_not_found' end
@@ -383,7 +385,7 @@ redis.call('ZADD', room .. ':read', 'GT', ARGV[3], ARGV[1])
 return {}
 )lua");
 
-// ARGV: user, room, the JSON to publish.
+// Publishes a typing indicator. ARGV: user, room, the JSON to publish.
 const std::string script_typing = counted(tell + R"lua(
 local room = 'chat:room:' .. ARGV[2]
 if redis.call('SISMEMBER', room .. ':members', ARGV[1]) == 0 then return 'conv_not_found' end

@@ -11,7 +11,7 @@
 
 namespace caucus::redis {
 
-// Pub/sub topics. `messages` and `member_add` come from the case study.
+// Pub/sub topics. `messages` and `member_add` come from docs/case_study.md.
 
 inline constexpr const char* topic_messages = "messages";     // a new message
 inline constexpr const char* topic_room_add = "room_add";     // a new room
@@ -31,7 +31,8 @@ inline constexpr const char* topic_typing = "typing";
 }
 
 [[nodiscard]] std::uint64_t number_of(const answer& answer) noexcept;
-/// Scores are Unix time in seconds, with a fraction.
+/// Converts a message's sorted-set score, which is Unix time in fractional
+/// seconds, to milliseconds.
 [[nodiscard]] unix_ms ms_of(const std::string& score);
 
 // -- messages -----------------------------------------------------------------
@@ -49,11 +50,12 @@ inline constexpr const char* topic_typing = "typing";
 [[nodiscard]] frame::history_page
 read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
 
-/// Reads a row of `script_rooms`.
+/// Parses one room's summary from the result of `script_rooms`.
 [[nodiscard]] frame::conv_summary read_row(const user_id& user,
                                            const answer& row);
 
-/// A `sync` row without messages. Its range shows where the client must resume.
+/// Builds one conversation's part of a `sync` response. It has no messages,
+/// only a seq range that shows where the client must resume.
 [[nodiscard]] frame::sync_row empty_sync_row(frame::conv_summary summary,
                                              std::optional<message_seq> since);
 
@@ -65,8 +67,9 @@ read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
 [[nodiscard]] command eval(const std::string& script, const user_id& user,
                            command arguments);
 
-/// Unwraps a script's reply, a pair of row count and result. Returns the result
-/// with `rows` set, and with `error` if the script returned an error code.
+/// Unwraps a script's reply, a pair of the number of values accessed and the
+/// result. Returns the result with `rows` set, and with `error` if the script
+/// returned an error code.
 [[nodiscard]] answer read_script_answer(answer got);
 
 extern const std::string script_send, script_page, script_create, script_rooms,

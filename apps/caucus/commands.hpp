@@ -17,16 +17,17 @@ using runner = std::function<int()>;
 using wrong_options = std::invalid_argument;
 
 namespace chat {
-/// Exit code 1: a failure, or unsent messages.
+/// `caucus chat` exits with 1 on failure, or if messages remain unsent.
 [[nodiscard]] runner add_chat(CLI::App& app);
 } // namespace chat
-/// Exit code 1: the run had errors or losses (see `good` in load/report.hpp).
+/// `caucus load` exits with 1 if the run had errors or losses (see `good` in
+/// load/report.hpp).
 [[nodiscard]] runner add_load(CLI::App& app);
 [[nodiscard]] runner add_probe(CLI::App& app);
 [[nodiscard]] runner add_admin(CLI::App& app);
-/// Exit code 1: some records were not imported.
+/// `caucus import` exits with 1 if some records were not imported.
 [[nodiscard]] runner add_import(CLI::App& app);
-/// Exit code 1: files are missing.
+/// `caucus export` exits with 1 if files are missing from the export.
 [[nodiscard]] runner add_export(CLI::App& app);
 
 /// Adds an option that takes one of the words in `names`. CLI11's own support

@@ -48,7 +48,7 @@ CURL* make_curl_handle() {
 
 } // namespace
 
-/// The handle keeps its connection open between requests.
+/// The libcurl handle keeps its connection open between requests.
 struct http_client::impl {
   impl(const target& where, clock::time_point until, std::string bearer,
        std::string trusted)
@@ -57,8 +57,8 @@ struct http_client::impl {
     set(CURLOPT_URL, ((where.tls ? "https://" : "http://") + host).c_str());
     set(CURLOPT_DISALLOW_USERNAME_IN_URL, 1L);
     set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
-    // Ignores `http_proxy` and the like, as our WebSocket does. A proxy would
-    // see the token of a request to this machine.
+    // Ignore `http_proxy` and similar variables, like our WebSocket client.
+    // Otherwise a proxy would see the token even in requests to localhost.
     set(CURLOPT_PROXY, "");
     set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_QUICK_EXIT, 1L); // do not wait for DNS after the deadline

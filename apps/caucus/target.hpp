@@ -18,8 +18,9 @@ struct target {
   std::string host; // without brackets
   std::string port;
   bool tls = false;
-  /// The URL comes from a local data directory, so it is trusted. Certificate
-  /// verification is skipped, because the certificate names the public host.
+  /// True if the URL was read from a local node's data directory, and so is
+  /// trusted. Certificate verification is skipped, because the certificate
+  /// names the public host.
   bool own = false;
   /// The path under which a proxy serves the node, such as `/chat`.
   std::string base{};

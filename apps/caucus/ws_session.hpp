@@ -14,7 +14,7 @@ class io_context;
 
 namespace caucus::cli {
 
-/// One WebSocket to the node. Use it only on the loop's thread.
+/// One WebSocket to the node. Use it only on the event loop's thread.
 class session {
 public:
   virtual ~session() = default;
@@ -35,8 +35,8 @@ struct closing {
   std::string why{};         // one line for the user
 };
 
-/// Receives a connection's events on the loop's thread. The owner must stay
-/// alive until the loop ends or it calls `cut`.
+/// Receives a connection's events on the event loop's thread. The owner must
+/// stay alive until the loop ends or it calls `cut`.
 class session_owner {
 public:
   virtual ~session_owner() = default;

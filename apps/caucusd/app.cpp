@@ -75,8 +75,8 @@ int report_dry_run(const config& settings) {
   return 0;
 }
 
-/// Waits for a signal. Until the cluster's setup state is known, also polls it
-/// in order to log the setup link.
+/// Waits for a signal. Meanwhile, polls until it is known whether to log the
+/// setup link, the URL that creates the first operator.
 int await_signal(const node& self, bool& has_announced) {
   constexpr timespec rediscover{.tv_sec = 0, .tv_nsec = 20'000'000};
   for (;;) {
@@ -88,8 +88,8 @@ int await_signal(const node& self, bool& has_announced) {
   }
 }
 
-/// Writes the address file for `caucus admin`, and notifies systemd that the
-/// client port is open. Call only once.
+/// Records the node's URL in the data directory for `caucus admin`, and
+/// notifies systemd that the client port is open. Call only once.
 void announce_port(const node& self, const config& settings) {
   const auto here = join_address({reachable_host(settings.host), self.port()});
   if (const auto why = leave_address(settings.data, self.scheme() + here);
@@ -115,8 +115,9 @@ void serve(node& self, const config& settings, bool has_waited) {
       spdlog::info("msg=nothing_to_reload signal={}", signal);
   spdlog::info("msg=stopping signal={}", signal);
   // A second signal kills the process during a slow shutdown. That is safe,
-  // because acknowledged writes are on disk. A removed node has signalled
-  // itself, so the operator's first signal must not count as the second.
+  // because acknowledged writes are on disk. A node that was removed from the
+  // cluster has sent itself SIGTERM, so the operator's first signal must not
+  // count as the second.
   if (!self.removed())
     pthread_sigmask(SIG_UNBLOCK, &stop_signals, nullptr);
   self.stop();

@@ -64,7 +64,8 @@ bool destination_filter::is_own(const std::string& ip, const cluster_map* map,
   if (!resolved_at_
       || now - *resolved_at_ >= in_ms(limits::own_address_cache_time)) {
     resolved_at_ = now;
-    // A DNS outage must not unblock the known addresses.
+    // If DNS fails, keep the previous addresses, so that requests to them stay
+    // blocked.
     if (auto ips = resolve_destinations(public_host_); !ips.empty())
       public_ips_ = std::move(ips);
   }

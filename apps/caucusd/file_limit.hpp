@@ -10,7 +10,7 @@ namespace caucus::node {
 struct file_shares {
   /// Client sockets; at most `limits::connections_max`.
   std::size_t connections = 0;
-  /// Tables that RocksDB keeps open; at most `limits::store_files_max`.
+  /// SST files that RocksDB keeps open; at most `limits::store_files_max`.
   std::size_t store = 0;
   /// Files that the search index keeps open.
   std::size_t search = 0;

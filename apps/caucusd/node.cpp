@@ -87,8 +87,9 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
   load_scheduler(cfg);
   cfg.set("caf.scheduler.max-threads", settings.sizes.worker_threads);
   cfg.set("caf.scheduler.max-throughput", limits::actor_messages_per_turn);
-  // Connection actors are excluded, because CAF's metrics would add a clock
-  // read and three counter updates to every delivery.
+  // Enable CAF's per-actor metrics. Connection actors are excluded, because
+  // CAF's metrics would add a clock read and three counter updates to every
+  // delivery.
   cfg.set("caf.metrics-filters.actors.includes",
           std::vector<std::string>{
             "router", "shard", "conversation", "presence", "sequencer",
@@ -148,8 +149,8 @@ start_filtered_sender(outbound::sender_options sender, const config& options,
   return outbound::start_sender(std::move(sender));
 }
 
-/// Logs only changes in a cluster link's state, because a dead peer is
-/// redialled continuously.
+/// Logs connections to other nodes. Only state changes are logged, because a
+/// dead peer is redialled continuously.
 class link_log {
 public:
   void operator()(const link_report& report) {
@@ -203,7 +204,7 @@ net::server_options node::make_server_options() const {
           options_.sizes.io_threads,
           open_files_.connections,
           {options_.access.tls_cert.string(), options_.access.tls_key.string()},
-          {}, // `obey` sets the limits and origins
+          {}, // `node::obey` sets client limits and allowed origins later
           options_.access.addresses,
           {},
           options_.cluster.client_url.starts_with("https://"),
@@ -275,7 +276,9 @@ void node::start_all(found_on_disk found) {
   services_->settings.welcome.set(settings_->get().values.welcome);
   if (options_.cluster.listen)
     services_->settings.map_lease_end = 0;
-  if (identity_.map.version != 0) // replicas need the cluster version early
+  // Publish the stored cluster metadata first, because replicas need the
+  // cluster version as they start.
+  if (identity_.map.version != 0)
     services_->settings.map.put(identity_.map);
   const bool is_empty = std::ranges::all_of(
     found.logs, [](const auto& log) { return log.replica == replica_id{}; });
@@ -488,7 +491,8 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
     const auto url = page_url();
     accounts.contact = "https://" + printable_authority(url);
   }
-  if (find_row(changed, "push-fcm")) // a new account needs a new access token
+  // New Firebase credentials need a new OAuth access token.
+  if (find_row(changed, "push-fcm"))
     fcm_account_.set(accounts.fcm
                        ? std::make_shared<outbound::fcm_account>(*accounts.fcm)
                        : nullptr);
@@ -543,9 +547,9 @@ void node::replace_relying_party(
 
 // -- cluster membership -------------------------------------------------------
 
-/// Signals the main thread to shut down, because this node was removed, is a
-/// duplicate, or no longer supports the cluster version. Thread safe and
-/// idempotent.
+/// Signals the main thread to shut down, because this node was removed from the
+/// cluster, has the same identity as another running node, or no longer
+/// supports the cluster version. Thread safe and idempotent.
 void node::leave(std::string_view event, std::string_view reason) {
   if (removed_.exchange(true))
     return;
@@ -644,7 +648,7 @@ void node::start_store_monitor() {
     services_->file_store));
 }
 
-/// Starts accepting cluster links and join requests from other nodes.
+/// Starts accepting connections and join requests from other nodes.
 void node::open_cluster() {
   if (!gate_)
     return;
@@ -695,8 +699,8 @@ void node::transfer_leaderships() {
       });
 }
 
-/// Sends `goaway` to all clients, and waits up to `close_grace` for them to
-/// disconnect.
+/// Asks all clients to reconnect (`goaway`), and waits up to `close_grace` for
+/// them to disconnect.
 void node::drain_clients() {
   caf::scoped_actor self{*system_};
   for (const auto& relay : services_->actors.relays)
@@ -720,7 +724,8 @@ void node::end_actors() {
   // exits.
   caf::anon_send_exit(supervisor_, caf::exit_reason::user_shutdown);
   {
-    // Must be destroyed before `await_all_actors_done`.
+    // This block destroys the scoped actor before `await_all_actors_done`,
+    // which would otherwise wait for it.
     caf::scoped_actor self{*system_};
     self->wait_for(supervisor_);
   }

@@ -49,7 +49,7 @@ struct wait_hooks {
   std::function<bool()> stopped;    // whether the process must stop
 };
 
-/// The listen address and TLS configuration for cluster links.
+/// The listen address and TLS configuration for connections between nodes.
 [[nodiscard]] remoting_options remoting_of(const cluster_config& cluster);
 
 /// A running node. Use it only on the main thread: call `start`, then `stop`.
@@ -80,14 +80,15 @@ public:
     return options_.access.tls() ? "https://" : "http://";
   }
 
-  /// Reloads the client port's TLS certificate, key files named in options, the
-  /// cluster secret and the metrics token, and logs each result. If a file is
-  /// invalid, its previous content stays in use. Returns false if there is
-  /// nothing to reload.
+  /// Reloads the client port's TLS certificate, credential files named in
+  /// options, the cluster secret and the metrics token, and logs each result.
+  /// If a file is invalid, its previous content stays in use. Returns false if
+  /// there is nothing to reload.
   bool reload();
 
-  /// Logs the setup link if it is still unused. Returns false if the setup
-  /// state is not known yet, in which case the caller should retry.
+  /// Logs the one-time URL that creates the first operator, if it is still
+  /// unused. Returns false if that is not known yet, in which case the caller
+  /// should retry.
   [[nodiscard]] bool announce_setup() const;
 
   /// The node's number in the cluster, after `start`.
@@ -105,7 +106,7 @@ private:
     std::string name;
   };
 
-  // node_join.cpp
+  // Defined in node_join.cpp.
   void find_identity(const wait_hooks& hooks);
   std::string check_folder();
   void start_discovery();
@@ -158,11 +159,11 @@ private:
     return handle;
   }
 
-  // node_rollback.cpp
+  // Defined in node_rollback.cpp.
   void start_rollback_detector();
   void write_disk_reports(std::stop_token stop);
 
-  // node_metrics.cpp
+  // Defined in node_metrics.cpp.
   void start_metrics();
   void append_identity(std::string& out) const;
   void append_state(std::string& out) const;

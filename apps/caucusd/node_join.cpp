@@ -1,4 +1,4 @@
-// Finds the node's number and its cluster, before any actor starts.
+// Determines the node's id and its cluster, before any actor starts.
 #include "actors/cluster/link/remoting.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -116,8 +116,9 @@ void node::start_discovery() {
   stop_if(discovery_->start());
 }
 
-/// Runs before joining, so that the cluster never gains an unreachable member.
-/// Until `open_cluster`, the port serves only the bootstrap handshake.
+/// Opens the port for other nodes before joining, so that the cluster never
+/// gains an unreachable member. Until `open_cluster`, the port serves only the
+/// bootstrap handshake.
 void node::open_cluster_port() {
   stop_if(problem_of(remoting_));
   stop_if(remoting_problem_);
@@ -198,7 +199,9 @@ void node::complete_proposal(cluster::initial_cluster& draft) const {
     = auth::load_or_create_secret(token_key_file(options_.data)).value();
   draft.token_secret = secret;
   draft.map.cluster = cluster_id{random_number()};
-  if (draft.folders.size() > 1) // a single node uses its own options
+  // Seed the cluster-wide settings from this node's startup options. A single
+  // node skips this, because it uses its options directly.
+  if (draft.folders.size() > 1)
     draft.map.settings
       = make_settings(std::make_shared<auth::token_authority>(secret), {})
           ->find_update({});
@@ -233,15 +236,18 @@ void node::load_secret() {
   (void)services_->token_keys->merge(secret); // already validated
   refusals_ = std::make_shared<auth::token_refusals>(
     [services = services_](const auth::token_refusal& refusal) {
-      // Use a separate log event per claim, so that a flood of invalid tokens
-      // cannot hide other kinds of token error.
+      // Use a separate log event for each JWT claim that can fail validation,
+      // so that a flood of invalid tokens cannot hide other kinds of token
+      // error.
       const auto claim
         = auth::token_fault_names[static_cast<std::size_t>(refusal.fault)];
       services->events.add(log_level::warning,
                            "token_refused claim=" + std::string{claim}, {},
                            refusal.why);
     });
-  (void)keys_->take(identity_.map.keys); // no connections to revoke yet
+  // Load the API keys. Revocations can be ignored, because no client is
+  // connected yet.
+  (void)keys_->take(identity_.map.keys);
   const auto is_cut_off = [this] {
     return !services_->settings.are_current(mono_now(system_.get()));
   };
@@ -250,8 +256,8 @@ void node::load_secret() {
 }
 
 void node::load_settings() {
-  // After a crash or repair, the state machine's cluster map can be newer than
-  // the cached copy.
+  // After a crash or repair, the cluster metadata in the Raft state machine can
+  // be newer than the cached copy.
   const auto applied = db_->state().cluster();
   const bool is_ahead
     = applied.version > identity_.map.version && !applied.settings.empty();
@@ -329,7 +335,7 @@ std::string node::page_url() const {
 bool node::announce_setup() const {
   if (!frontend_.ready() || services_->settings.map.format().version == 0)
     return false;
-  // Like the audit log, this line must not depend on --log-level.
+  // Write the setup URL to the audit log, so that --log-level cannot hide it.
   if (const auto map = services_->settings.map.get();
       frontend_.awaits_setup() && map
       && logs_setup_links(*map, services_->settings.get().has_issuers))

@@ -29,9 +29,9 @@ void node::start_rollback_detector() {
     = std::jthread{std::bind_front(&node::write_disk_reports, this)};
 }
 
-/// Periodically saves the rollback detector's state, on a dedicated thread so
-/// that cluster links never wait for a stalled disk. Exits with a final save on
-/// `stop`, or when the node is quarantined, which is permanent.
+/// Periodically saves the state used to detect reverted disks. Runs on its own
+/// thread, so that traffic between nodes never waits for a stalled disk. Exits
+/// with a final save on `stop`, or once this node is permanently quarantined.
 void node::write_disk_reports(std::stop_token stop) {
   name_this_thread("disk_reports");
   auto& status = services_->status;

@@ -5,7 +5,8 @@
 
 namespace caucus {
 
-/// For example "1.0.0". The cluster version is in model/version.hpp.
+/// For example "1.0.0". The cluster version, which gates features during
+/// upgrades, is separate and defined in model/version.hpp.
 [[nodiscard]] std::string_view release_version() noexcept;
 
 } // namespace caucus

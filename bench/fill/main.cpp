@@ -161,8 +161,8 @@ void shard_log_writer::finish() {
     return;
   const log_index before{tail_.front().index.value() - 1};
   log_write all{.shard = shard_, .entries = {tail_.begin(), tail_.end()}};
-  // A complete log needs no snapshot. One at index 1 would be invalid, because
-  // C-Raft cannot send it to a new replica.
+  // Write a Raft snapshot only if log entries were dropped. A snapshot at index
+  // 1 would be invalid, because C-Raft cannot send it to a new replica.
   if (before > stored_) {
     all.snapshot
       = snapshot_meta{before, term_, configuration_, configuration_index_};
@@ -188,7 +188,8 @@ public:
       const auto user = user_at(i);
       shard(shard_of(user)).add(create_user{user, "", hash, began_ms_});
     }
-    // Shard by shard, so that rows of one shard are close together on disk.
+    // Write shard by shard, so that each shard's database rows are close
+    // together on disk.
     std::vector<std::vector<std::uint64_t>> of_shard(limits::shard_count);
     for (std::uint64_t i = 0; i < asked_.conversations; ++i)
       of_shard[shard_of(conversation_at(i)).value()].push_back(i);
@@ -230,7 +231,8 @@ private:
         snowflake::make(began_ms_ + static_cast<unix_ms>(i), node_id{1}, 0)});
   }
 
-  /// Random words are the same as in bench/search.mjs.
+  /// Returns a message's text. The random words match the vocabulary that
+  /// bench/search.mjs searches for.
   std::string make_text(std::uint64_t number) {
     if (!asked_.random_words)
       return "a message of usual length, as people write them, "
@@ -247,8 +249,9 @@ private:
     return text + "hello";
   }
 
-  /// Adds each conversation to its members' lists, as a node's outbox worker
-  /// does.
+  /// Adds each conversation to its members' conversation lists. A running node
+  /// does this in the background, from the shard's outbox of cross-shard
+  /// updates.
   void deliver_outbox(shard_id from) {
     constexpr std::size_t rows_at_a_time = 10'000;
     auto& source = shard(from);
@@ -305,8 +308,9 @@ cli::histogram read_pages(storage::database& db, const flags& asked) {
 nlohmann::json run(const flags& asked) {
   storage::database_options options;
   options.dir = asked.data;
-  // Filling looks up each `cid`, which needs a cache for the filters of all
-  // tables. Reading pages uses the default cache, as a node does.
+  // Each write looks up its idempotency key, so filling needs a cache that
+  // holds all of RocksDB's Bloom filters. History reads use the default cache,
+  // as a node does.
   if (asked.pages == 0)
     options.block_cache_bytes = fill_cache_bytes;
   const auto db = storage::database::open(options).value();

@@ -10,8 +10,8 @@
 
 namespace caucus::bench {
 
-/// The callbacks through which a dialect sends data and reports events.
-/// Connections (`session`) are numbered from 0.
+/// The callbacks through which a protocol adapter (`dialect`) sends data and
+/// reports events. Connections (`session`) are numbered from 0.
 class room_events {
 public:
   virtual ~room_events() = default;
@@ -53,7 +53,8 @@ public:
     = 0;
 };
 
-/// Finds a dialect by the value of --dialect. Returns null if there is none.
+/// Finds a protocol adapter by the value of --dialect. Returns null if there is
+/// none.
 [[nodiscard]] std::unique_ptr<dialect> dialect_of(std::string_view name);
 
 } // namespace caucus::bench

@@ -29,7 +29,8 @@ public:
   cli::dialing how() const override { return {}; }
 
   void prepare(const cli::target& where, std::size_t sessions) override {
-    // Connections share accounts, because each costs two password hashes.
+    // Connections share accounts, because each account costs two password
+    // hashes.
     accounts_
       = cli::make_accounts(where, "room", std::min<std::size_t>(sessions, 100),
                            std::chrono::seconds{60});

@@ -33,11 +33,12 @@ struct room_report {
   cli::process_usage generator;
 };
 
-/// Opens all connections, of which up to 16 send messages. With a window, a
-/// message is in flight until its last recipient has it, so that servers with
-/// and without acknowledgements do the same work. With a rate, latency starts
-/// at the scheduled send time. Takes up to a minute to connect, then `seconds`,
-/// then up to 5 s to drain. Throws std::runtime_error.
+/// Opens all connections, of which up to 16 send messages. With a limit on
+/// messages in flight (`window`), a message is in flight until its last
+/// recipient has it, so that servers with and without acknowledgements do the
+/// same work. With a rate, latency starts at the scheduled send time. Takes up
+/// to a minute to connect, then `seconds`, then up to 5 s to drain. Throws
+/// std::runtime_error.
 [[nodiscard]] room_report run_room(dialect& speech, const cli::target& where,
                                    const room_options& options);
 

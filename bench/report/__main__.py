@@ -32,7 +32,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 
 def show(run):
     print(f"machine: {run.facts['cores']} cores, Linux {run.facts['kernel']}; the load generator shares them")
-    # The column of guarantees is too wide for a terminal, so only the HTML report has it.
+    # The last column, each server's guarantees, is too wide for a terminal, so only the HTML report has it.
     short_peers = [row[:-1] for row in peer_rows(run)]
     for found in (list(figure_rows(run)), short_peers, list(scenario_rows(run))):
         if len(found) > 1:

@@ -10,7 +10,8 @@ from figures import number
 from run import Run
 from tables import with_unit
 
-# `name` is the benchmark in caucus_bench. Its items are the operations.
+# A Limit is the baseline that a Row is compared with. `name` is a benchmark in caucus_bench, which reports each
+# operation as one Google Benchmark item.
 Limit = collections.namedtuple("Limit", "title name")
 Row = collections.namedtuple("Row", "actor operation name limit")
 REQUEST = Limit("CAF request", "bare_request")

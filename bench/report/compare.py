@@ -5,7 +5,7 @@ from tables import with_unit
 
 
 def leaves(value, path=()):
-    """Every number of nested objects, with its path."""
+    """Yields every number in nested dictionaries, with its key path."""
     if isinstance(value, dict):
         for key, inner in value.items():
             yield from leaves(inner, (*path, key))

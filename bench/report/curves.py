@@ -108,6 +108,6 @@ def by_store(run):
 
 
 def all_curves(run):
-    """(title, name of x, name of y, {series: [(x, y), ...]})"""
+    """Yields each chart as (title, x label, y label, {series: [(x, y), ...]})."""
     for part in (by_members, by_load, by_nodes, by_spread, by_store):
         yield from part(run)

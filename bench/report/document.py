@@ -23,8 +23,7 @@ def curve_rows(run):
 
 
 def peers_in_short(run):
-    """The peers' rows without their guarantees, which bench/peers/README.md
-    has."""
+    """Returns the table that compares chat servers, without the guarantees that bench/peers/README.md lists."""
     rows = [row[:6] + row[8:9] for row in peer_rows(run)]
     rows[0] = rows[0][:-1] + ("CPU per delivery, 1000 users, 20 messages per second",)
     return rows

@@ -1,4 +1,4 @@
-"""Computes the figures F1 to F12 of docs/internals/scaling.md from a run."""
+"""Computes the performance results labelled F1 to F12 in docs/internals/scaling.md from a run."""
 
 import dataclasses
 
@@ -36,7 +36,7 @@ def at_least(name, value, unit, least, beside="", limit=None):
 
 
 def by_ratio(name, value, unit, beside, limit, most=None, least=None):
-    """A figure whose goal is its ratio to the baseline."""
+    """Returns a result whose target is a ratio to a baseline, rather than an absolute value."""
     made = Figure(name, value, unit, beside=beside, limit=limit)
     made.goal = f"<= {most}x" if most else f">= {least}x"
     if made.ratio:
@@ -51,8 +51,8 @@ def number(value):
 
 
 def sync_us(run, *names):
-    """The smallest median sync time of the parts NAMES. With the smallest, a
-    moment in which the disk was busy does not make the goal easier."""
+    """Returns the lowest median disk sync time among the benchmarks NAMES. Taking the lowest keeps a briefly busy disk
+    from making the target easier."""
     found = [run.get(name, "p50_us") for name in names]
     return min((value for value in found if value), default=None)
 
@@ -69,8 +69,7 @@ def fan_out(run):
 
 
 def against_cheapest_peer(run, size):
-    """A delivery in the room of SIZE may cost no more than in any other
-    server."""
+    """The target: in a room of SIZE members, Caucus uses no more CPU per delivery than any other server."""
     costs = {
         name.split("-")[1]: run.get(name, "server", "cpu_us_per_unit")
         for name in run.measured
@@ -84,7 +83,7 @@ def against_cheapest_peer(run, size):
 
 
 def peers_durable(run):
-    """Compares with Redis that, like Caucus, syncs before it acknowledges."""
+    """Compares Caucus with a Redis server that also syncs to disk before it acknowledges."""
     peer = "room-redis_chat_durable-"
     yield Figure(
         "   16 users who all send, durable",
@@ -313,8 +312,7 @@ def real_clients(run):
 
 
 def all_figures(run):
-    """Yields all figures of a full run, and the measured ones of a partial
-    run."""
+    """Yields the report's results. If only some benchmarks ran, omits the results that were not measured."""
     for part in (
         real_clients,
         fan_out,
@@ -337,8 +335,7 @@ def all_figures(run):
 
 
 def bad_parts(run):
-    """Yields a line for each part in which a node failed, and for each figure
-    that a full run lacks."""
+    """Yields a line for each benchmark in which a node failed, and for each result that a full run lacks."""
     for name, part in run.measured.items():
         if is_bad(name, part):
             said = (

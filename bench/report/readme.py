@@ -5,9 +5,8 @@ import math
 
 from document import measured, with_table
 
-# Each panel has a title, the value that it shows, and bars. A bar has a name,
-# a part of the run, and whether the server syncs before it acknowledges. Caucus is
-# first.
+# The chart's panels. Each has a title, the value that it shows, and bars. A bar has a label, a benchmark name, and
+# whether the server syncs to disk before it acknowledges. Caucus is first.
 PANELS = (
     (
         "Three replicas: messages stored per second",
@@ -32,8 +31,8 @@ PANELS = (
     ),
 )
 
-# Each row has a name, the path of its value, the part of Caucus, and two other
-# servers: one that syncs before it acknowledges, and one that does not.
+# Each table row has a label, the JSON path of its value, the name of the Caucus benchmark, and two other servers: one
+# that syncs to disk before it acknowledges, and one that does not.
 ROWS = (
     (
         "Messages stored per second, three replicas",

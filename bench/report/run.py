@@ -10,25 +10,25 @@ import subprocess
 
 
 class Run:
-    """`measured` maps the name of a part to the JSON that it wrote."""
+    """`measured` maps the name of each benchmark to the JSON that it wrote."""
 
     def __init__(self, facts, measured):
         self.facts = facts
         self.measured = measured
-        # A full run should have every figure.
+        # True if all benchmarks were run, in which case a missing result is an error.
         self.whole = facts.get("whole", False)
 
     @classmethod
     def of_folder(cls, folder):
-        """Reads FOLDER/NAME.json of every part; a part that failed has no file.
-        facts.json describes the machine when the run began."""
+        """Reads FOLDER/NAME.json for every benchmark; one that failed has no file. facts.json describes the machine
+        when the run began."""
         measured = {}
         for path in sorted(pathlib.Path(folder).glob("*.json")):
             try:
                 measured[path.stem] = json.loads(path.read_text())
             except ValueError:
                 pass  # the program was killed while it wrote this file
-        # The context has the host name and paths, which stay private.
+        # Drop Google Benchmark's `context`, because it reveals the host name and local paths.
         measured.get("actors", {}).pop("context", None)
         return cls(measured.pop("facts", None) or facts_of_here(), measured)
 
@@ -41,8 +41,8 @@ class Run:
         pathlib.Path(path).write_text(json.dumps({"facts": self.facts, "measured": self.measured}, indent=1) + "\n")
 
     def get(self, name, *path):
-        """A measured value. None if it is missing, or if the node failed in
-        this part: how fast it fails does not matter."""
+        """Returns a value from the benchmark NAME. None if it is missing, or if the node failed, which makes the
+        timings meaningless."""
         value = self.measured.get(name)
         if is_bad(name, value):
             return None
@@ -61,7 +61,7 @@ class Run:
         return None
 
     def curve(self, prefix, *path):
-        """Points (NUMBER, value) from all parts named PREFIX-NUMBER, sorted."""
+        """Points (NUMBER, value) from all benchmarks named PREFIX-NUMBER, sorted."""
         points = []
         for name in self.measured:
             number = name.removeprefix(prefix + "-")
@@ -71,7 +71,7 @@ class Run:
         return sorted(points)
 
     def largest(self, prefix):
-        """The largest NUMBER of all parts named PREFIX-NUMBER, or None."""
+        """The largest NUMBER of all benchmarks named PREFIX-NUMBER, or None."""
         numbers = [
             int(name.removeprefix(prefix + "-")) for name in self.measured if name.removeprefix(prefix + "-").isdigit()
         ]
@@ -89,9 +89,8 @@ def was_only_slowed(part):
 
 
 def is_bad(name, part):
-    """Whether a Caucus node had errors or lost messages in this part. The parts
-    `members` and `rate` may offer more than a node can take, and then meet
-    back-pressure."""
+    """Whether a Caucus node had errors or lost messages in this benchmark. The `members` and `rate` benchmarks may
+    overload the node, so back-pressure is no failure there."""
     return isinstance(part, dict) and (
         part.get("good") is False
         and not (name.startswith(("members-", "rate-")) and was_only_slowed(part))

@@ -9,13 +9,13 @@ TOP, PANEL, GAP = 56, 120, 48
 
 
 def round_up(value):
-    """The next of 1, 2, 5, 10, 20 and so on."""
+    """Rounds VALUE up to 1, 2, 5, 10, 20 and so on."""
     power = 10 ** math.floor(math.log10(max(value, 1)))
     return next(step * power for step in (1, 2, 5, 10) if step * power >= value)
 
 
 def panels_of(samples):
-    """{title: {name of a line: its values}}"""
+    """Returns the data of each chart: {title: {series name: values}}."""
 
     def latency(key):
         return [sample["delivery"][key] / 1000 for sample in samples]
@@ -44,7 +44,7 @@ def panel(title, lines, xs, top):
 
 
 def timeline(day):
-    """DAY is a part `long-day-NODES`, as bench/day.mjs writes it."""
+    """DAY is the result of a `long-day-NODES` benchmark, as bench/day.mjs writes it."""
 
     def x_of(seconds):
         return round(LEFT + (WIDTH - LEFT - RIGHT) * seconds / day["seconds"], 1)

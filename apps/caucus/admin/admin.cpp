@@ -46,7 +46,8 @@ using std::chrono::seconds;
 
 /// Timeout for a backup. The node itself times out 15 s earlier.
 constexpr seconds backup_time = limits::backup_time + seconds{15};
-/// Timeout for a purge. The node responds before it expires.
+/// Timeout for a purge, which removes deleted text from every node's disk. It
+/// is longer than the node's own timeouts.
 constexpr seconds purge_time
   = limits::purge_removal_wait + limits::purge_time + seconds{60};
 
@@ -92,15 +93,17 @@ int invite(const admin_options& options) {
   return 0;
 }
 
-/// The URL at which a browser reaches the web client. Any node accepts a setup
-/// link, so this is the `--client-url` of a running node, or the local address.
+/// The web client URL for the setup link, which creates the first operator. Any
+/// node accepts that link, so this is the `--client-url` of a running node, or
+/// the local address.
 std::string find_web_client_url(const admin_options& local) {
   const auto own = node::find_address(local.data).value_or("");
   const auto cluster = json::parse(ask(local, "GET", "/api/v1/admin/cluster"));
   std::vector<std::string> urls;
   for (const auto& each : cluster.at("nodes")) {
     const auto url = each.at("client_url").get<std::string>();
-    // Without the option, a single node reports its wildcard listen address.
+    // Skip wildcard addresses such as 0.0.0.0, which a single node reports if
+    // it has no `--client-url`.
     if (const auto where = parse_target(url);
         where && node::reachable_host(where->host) == where->host
         && each.at("up").get<bool>())
@@ -109,7 +112,9 @@ std::string find_web_client_url(const admin_options& local) {
   return urls.empty() || std::ranges::count(urls, own) > 0 ? own : urls.front();
 }
 
-/// Signs the link locally, so that no API key or token can create an operator.
+/// Prints the URL that creates the first operator account. The URL is signed
+/// locally, not through the API, so that no API key or token can create an
+/// operator.
 int print_setup_link(const admin_options& options) {
   const auto code = auth::make_setup_code(
     authority_of(options.data), node::now_ms(), auth::setup_source::terminal);
@@ -136,7 +141,8 @@ std::string user_path(const admin_options& options) {
 int print_reset_link(const admin_options& options) {
   const auto answer
     = json::parse(ask(options, "POST", user_path(options) + "/reset"));
-  // Behind a reverse proxy, the node may not have its public URL.
+  // Prefer `--url`: behind a reverse proxy, the node may not know its public
+  // URL.
   const auto& page = options.url;
   std::cout << (page.empty()
                   ? answer.at("link").get<std::string>()
@@ -325,7 +331,8 @@ int remove_key(const admin_options& options) {
   return 0;
 }
 
-/// Prints all pages of `trace` or `revoke`. Returns whether anything was found.
+/// Runs `key trace` or `key revoke`, and prints the webhooks and accounts that
+/// are traced to the API key. Returns whether there were any.
 bool print_trace(const admin_options& options, std::string_view method,
                  const std::string& verb) {
   check_name(options.name);
@@ -349,8 +356,9 @@ int trace_key(const admin_options& options) {
   return 0;
 }
 
-/// Repeats until a pass finds nothing, because a node may briefly accept the
-/// API key after its deletion.
+/// Revokes an API key and the access that it granted. Repeats until a pass
+/// finds nothing left to revoke, because a node may briefly accept the API key
+/// after its deletion.
 int revoke_key(const admin_options& options) {
   constexpr int passes_max = 10;
   for (int pass = 1; print_trace(options, "POST", "revoke"); ++pass)
@@ -482,7 +490,8 @@ int move_files_to_store(const admin_options& options) {
                       limits::store_answer_time + seconds{15}));
   for (std::string said;
        options.wait && cluster.at("files").at("stores").size() > 1;) {
-    // The node problems in the first response predate the move, so omit them.
+    // On the first pass, omit the nodes' file store errors, because they date
+    // from before the migration.
     if (auto lines
         = said.empty() ? line_of_file_store(cluster) : lines_of_files(cluster);
         lines != said) {
@@ -499,7 +508,7 @@ int move_files_to_store(const admin_options& options) {
 // -- purges -------------------------------------------------------------------
 
 int purge(const admin_options& options) {
-  (void)node_to_ask(options); // checks the options
+  (void)node_to_ask(options); // throws if the options are invalid
   std::cerr << "  purging deleted text on all nodes; `caucus admin status` "
                "shows the progress"
             << std::endl;

@@ -56,7 +56,8 @@ std::string joined_shards(const json& shards) {
   return out;
 }
 
-/// Formats the running jobs and purges. Empty if there are none.
+/// Formats the progress of the shards' background jobs, and of purges of
+/// deleted text. Empty if none is running.
 std::string lines_of_jobs(const json& cluster) {
   std::vector<row> rows{{"SHARD", "JOB", "DONE", "QUEUED JOBS"}};
   for (const auto& job : cluster.value("jobs", json::array()))
@@ -94,7 +95,7 @@ std::string line_of_upgrade(const json& cluster) {
            : "";
 }
 
-/// Empty if the cluster has no backup.
+/// Describes the most recent backup. Empty if the cluster has none.
 std::string line_of_last_backup(const json& cluster) {
   if (!cluster.contains("last_backup"))
     return {};
@@ -322,14 +323,15 @@ std::string lines_of_trace(const json& page) {
 std::string lines_of_webhooks(const json& answer, unix_ms now) {
   std::string out;
   for (const auto& webhook : answer.at("webhooks")) {
-    // The clocks of this machine and the node may differ.
+    // Clamp the delay at 0, because the node's clock may be ahead of ours.
     const auto late_s
       = std::max<unix_ms>(now - webhook.value("caught_up", unix_ms{0}), 0)
         / 1000;
     const auto error = webhook.value("error", "");
     out
       += field_text(webhook, "name") + "  " + field_text(webhook, "url") + "  ";
-    // An idle webhook checks for new events only every few seconds.
+    // Tolerate a short delay, because an idle webhook polls for new events only
+    // every few seconds.
     const bool is_up_to_date = error.empty() && late_s < 10;
     if (const auto check = webhook.find("check"); check != webhook.end())
       out += "moderation: " + field_text(*check, "on_failure") + " after "

@@ -58,7 +58,7 @@ backup_listing describe_backups(const files::object_store_ptr& store,
   return listing;
 }
 
-/// Returns nullopt if `url` contains no cluster's backups.
+/// Selects one cluster's backups at `url`. Returns nullopt if there are none.
 std::optional<backups::repository> choose_cluster(const std::string& url,
                                                   const admin_options& options,
                                                   cluster_id wanted) {
@@ -80,7 +80,8 @@ std::optional<backups::repository> choose_cluster(const std::string& url,
   return backups::repository{store, clusters.front(), key};
 }
 
-/// If the newest manifest is damaged, the operator must choose an older one.
+/// Returns the backup `name`, or else the newest. If that is damaged, there is
+/// no automatic fallback: the operator must name an older backup.
 backups::manifest choose_backup(backups::repository& from,
                                 const std::string& name) {
   const auto names = from.list_manifests();
@@ -165,8 +166,9 @@ fetched_backup::fetched_backup(const admin_options& options,
   for (const auto& url : options.from) {
     auto from = choose_cluster(url, options, wanted);
     if (!from) {
-      // With an encryption key, the operator expects an authenticated backup,
-      // so do not fall back to a plain copy.
+      // `url` has no cluster-wide backups, so treat it as a plain database
+      // copy. Fail instead if an encryption key was given, because the operator
+      // then expects an authenticated backup.
       if (files::is_bucket(url) || !options.backup_key_file.empty())
         throw std::runtime_error{url + " has no backup"};
       folders.emplace_back(url);

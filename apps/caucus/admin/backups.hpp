@@ -31,7 +31,9 @@ public:
                  const std::filesystem::path& scratch, cluster_id wanted = {});
 
   std::vector<std::filesystem::path> folders;
-  std::vector<remove_user> erasures; // stored list plus `--erasures`
+  /// Account deletions to replay: those stored with the backup, plus those in
+  /// `--erasures`.
+  std::vector<remove_user> erasures;
   std::uint64_t lost_files = 0;
 
 private:

@@ -19,10 +19,10 @@ namespace {
 
 using nlohmann::json;
 
-/// Longer than a Raft leader election.
+/// How long to retry a critical status. It outlasts a Raft leader election.
 constexpr std::chrono::seconds status_retry_time{7};
-/// Extra time for the last response. The total stays below the 10 s timeout of
-/// monitoring systems.
+/// Extra time for the response to the last status retry. The total stays below
+/// the 10 s timeout of monitoring systems.
 constexpr std::chrono::seconds status_answer_time{2};
 
 /// Prints the error to stdout, whose first line monitoring systems display.
@@ -59,8 +59,10 @@ std::string ask_status(const admin_options& options) {
   }
 }
 
-/// A 1.0.0 node performs no probe write, and accepts replicas that lag by up to
-/// 64 entries. So also check its status, which shows who still lags after 2 s.
+/// Reports lagging nodes as reasons not to stop a node. In release 1.0.0, the
+/// upgrade check makes no test write, and tolerates a lag of 64 Raft log
+/// entries. So also read the cluster status, which lists the nodes that still
+/// lag after 2 s.
 void add_lagging_nodes(const admin_options& options, json& answer) {
   const auto status = json::parse(ask(options, "GET", "/api/v1/admin/cluster"));
   auto& obstacles = answer.at("obstacles");
@@ -72,7 +74,8 @@ void add_lagging_nodes(const admin_options& options, json& answer) {
   answer["may_stop"] = obstacles.empty();
 }
 
-/// An unreachable node also fails the check, because it may be restarting.
+/// Asks whether a node can be stopped safely. If the queried node is
+/// unreachable, the answer is no, because it may be restarting.
 json ask_stop_check(const admin_options& options) {
   std::string path = "/api/v1/admin/upgrade/check";
   if (options.node_to_stop >= 0)
@@ -87,8 +90,8 @@ json ask_stop_check(const admin_options& options) {
   }
 }
 
-/// Also accepts the percent-encoded ID from a message link, and the two
-/// usernames of a direct conversation in either order.
+/// Parses a conversation ID. Also accepts the percent-encoded ID from a message
+/// link, and the two usernames of a direct conversation in either order.
 conv_id parse_conversation(const std::string& text) {
   const conv_id conv{net::path_decoded(text).value_or("")};
   if (!valid_conv_id(conv.value()))
@@ -103,7 +106,9 @@ conv_id parse_conversation(const std::string& text) {
 int print_status(const admin_options& options) {
   try {
     if (!options.data.empty() && !runs_without_key(options.data))
-      (void)authority_of(options.data); // bad --data: UNKNOWN, not CRITICAL
+      // Validate --data first, so that a wrong path is reported as UNKNOWN
+      // rather than CRITICAL.
+      (void)authority_of(options.data);
     const auto text = ask_status(options);
     const auto answer = json::parse(text);
     const auto health = answer.at("health").get<std::string>();

@@ -7,7 +7,8 @@
 
 namespace caucus::cli {
 
-/// Fetches all pages first, so that a failure never prints a partial list.
+/// Prints the deleted accounts. Fetches all pages first, so that a failure
+/// never prints a partial list.
 [[nodiscard]] int print_erasures(const admin_options& options);
 
 /// Throws std::runtime_error if the file, or one of its lines, cannot be read.

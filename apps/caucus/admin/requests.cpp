@@ -107,7 +107,9 @@ std::string ask(const admin_options& options, std::string_view method,
     if (reply.status == 200)
       return std::move(reply.body);
     if (reply.status == 401 && has_no_key) {
-      (void)authority_of(options.data); // throws unless the key now exists
+      // Retry if the node has stored its signing key by now. Otherwise this
+      // call throws.
+      (void)authority_of(options.data);
       continue;
     }
     if (reply.status == 401) // the CLI uses tokens, not passwords

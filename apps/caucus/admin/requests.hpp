@@ -19,7 +19,8 @@ namespace caucus::cli {
 /// Request timeout. The node itself times out 5 s earlier.
 inline constexpr std::chrono::seconds admin_request_time
   = limits::admin_timeout + std::chrono::seconds{5};
-/// How long to retry while the control group has no leader.
+/// How long to retry while the control group (the Raft group for cluster
+/// metadata) has no leader.
 inline constexpr std::chrono::seconds admin_retry_time{20};
 
 /// The node is unreachable, or its cluster does not respond.

@@ -52,7 +52,8 @@ int read_backup(const admin_options& options, const fs::path& scratch) {
   }
 }
 
-/// Returns the blocked signals. Ignored signals stay ignored, for nohup.
+/// Blocks the signals that `wait_for_child` waits for, and returns them.
+/// Ignored signals stay ignored, so that nohup works.
 sigset_t block_end_signals() {
   std::signal(SIGCHLD, SIG_DFL);
   sigset_t signals;

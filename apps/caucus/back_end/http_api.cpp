@@ -1,5 +1,5 @@
-// Commands, tus uploads and downloads, with retries. Files are transferred in
-// chunks, so memory use does not depend on their size.
+// Runs REST API commands, uploads (tus protocol) and downloads, with retries.
+// Files are transferred in chunks, so memory use does not depend on their size.
 #include "apps/caucus/back_end/http_api.hpp"
 
 #include "apps/caucus/http_client.hpp"
@@ -17,15 +17,18 @@ using std::chrono::seconds;
 using std::chrono::steady_clock;
 
 constexpr seconds api_response_timeout{30};
-/// The node responds to the last chunk only when the whole file is durable.
+/// This timeout is long, because the node responds to an upload's last chunk
+/// only when the whole file is durable.
 constexpr seconds api_chunk_timeout{600};
 /// How long to retry while the cluster is unavailable.
 constexpr seconds api_outage_timeout{120};
 constexpr seconds pause_between_tries{1};
-/// The default request body limit of nginx.
+/// The chunk size for file transfers. It fits nginx's default request body
+/// limit.
 constexpr std::size_t file_chunk_bytes = 1 << 20;
 
-/// An invalid API key. Not a `node_refusal`, which callers log and skip.
+/// The API key is invalid. This must abort the run, so it does not derive from
+/// `node_refusal`, which callers only log.
 struct unknown_key : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -153,7 +156,8 @@ private:
     auto reply = http_.send("GET", path, {},
                             {"Range: bytes=" + std::to_string(offset) + '-'
                              + std::to_string(offset + file_chunk_bytes - 1)});
-    if (reply.status == 416 && offset == 0) // an empty file still has a type
+    // An empty file has no valid range. Fetch it whole to get its content type.
+    if (reply.status == 416 && offset == 0)
       reply = http_.send("GET", path, {}, {});
     return reply.status == 416 ? http_reply{}
                                : require_success(std::move(reply));

@@ -50,7 +50,8 @@ using row_sink = std::function<void(json_view)>;
 node_answer call_node(const node_api& node, const json_object& command,
                       std::string_view allowed_error = {});
 
-/// Requests all pages, and calls `take` for each row of their field `list`.
+/// Runs a paginated command to the end, and calls `take` for each element of
+/// the response array named `list`.
 void read_all_rows(const node_api& node, const json_object& command,
                    std::string_view list, const row_sink& take);
 

@@ -237,7 +237,7 @@ public:
     return std::string_view{text_}.substr(0, end);
   }
   /// Discards the current line, including any part that has not arrived yet.
-  /// Otherwise that remainder could run as a command.
+  /// Otherwise that remainder could be mistaken for a slash command.
   void drop_line() {
     const auto end = text_.find('\n');
     is_skipping_ = end == text_.npos;
@@ -305,7 +305,8 @@ private:
   void connect(const std::string& url) override {
     cut();
     const auto where = parse_target(url);
-    // Validate the URL again, because it may come from a `goaway` event.
+    // Validate the URL again, because it may come from the server, in a
+    // `goaway` (reconnect) event.
     if (!where || (!flags_.allow_remote && is_exposed(*where)))
       return client().on_closed(1006, "invalid or unencrypted URL: " + url,
                                 clock::now());
@@ -408,7 +409,8 @@ private:
       return fail(client().reason());
     if (screen_ == nullptr && !std::cout)
       return fail("the output is closed");
-    // While reading is paused, EOF cannot be detected, so the timeout applies.
+    // Keep running while more input is expected. If the input buffer is full,
+    // EOF cannot be detected, so the exit timeout below applies too.
     if (!presenter_.quits() && lines_.wants_more())
       return;
     const auto now = clock::now();

@@ -18,34 +18,43 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The node itself times out a command after 15 s.
+/// Longer than the 15 s after which the node itself times out a command.
 constexpr auto reply_timeout = 20s;
 constexpr auto open_timeout = 15s;
-/// Below the 64 KiB frame limit, above which the node closes the connection.
+/// Commands must stay below the node's 64 KiB WebSocket frame limit, or the
+/// node closes the connection.
 constexpr std::size_t command_bytes_max = 60 * 1024;
 /// Typing indicators expire after this time, in case the stop event is lost.
 constexpr auto typing_shown = limits::typing_lease;
 constexpr auto presence_retry = 2s;
-/// Receipts are delayed this long, so that they can be batched.
+/// Read and delivery receipts are delayed this long, so that they can be
+/// batched.
 constexpr auto marks_delay = 200ms;
-/// Limits receipts in flight, to leave request slots for messages.
+/// Limits read and delivery receipts in flight, to leave request slots for
+/// messages.
 constexpr std::size_t marks_in_flight_max = 32;
-/// How long to wait for out-of-order entries before fetching them.
+/// How long to wait for a gap in a conversation's events to close before
+/// fetching the missing events.
 constexpr auto hole_grace = 250ms;
 /// The retry delay if the error has no `retry_after_ms`.
 constexpr std::uint64_t resend_ms = 1000;
 constexpr auto retry_delay = 1500ms;
-/// The size limit for the `since` field, so that `sync` fits into one frame.
+/// The size limit for `since`, the per-conversation positions in a `sync`
+/// request, so that the request fits into one WebSocket frame.
 constexpr std::size_t since_bytes_max = 40 * 1024;
-/// Only `sync` advances the cursor. When more conversations than this have
-/// changed, a background `sync` (a checkpoint) keeps the next reconnect cheap.
+/// A reconnect fetches all changes since the last `sync`. To keep that cheap, a
+/// background `sync` (a checkpoint) runs when more than this many conversations
+/// have changed.
 constexpr std::size_t touched_max = 4;
-/// A checkpoint is delayed by one to two times this duration.
+/// A background `sync` (a checkpoint) is delayed by one to two times this
+/// duration.
 constexpr auto checkpoint_delay = 30'000ms;
-/// If more entries are missing, the client skips them and notifies the user.
+/// If a conversation lacks more events than this, the client skips them and
+/// notifies the user.
 constexpr std::uint64_t hole_max = 5000;
-/// Maximum number of conversations that the rollback check tries. It gives up
-/// if the user has left all of them.
+/// After a reconnect, the client detects server data loss by refetching an
+/// event that it has already seen. It tries up to this many conversations,
+/// because the user may have left some.
 constexpr std::size_t unverified_max = 10;
 
 /// Whether a close code (docs/reference/protocol/errors.md) says that the node
@@ -268,7 +277,8 @@ std::uint64_t client::add_request(json command, answer then) {
   const auto* declared
     = frame::find_declaration(command["op"].get<std::string>());
   command["rid"] = ++last_rid_;
-  // A token from a file may contain anything, even bytes that are not UTF-8.
+  // Replace invalid UTF-8 instead of throwing, because a token read from a file
+  // may contain any bytes.
   requests_[last_rid_]
     = {.unsent = command.dump(-1, ' ', false, json::error_handler_t::replace),
        .then = std::move(then),
@@ -306,7 +316,7 @@ void client::tell(const json& command) {
     port_.send(command.dump());
 }
 
-// -- events and rows ----------------------------------------------------------
+// -- events and conversation summaries ----------------------------------------
 
 void client::take_event(const packet& packet) {
   const auto& ev = packet.ev;
@@ -337,7 +347,8 @@ void client::take_event(const packet& packet) {
     take_typing(packet);
   } else if (ev == "heads") {
     take_heads(packet);
-    if (!cursor_.empty()) // receipts may have been dropped too
+    // `heads` means that the node dropped events, possibly including receipts.
+    if (!cursor_.empty())
       plan_catch_up(random_up_to(retry_delay.count()));
   } else if (ev == "resync") {
     registry_.names.mark_outdated();
@@ -359,7 +370,7 @@ void client::take_entry(const entry& entry) {
   auto& conversation = registry_.ensure(entry.conv, entry.seq - 1);
   if (conversation.known())
     return deliver(conversation, {entry});
-  // The conversation is unknown. Load its summary, then fetch the entry again.
+  // The conversation is unknown. Load its summary, then fetch this event again.
   conversation.log.note_head(entry.seq);
   load_row(entry.conv);
 }
@@ -382,8 +393,8 @@ void client::take_row(const row& from) {
   take_first_seq(conversation, from.first_seq);
   plan_fill(conversation, 0ms);
   load_open_texts(conversation);
-  // A summary omits edits, reactions, pins and button clicks. This client shows
-  // each of them, so it fills the resulting gaps from the history.
+  // The summary's messages omit edit, reaction, pin and button click events.
+  // This client shows those too, so it fetches them from the history.
   deliver(conversation, from.messages);
 }
 
@@ -443,7 +454,7 @@ void client::deliver(conversation& conversation,
     for (auto& each : conversation.log.offer(entry))
       joined.push_back(std::move(each));
   for (const auto& entry : joined) {
-    // The message is in the log, so the send queue need not send it again.
+    // Our own message has come back from the server, so it needs no retry.
     if (entry.from == options_.user && !entry.cid.empty())
       send_queue_.settle(conversation.conv(), entry.cid);
     else if ((entry.kind == entry_kind::message || !entry.stream.empty())
@@ -499,7 +510,8 @@ void client::send_marks() {
 
 void client::send_mark(const conversation& conversation, mark_kind kind) {
   const bool is_read = kind != mark_kind::delivered;
-  // `mark.read` implies delivery, and large groups have no delivery receipts.
+  // Skip the delivery receipt if a read receipt already implies it, or if the
+  // group is too large to have receipts.
   if (!is_read
       && (conversation.delivered <= conversation.read
           || conversation.about.members > limits::small_group_members_max))
@@ -574,11 +586,14 @@ void client::verify_newest_entry(bool linearizable) {
     return load_changes(cursor_, {});
   const auto known = unverified_.front();
   const auto compare = [this, known, linearizable](const packet& page) {
-    if (page.refused && page.refused->retry) { // other shards may still work
+    if (page.refused && page.refused->retry) {
+      // Retry this check later, and sync now: other shards may be available.
       plan_catch_up(retry_delay);
       return load_changes(cursor_, {});
     }
-    if (page.refused || page.info.first_seq > known.seq) { // left, or expired
+    if (page.refused || page.info.first_seq > known.seq) {
+      // The user has left or the event has expired, so try the next
+      // conversation.
       load_row(known.conv);
       unverified_.erase(unverified_.begin());
     } else if (!page.messages.empty() && page.messages.front().id == known.id) {
@@ -609,7 +624,8 @@ void client::report_rollback() {
 }
 
 void client::reload_everything() {
-  registry_.all().clear(); // the same seqs may belong to other entries
+  // Drop the cache, because the server may have reused its sequence numbers.
+  registry_.all().clear();
   unverified_.clear();
   marks_owed_.clear();
   has_list_ = false;
@@ -661,13 +677,13 @@ void client::load_changes(const std::string& cursor, const std::string& after) {
       return reload_everything();
     if (page.refused)
       return end_catch_up(page);
-    // Drop these first, because a new conversation may reuse a deleted one's
-    // ID.
+    // Drop the removed conversations first, because a new conversation may
+    // reuse a deleted one's ID.
     for (const auto& conv : page.gone)
       drop(conv, {.code = "not_member"});
     for (const auto& row : page.rows) {
-      // The server's log is shorter than ours, so an older backup was restored.
-      // Discard the cached conversation.
+      // Our latest seq is higher than the server's, so the server was restored
+      // from a backup. Discard the cached conversation.
       const auto before = known.find(row.conv);
       if (before != known.end() && row.head < before->second) {
         report_rollback();
@@ -713,10 +729,12 @@ void client::load_text(const std::string& conv, std::uint64_t seq) {
       later(retry_delay, [this, conv, seq] { load_text(conv, seq); });
     if (auto* still = registry_.at(conv))
       for (const auto& message : page.messages)
-        if (is_open(message)) // otherwise the close event has the text
+        // A finished stream gets its text from `message.closed` instead.
+        if (is_open(message))
           still->log.append(seq, 0, message.text);
   };
-  // Every append after a gap calls this function, so debounce the request.
+  // Debounce the request: once a chunk of a streamed message is lost, every
+  // later chunk triggers this function.
   later(hole_grace, [this, conv, seq, take_text] {
     texts_wanted_.erase({conv, seq});
     ask({{"op", "msg.get"}, {"conv", conv}, {"seqs", json::array({seq})}},
@@ -736,8 +754,8 @@ void client::ask_history(const conversation& of, json command, answer then) {
   command.update({{"op", "msg.history"},
                   {"conv", of.conv()},
                   {"limit", limits::history_page_max},
-                  // This node may lag behind the node that the client used
-                  // earlier.
+                  // Send the latest known seq, because this node may lag behind
+                  // the previous one.
                   {"seen", of.log.head()}});
   ask(command, std::move(then));
 }
@@ -833,12 +851,14 @@ void client::load_presence(const std::vector<std::string>& users) {
       [this, users](const packet& reply) {
         if (reply.refused && reply.refused->retry)
           later(presence_retry, [this, users] { load_presence(users); });
-        for (const auto& person : reply.people) // an event may be newer
+        // Keep existing statuses, which may come from a newer presence event.
+        for (const auto& person : reply.people)
           registry_.people.try_emplace(person.user, person.status);
       });
 }
 
-/// Ignores large groups, where presence lines would drown out the messages.
+/// Handles a batch of presence changes in a group. Ignores large groups, where
+/// presence lines would drown out the messages.
 void client::take_batch(const packet& packet) {
   const auto* group = registry_.at(packet.content.conv);
   if (group == nullptr
@@ -890,7 +910,8 @@ void client::sent(const draft& draft, const packet& answer) {
       take_heads({.heads = {{draft.conv, answer.content.seq}}});
       return send_drafts();
     }
-    // The response has the `seq`. Do not wait for the event, which may be lost.
+    // Add the sent message to the conversation now, using the `seq` in the
+    // response, because its `message` event may be lost.
     entry own = answer.content;
     own.kind = entry_kind::message;
     own.from = options_.user;
@@ -913,7 +934,8 @@ void client::sent(const draft& draft, const packet& answer) {
       watcher_.not_sent(draft, why);
     return send_drafts();
   }
-  // The message stays in flight until the retry, so that none overtakes it.
+  // The message stays marked as in flight until the retry, so that no later
+  // message overtakes it.
   const auto ms = why.retry_after_ms == 0 ? resend_ms : why.retry_after_ms;
   later(std::chrono::milliseconds{ms} + random_up_to(ms / 2),
         [this, cid = draft.cid] {

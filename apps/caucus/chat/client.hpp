@@ -42,14 +42,15 @@ public:
   virtual ~client_watcher() = default;
 
   virtual void state_changed() = 0;
-  /// Entries were appended to the log. Each is reported once, in order.
+  /// Events, such as messages and edits, were appended to the conversation.
+  /// Each is reported once, in order.
   virtual void joined(conversation& conversation,
                       const std::vector<entry>& entries)
     = 0;
   /// The user has left the conversation, or it does not exist.
   virtual void dropped(const conversation& which) = 0;
-  /// The server's data was rolled back, so a `seq` that the user has seen may
-  /// now belong to another message.
+  /// The server has lost recent data, for example through a restore. A message
+  /// number (`seq`) that the user has seen may now belong to another message.
   virtual void rolled_back() = 0;
   virtual void presence_changed(const std::string& user) = 0;
   /// The message will never be sent: it was rejected, or the user has left.
@@ -60,7 +61,7 @@ public:
 enum class client_state : std::uint8_t {
   stopped,     // not started, stopped by the user, or rejected
   connecting,  // waiting for the `hello` response
-  catching_up, // fetching missed entries
+  catching_up, // fetching missed conversation events
   online,
   waiting, // until the next attempt to connect
 };
@@ -69,9 +70,10 @@ struct client_options {
   std::string user{};
   std::string token{};
   std::vector<std::string> urls{}; // failover list; must not be empty
-  std::string cid_prefix{};        // different for each client
+  /// Makes this client's idempotency keys unique.
+  std::string cid_prefix{};
   std::function<double()> random{};
-  bool shows_ids = false; // instead of display names
+  bool shows_ids = false; // show user IDs instead of display names
 };
 
 /// Exponential backoff before reconnect number `attempt` (from 0). Half of the
@@ -86,9 +88,9 @@ struct client_options {
 }
 
 /// Implements docs/reference/protocol.md: resumes after a lost connection,
-/// fetches missing entries, and resends unacknowledged messages with the same
-/// idempotency key (`cid`). Does no I/O, and takes the time as an argument. Not
-/// thread safe.
+/// fetches missed conversation events, and resends unacknowledged messages with
+/// the same idempotency key (`cid`). Does no I/O, and takes the time as an
+/// argument. Not thread safe.
 class client {
 public:
   using answer = std::function<void(const packet&)>;
@@ -133,8 +135,9 @@ public:
                           std::uint64_t reply_to = 0);
   /// Sends a command. Without a connection, `then` gets `disconnected` at once.
   void ask(const json& command, answer then);
-  /// The id of the loaded message `seq`, as a precondition for a command. Empty
-  /// if the message is not loaded, or the server does not accept the field.
+  /// Returns the unique ID of message `seq`. Commands include it, so that they
+  /// cannot affect another message if a restored server has reused `seq`. Empty
+  /// if the message is not loaded, or the server does not support this.
   [[nodiscard]] std::string precondition(const std::string& conv,
                                          std::uint64_t seq);
   /// Sends a command that expects no response. Does nothing when disconnected.
@@ -145,8 +148,8 @@ public:
   /// Subscribes to the presence of this conversation, if it is a group, and
   /// ends the previous subscription. Resubscribes after each reconnect.
   void watch(const conversation& opened);
-  /// Loads a page of entries that are older than the log. `then` gets an error,
-  /// or null.
+  /// Loads the next older page of the conversation's history. `then` gets an
+  /// error, or null.
   void load_older(const std::string& conv,
                   std::function<void(const failure* problem)> then);
 
@@ -212,7 +215,7 @@ private:
   std::uint64_t add_request(json command, answer then);
   void send_requests();
   void take_answer(const packet& packet);
-  // -- events and rows
+  // -- events and conversation summaries
   void take_event(const packet& packet);
   void take_entry(const entry& entry);
   void take_append(const packet& packet);
@@ -230,14 +233,15 @@ private:
   /// Schedules `catch_up`, unless it is already scheduled earlier.
   void plan_catch_up(clock::duration delay);
   void end_catch_up(const packet& last_page);
-  /// Checks that the server still has the first entry of `unverified_`, and
-  /// then continues to catch up (protocol/sync.md, "Detecting a rollback").
+  /// Detects server data loss by refetching the first conversation event in
+  /// `unverified_`, and then continues to catch up (protocol/sync.md,
+  /// "Detecting a rollback").
   void verify_newest_entry(bool linearizable);
   void report_rollback();
   void reload_everything();
   void load_list(json command);
   void load_changes(const std::string& cursor, const std::string& after);
-  /// Records that a conversation has changed since the sync cursor was issued.
+  /// Records that a conversation has changed since the last `sync`.
   void touch(const std::string& conv);
   [[nodiscard]] std::map<std::string, std::uint64_t>
   since(const std::string& after);
@@ -246,7 +250,8 @@ private:
   void take_first_seq(conversation& conversation, std::uint64_t first_seq);
   void ask_history(const conversation& of, json command, answer then);
   void load_row(const std::string& conv);
-  /// Reloads the text of streaming messages after appends were lost.
+  /// Refetches the text of messages that are still being streamed, in case
+  /// chunks were lost.
   void load_open_texts(const conversation& conversation);
   void load_text(const std::string& conv, std::uint64_t seq);
   // -- presence
@@ -273,7 +278,7 @@ private:
   std::set<std::pair<std::string, mark_kind>> marks_owed_;
   std::size_t marks_in_flight_ = 0;
   clock::time_point marks_retry_at_{};
-  std::string watched_; // the open group; empty: none
+  std::string watched_; // group with a presence subscription; empty: none
   client_state state_ = client_state::stopped;
   std::string reason_;
   clock::time_point retry_at_{};
@@ -282,10 +287,12 @@ private:
   std::size_t url_ = 0;
   std::string next_url_; // from `goaway`; empty: use `options_.urls`
   std::uint64_t goaway_delay_ms_ = 0;
-  bool has_list_ = false; // the full list has arrived: `sync` is enough
+  bool has_list_ = false; // whether the conversation list is fully loaded
   std::string cursor_;    // empty: `sync` must name all conversations
   std::set<std::string> touched_;
-  std::vector<entry_ref> unverified_; // from before this connection
+  /// Conversation events from earlier connections, used to detect server data
+  /// loss.
+  std::vector<entry_ref> unverified_;
   bool has_preconditions_ = false;
   std::optional<clock::time_point> catch_up_at_;
   bool is_catching_up_ = false;

@@ -41,7 +41,8 @@ void conversation::take_row(const row& from) {
 void conversation::follow(const entry& one, const std::string& me) {
   if (one.seq > newest.seq)
     newest = {conv(), one.seq, one.id};
-  // The summary's unread count already includes the messages up to `head`.
+  // Do not count an event twice: the server's unread count already covers
+  // everything up to its latest seq, `about.head`.
   const auto counted = one.seq <= about.head;
   if (one.kind == entry_kind::message) {
     active_at = std::max(active_at, one.ts);
@@ -51,7 +52,9 @@ void conversation::follow(const entry& one, const std::string& me) {
           && unread_replies.size() < limits::unread_replies_max)
         unread_replies.insert(one.seq);
     } else if (one.from == me && one.seq == read + 1) {
-      raise_read(one.seq, me); // mirrors the node's rule
+      // As on the server, sending a message marks it as read if the sender had
+      // read everything before it.
+      raise_read(one.seq, me);
     } else if (is_news && one.seq > read) {
       ++unread;
     }
@@ -66,7 +69,8 @@ void conversation::follow(const entry& one, const std::string& me) {
   if (one.kind == entry_kind::closed
       && std::ranges::any_of(log.lines(), is_own_thread)) {
     unread_replies.erase(one.target);
-    unread_replies.insert(one.seq); // a finished stream is unread again
+    // A streamed reply becomes unread again when it finishes.
+    unread_replies.insert(one.seq);
   }
   const auto was_not_counted = [&](const entry& line) {
     return line.seq == one.target && (line.thread_only || line.from == me);
@@ -94,7 +98,8 @@ bool conversation::raise_read(std::uint64_t to, const std::string& me) {
     return one.kind == entry_kind::message && one.removed == 0 && !one.imported
            && !one.thread_only && one.from != me && one.seq > read;
   });
-  // Only the node can count unread messages that are older than our log.
+  // Use the local count only if all unread messages are loaded. Otherwise only
+  // the node can count them.
   if (read >= log.base() || !log.has_older())
     unread = static_cast<std::uint64_t>(above);
   return true;

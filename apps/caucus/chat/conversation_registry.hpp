@@ -17,8 +17,8 @@
 
 namespace caucus::cli::chat {
 
-/// An entry that the client has received. If the server no longer has it, the
-/// server's data was rolled back.
+/// Identifies a conversation event that the client has received. If the server
+/// no longer has that event, it has lost data, for example through a restore.
 struct entry_ref {
   std::string conv{};
   std::uint64_t seq = 0;
@@ -30,10 +30,11 @@ struct entry_ref {
 struct conversation {
   conversation(std::string conv, std::size_t number, std::uint64_t start);
 
-  /// Updates the conversation from a summary, ignoring its `messages`.
+  /// Updates the conversation from the server's summary of it, ignoring its
+  /// `messages`.
   void take_row(const row& from);
 
-  /// Updates the conversation from an entry that was added to the log.
+  /// Updates the unread count and other metadata for a new conversation event.
   void follow(const entry& one, const std::string& me);
 
   /// Advances the read position. Returns false if it did not move.
@@ -52,7 +53,7 @@ struct conversation {
   [[nodiscard]] std::uint64_t all_unread() const noexcept {
     return unread + unread_replies.size();
   }
-  /// Whether the conversation's summary has arrived.
+  /// Whether the server has sent this conversation's metadata.
   [[nodiscard]] bool known() const noexcept { return !about.kind.empty(); }
 
   row about;          // latest summary without `messages`; at first only `conv`
@@ -65,7 +66,7 @@ struct conversation {
   std::set<std::uint64_t> unread_replies; // seqs of thread-only replies
   std::uint64_t peer_read = 0;            // the other user's read position
   std::int64_t active_at = 0; // time of the newest message; 0: there is none
-  bool filling = false;       // the client is fetching missing entries
+  bool filling = false;       // missed events are being fetched
   /// Who is typing, and until when to show it.
   std::map<std::string, std::chrono::steady_clock::time_point> typists;
 };
@@ -74,7 +75,8 @@ class conversation_registry {
 public:
   /// Null if the client does not know this conversation.
   [[nodiscard]] conversation* at(const std::string& conv);
-  /// Returns the conversation. A new one has a log that starts after `start`.
+  /// Finds or creates the conversation. A new one expects events from seq
+  /// `start` + 1.
   conversation& ensure(const std::string& conv, std::uint64_t start);
   void drop(const std::string& conv) { all_.erase(conv); }
 
@@ -83,14 +85,14 @@ public:
   [[nodiscard]] expected<conversation*> find(const std::string& text,
                                              bool allow_prefix = true);
 
-  /// Sorted by `conv`, like the pages of `sync`.
+  /// All conversations, sorted by ID like the `sync` response.
   [[nodiscard]] std::map<std::string, conversation>& all() noexcept {
     return all_;
   }
   /// The most recently active conversation first.
   [[nodiscard]] std::vector<conversation*> sorted();
 
-  /// The newest entry of up to `count` conversations, the newest first.
+  /// The latest event in each of up to `count` conversations, newest first.
   [[nodiscard]] std::vector<entry_ref> newest_entries(std::size_t count) const;
 
   /// Like `name()`, but with the other user's display name. Safe to print.

@@ -103,7 +103,7 @@ void detail_loader::ask_for_names() {
     return;
   ask({{"op", "profile.get"}, {"users", users}}, [&names](const packet& page) {
     if (page.refused && page.refused->retry)
-      names.mark_outdated(); // retry for later lines
+      names.mark_outdated(); // allow these names to be requested again
     for (const auto& profile : page.profiles)
       names.put(profile.user, profile.name);
   });

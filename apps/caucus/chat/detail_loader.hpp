@@ -7,12 +7,14 @@
 
 namespace caucus::cli::chat {
 
-/// A printed line cannot be corrected, so lines are queued here in order. One
-/// request is in flight at a time, and covers all queued lines. If it fails,
-/// the lines are shown without these details.
+/// A printed line cannot be corrected, so lines wait here, in order, for their
+/// display names and quoted messages. One request is in flight at a time, and
+/// covers all queued lines. If it fails, the lines are shown without these
+/// details.
 class detail_loader {
 public:
-  /// When the queue is full, the oldest item is shown without its details.
+  /// When the queue is full, the oldest line is shown without display names or
+  /// quotes.
   static constexpr std::size_t waiting_max = 1000;
 
   explicit detail_loader(client& asker) : client_(asker) {}

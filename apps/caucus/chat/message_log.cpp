@@ -23,8 +23,8 @@ void react(reaction_table& on, const entry& change) {
     on.erase(change.reaction);
 }
 
-/// Idempotent: an older edit never replaces a newer one, and a deleted message
-/// stays deleted.
+/// Applies an update, such as an edit, to a message. Idempotent: an older edit
+/// never replaces a newer one, and a deleted message stays deleted.
 void apply_change(entry& message, const entry& change) {
   if (message.removed != 0 || message.kind != entry_kind::message)
     return;
@@ -120,8 +120,8 @@ void message_log::change(const entry& one) {
     return apply_change(*message, one);
   if (one.target > base_)
     return;
-  // Buffer the update: its message may still arrive in a history page that the
-  // node read before the update.
+  // The updated message is not loaded. Buffer the update, because a history
+  // response in flight may still contain the old version.
   early_.push_back(one);
   if (early_.size() > early_max)
     early_.pop_front();

@@ -17,7 +17,8 @@ public:
   /// Whether to fetch this user's name. Returns true at most once per user,
   /// until `mark_outdated`.
   [[nodiscard]] bool start_asking(const std::string& user);
-  /// Allows refetching after missed events. Cached names stay until replaced.
+  /// Allows all names to be fetched again, in case a rename was missed. Cached
+  /// names stay until replaced.
   void mark_outdated() { asked_.clear(); }
 
   /// Returns `Ann`, or `Ann (ann7)` if the name is ambiguous, or the user ID if

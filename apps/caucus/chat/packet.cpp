@@ -1,4 +1,4 @@
-// Parses the frames of a node.
+// Parses the JSON events and responses that a node sends.
 #include "apps/caucus/chat/packet.hpp"
 
 #include <nlohmann/json.hpp>
@@ -40,7 +40,7 @@ void name_if_removed(const fields& copy, std::string& name) {
 
 entry_kind entry_kind_of(const std::string& ev) {
   static const std::map<std::string, entry_kind> kinds{
-    {"", entry_kind::message}, // history rows have no `ev`
+    {"", entry_kind::message}, // messages from history have no event name
     {"message", entry_kind::message},
     {"message.edited", entry_kind::edited},
     {"message.deleted", entry_kind::deleted},
@@ -128,7 +128,7 @@ static void from_json(const json& in, failure& into) {
 
 namespace {
 
-/// `in`: an event, or the value of `ok`.
+/// `in` is a JSON event, or the `ok` object of a successful response.
 void read_payload(const json& in, packet& into) {
   in.get_to(into.content);
   in.get_to(into.info);

@@ -14,7 +14,7 @@ namespace caucus::cli::chat {
 
 using nlohmann::json;
 
-/// The kinds of entries in a conversation (protocol/messages.md).
+/// The kinds of events in a conversation's history (protocol/messages.md).
 enum class entry_kind : std::uint8_t {
   message,
   edited,
@@ -43,7 +43,7 @@ struct message_button {
 };
 
 struct winning_click {
-  std::string by{}; // empty: no decision yet
+  std::string by{}; // who clicked; empty: nobody yet
   std::string action{};
   std::string key{}; // the API key used for the click
   std::int64_t ts = 0;
@@ -53,7 +53,8 @@ struct entry {
   entry_kind kind = entry_kind::message;
   std::string conv{};
   std::uint64_t seq = 0;
-  std::string id{};    // decimal; unlike `seq`, unique even after a rollback
+  /// A decimal number. Unlike `seq`, it is not reused after a restore.
+  std::string id{};
   std::int64_t ts = 0; // ms since 1970
   std::string from{};
   // -- messages; edits also have `text`
@@ -82,7 +83,7 @@ struct entry {
   std::uint64_t target = 0;
   std::string reaction{};
   std::string action{}; // empty: a vote was retracted
-  std::string key{};    // as in `winning_click`
+  std::string key{};    // the API key used for a button click
   bool on = false;
   // -- system messages
   std::vector<std::string> members{};
@@ -105,7 +106,8 @@ struct row {
   std::string kind{}; // direct or group
   std::string title{};
   std::string peer{};
-  std::uint64_t start = 0; // increases when the ID is reused
+  /// Increases when the conversation is deleted and recreated with the same ID.
+  std::uint64_t start = 0;
   std::uint64_t head = 0;
   std::uint64_t read = 0;
   std::uint64_t unread = 0;
@@ -139,8 +141,8 @@ struct failure {
   std::uint64_t retry_after_ms = 0;
 };
 
-/// One object in a frame: an event, or a response with `ok` or `err`. Absent
-/// fields are empty.
+/// One JSON object in a WebSocket frame: an event, or a response with `ok` or
+/// `err`. Absent fields are empty.
 struct packet {
   std::string ev{};                 // empty for a response
   std::uint64_t re = 0;             // a response's request ID
@@ -153,7 +155,7 @@ struct packet {
   std::uint64_t read = 0;
   std::vector<row> rows{};
   std::vector<entry> messages{};
-  std::vector<member> people{}; // members, or rows of presence
+  std::vector<member> people{}; // members, or users' presence
   bool more = false;
   std::string next{};
   std::vector<std::string> gone{};
@@ -173,8 +175,8 @@ struct packet {
   bool checked = false; // `msg.send`: moderation may have replaced the body
 };
 
-/// Returns the objects of one frame, in order. Empty if the frame breaks the
-/// protocol.
+/// Returns the events and responses in one WebSocket frame, in order. Empty if
+/// the frame breaks the protocol.
 [[nodiscard]] std::optional<std::vector<packet>>
 read_frame(std::string_view text);
 

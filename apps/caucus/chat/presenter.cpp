@@ -15,7 +15,7 @@ namespace {
 
 /// How many lines a conversation shows when it is opened.
 constexpr std::size_t opening_lines = 20;
-/// A script pauses while this many messages wait to be sent.
+/// Input piped to stdin pauses while this many messages wait to be sent.
 constexpr std::size_t unsent_pause = 200;
 /// The typing event is repeated at this interval, because indicators expire.
 constexpr std::chrono::seconds typing_again{4};
@@ -75,7 +75,7 @@ bool presenter::takes(std::string_view line) const {
     return true;
   if (in_flight_ > 0 || client_.unsent().size() >= unsent_pause)
     return false;
-  // The send queue keeps a message until there is a connection.
+  // A message is accepted even while offline, because the send queue holds it.
   if (action == verb::send && !current_.empty())
     return true;
   return client_.state() == client_state::online && idle();
@@ -143,7 +143,8 @@ void presenter::run_here(const line_command& line, conversation& conversation) {
     return problem(
       "message numbers may have changed: /open the conversation again");
   }
-  // A client that is still catching up has not checked for a rollback yet.
+  // Until it has caught up, the client cannot rule out that the server was
+  // restored and has reused message numbers.
   if (has_target && client_.state() == client_state::catching_up)
     return problem("still connecting: try again in a moment");
   switch (line.action) {
@@ -248,8 +249,8 @@ void presenter::show_pins(const conversation& conversation) {
 }
 
 /// Shows up to `count` lines that are older than those on the screen. Loads
-/// pages until there are enough. `base_before`: where the log began before the
-/// last page; 0 for the first call.
+/// pages until there are enough. `base_before` is where the loaded history
+/// began before the last page, or 0 for the first call.
 void presenter::show_older(std::size_t count, std::uint64_t base_before) {
   auto* conversation = current();
   if (conversation == nullptr)

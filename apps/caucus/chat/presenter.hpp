@@ -72,8 +72,8 @@ private:
   void show_older(std::size_t count, std::uint64_t base_before = 0);
   void show_entries(const conversation& conversation,
                     const std::vector<entry>& entries, bool are_new);
-  /// Fetches the names and quotes for all lines of the open conversation,
-  /// because the screen draws them straight from the log.
+  /// Fetches the display names and quoted messages for the whole open
+  /// conversation, because the full-screen view can draw any loaded message.
   void load_details();
   [[nodiscard]] const name_cache& book() { return client_.registry().names; }
   /// Sends a command. Shows an error, or passes the response to `next`.
@@ -85,11 +85,13 @@ private:
   chat::client client_;
   detail_loader details_{client_};
   std::string current_;                     // ID of the open conversation
-  std::uint64_t shown_from_ = 0;            // older lines were not shown yet
-  std::map<std::string, std::string> told_; // the last status by user
+  std::uint64_t shown_from_ = 0;            // seq of the oldest line shown
+  std::map<std::string, std::string> told_; // last presence shown, by user
   std::size_t in_flight_ = 0;
   std::size_t refused_messages_ = 0;
-  bool shows_stale_seqs_ = false; // after a rollback, until the next `/open`
+  /// The server has lost data, so the message numbers on screen may be wrong.
+  /// Reset by the next `/open`.
+  bool shows_stale_seqs_ = false;
   bool types_ = false;
   clock::time_point typed_at_{};
   bool quits_ = false;

@@ -10,7 +10,8 @@
 
 namespace caucus::cli::chat {
 
-/// A message to send. A retry with the same `cid` never stores it twice.
+/// A message to send. A retry with the same idempotency key (`cid`) never
+/// stores it twice.
 struct draft {
   std::string cid{};
   std::string conv{};
@@ -49,7 +50,8 @@ public:
   }
 
   /// Removes a message that was stored or permanently rejected. Returns false
-  /// if it is not queued. A `cid` is unique per user and conversation.
+  /// if it is not queued. An idempotency key (`cid`) is unique per user and
+  /// conversation.
   bool settle(const std::string& conv, const std::string& cid) {
     return std::erase_if(drafts_,
                          [&](const auto& one) {
@@ -67,14 +69,14 @@ public:
     return false;
   }
 
-  /// After a temporary failure: `take_turn` returns the message again.
+  /// Requeues a message after a temporary failure, so that it is sent again.
   void put_back(const std::string& cid) {
     for (auto& one : drafts_)
       if (one.cid == cid)
         one.in_flight = false;
   }
 
-  /// After a lost connection: `take_turn` returns all messages again.
+  /// Requeues all in-flight messages after a lost connection.
   void put_all_back() {
     for (auto& one : drafts_)
       one.in_flight = false;

@@ -14,7 +14,8 @@ namespace caucus::cli::chat {
 
 // The text of other users goes through `safe_text`, so it is safe to print.
 
-/// Formats an entry, such as `#12 21:04 ann: hello (edited) [+1 bob]`.
+/// Formats a message or other conversation event, such as `#12 21:04 ann: hello
+/// (edited) [+1 bob]`.
 [[nodiscard]] std::string line_of(const entry& one, const name_cache& book);
 
 /// Like `line_of`, but puts a quote such as `> #3 Bob: hi` before a reply.
@@ -26,7 +27,8 @@ lines_of(const entry& one, const message_log& log, const name_cache& book);
 [[nodiscard]] std::string list_line(const conversation& one,
                                     const conversation_registry& known);
 
-/// `Ann (ann), owner, online`. Includes the user ID, which commands take.
+/// Formats a member as `Ann (ann), owner, online`. The user ID is included
+/// because slash commands need it.
 [[nodiscard]] std::string member_line(const member& one,
                                       const name_cache& book);
 
@@ -34,7 +36,8 @@ lines_of(const entry& one, const message_log& log, const name_cache& book);
 [[nodiscard]] std::string presence_of(const std::string& user,
                                       const conversation_registry& known);
 
-/// `online as ann`, or `offline (reason): retrying in 2 s`.
+/// Formats the connection state, such as `online as ann` or `offline (reason):
+/// retrying in 2 s`.
 [[nodiscard]] std::string state_line(const client& of);
 
 class view {
@@ -47,8 +50,8 @@ public:
   virtual void notice(const std::string& text) = 0;
   /// Shows an error.
   virtual void problem(const std::string& text) = 0;
-  /// New entries, or older lines that the user asked for, in the order of
-  /// `seq`.
+  /// Shows new conversation events, or older messages that the user asked for,
+  /// in `seq` order.
   virtual void entries(const conversation& conversation,
                        const std::vector<entry>& entries,
                        const name_cache& book, bool are_new)

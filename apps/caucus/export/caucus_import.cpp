@@ -30,11 +30,13 @@ struct caucus_import_context {
   const file_opener& open;
   const node_api& node;
   import_summary summary{};
-  /// IDs of the accounts that are known to belong to exported users.
+  /// User IDs whose account on this server is verified to be the exported
+  /// user's.
   std::set<std::string> accounts{};
   bool has_lost_users = false;
 
-  /// If a user record failed to import, its ID may belong to an unrelated user.
+  /// Whether `user` may be added to conversations. Once a user record has
+  /// failed to import, an unverified ID could belong to an unrelated account.
   [[nodiscard]] bool may_be_member(const std::string& user) const {
     return !has_lost_users || accounts.contains(user);
   }
@@ -56,7 +58,8 @@ struct caucus_import_context {
     }
   }
 
-  /// Runs a non-essential command. A rejection is only reported in the summary.
+  /// Runs a non-essential command. A rejection is only reported in the import
+  /// summary.
   void try_call(const json_object& command, const std::string& subject) {
     try {
       call_node(node, command);
@@ -65,9 +68,9 @@ struct caucus_import_context {
     }
   }
 
-  /// Runs `command` with the optional fields `details` from `row`, dropping any
-  /// that the node rejects. Throws `node_refusal` if the bare command fails
-  /// too.
+  /// Runs `command` with the optional fields `details` from the exported record
+  /// `row`, dropping any that the node rejects. Throws `node_refusal` if the
+  /// bare command fails too.
   void call_with_details(const json_object& command, json_view row,
                          std::initializer_list<std::string_view> details,
                          const std::string& subject) {
@@ -95,8 +98,9 @@ struct caucus_import_context {
     return file;
   }
 
-  /// Returns the file ID, or nullopt if the file is invalid. Throws
-  /// `node_refusal` if the node accepts no uploads, so a later run can retry.
+  /// Uploads an exported file. Returns its ID, or nullopt if the file is
+  /// invalid. Throws `node_refusal` if the node accepts no uploads, so a later
+  /// run can retry.
   std::optional<std::string> upload(json_view file, upload_details details) {
     const auto path = file["path"].text();
     details.name = file["name"].is_null() ? "picture" : file["name"].text();
@@ -165,8 +169,8 @@ public:
     });
   }
 
-  /// Call this last: a direct conversation with a deleted account cannot be
-  /// created.
+  /// Deletes the accounts that the export marks as deleted. Call this last: a
+  /// direct conversation with a deleted account cannot be created.
   void remove_former_members() {
     for_each_unused([this](json_view row) {
       if (row["removed"].is_true())
@@ -209,7 +213,8 @@ private:
     unused_.erase(user);
   }
 
-  /// Returns false if the user ID may belong to a different user.
+  /// Returns false if an unrelated account on this server may have the exported
+  /// user's ID.
   bool check_account(json_view row) {
     const auto answer
       = call_node(context_.node, make_op("user.info").copy(row, {"user"}),
@@ -223,8 +228,9 @@ private:
       return row["removed"].is_true();
     const bool is_own
       = account.is_null() || account["origin"].text() == origin_of(row);
-    // A deleted account that an earlier run only disabled must still be
-    // deleted.
+    // Modify only imported accounts that have no login method yet (not
+    // `claimed`). Skip disabled ones, unless the import still has to delete
+    // them.
     if (is_own && !account["claimed"].is_true()
         && (!account["disabled"].is_true() || row["removed"].is_true()))
       unused_.insert(row["user"].text());
@@ -251,7 +257,8 @@ private:
       row["user"].text());
   }
 
-  /// Grants temporary permissions: the import sets these fields as the user.
+  /// Changes the user's permissions temporarily, because the import acts as
+  /// that user to set the profile, contacts and blocks.
   void lend_rights(json_view row, std::string_view patch) {
     for (const auto* name : {"about", "avatar", "contacts", "blocks"})
       if (!row[name].is_null())
@@ -266,7 +273,8 @@ private:
       context_.try_call(command.copy(row, {"about"}), user);
   }
 
-  /// An export omits most service accounts, but a user may have blocked one.
+  /// Imports a user's contacts or blocks. Unknown users are tolerated, because
+  /// an export omits most service accounts.
   void add_relations(std::string_view op, json_view row, json_view others) {
     for (const auto other : others) {
       const auto command
@@ -282,8 +290,8 @@ private:
   }
 
   caucus_import_context& context_;
-  /// Imported accounts that are neither claimed nor disabled. The import
-  /// modifies only these.
+  /// Imported accounts that have no login method yet and are not disabled. The
+  /// import modifies only these.
   std::set<std::string> unused_;
   std::set<std::string> new_; // had no account before this run
 };
@@ -318,7 +326,8 @@ public:
     : context_(context), row_(row), conv_(row["conv"].text()),
       batch_(context.node, context.summary, conv_) {}
 
-  /// Returns whether the conversation is new. Throws `node_refusal`.
+  /// Imports the conversation, and returns whether it is new. Throws
+  /// `node_refusal`.
   bool run() {
     const auto info
       = call_node(context_.node, command("conv.info"), "conv_not_found");
@@ -351,8 +360,8 @@ private:
 
   [[nodiscard]] bool has_bans() const { return !row_["bans"].is_null(); }
 
-  /// An invalid ban fails the whole group, because skipping it would let the
-  /// banned user in.
+  /// An invalid ban fails the import of the whole group, because skipping it
+  /// would let the banned user in.
   [[nodiscard]] std::set<std::string> read_banned_users() const {
     const auto bans = row_["bans"];
     if (!bans.is_null() && !bans.is(json_kind::array))
@@ -424,18 +433,23 @@ private:
       return;
     }
     put.set("restore", true).copy(row_, {"public"});
-    if (!has_bans()) // see `open_group`
+    // A group with bans cannot be joined until they are restored
+    // (`open_group`).
+    if (!has_bans())
       put.copy(row_, {"open"});
     try {
       context_.call_with_details(
         json_object{put}.set("members", first_members(absent_[0])), row_,
         {"title", "topic", "data"}, conv_);
-    } catch (const node_refusal&) { // `finish_group` reports the member
+    } catch (const node_refusal&) {
+      // Retry without members. `finish_group` reports the rejected member
+      // later.
       context_.call_with_details(put, row_, {"title", "topic", "data"}, conv_);
     }
   }
 
-  /// Sets retention last, so that no message expires before its replies arrive.
+  /// Imports a group's remaining members and settings. Retention comes last, so
+  /// that no message expires before its replies are imported.
   void finish_group(json_view before) {
     add_latecomers(UINT64_MAX);
     change_members(command("conv.add"), absent_[0]);
@@ -453,8 +467,8 @@ private:
                         conv_);
   }
 
-  /// Also sets the role `member`, because the node makes the first member of an
-  /// empty group its owner.
+  /// Assigns the exported roles. Even `member` is set explicitly, because the
+  /// node makes the first member of an empty group its owner.
   void restore_roles(bool is_new) {
     roles_by_user wanted;
     for (const auto member : row_["members"])
@@ -477,8 +491,8 @@ private:
       }
   }
 
-  /// Runs after the bans are restored, so that an interrupted import never lets
-  /// a banned user join.
+  /// Lets anyone join the group, if the export says so. Runs after the bans are
+  /// restored, so that an interrupted import never lets a banned user join.
   void open_group(json_view before) {
     if (!row_["open"].is_true() || before["open"].is_true())
       return;
@@ -489,8 +503,8 @@ private:
       call_node(context_.node, command("conv.update").set("open", true));
   }
 
-  /// `conv.remove` can ban only users for whom the group has a record. A
-  /// timeout (`conv.mute`) creates such a record, even if it expires
+  /// `conv.remove` can ban only users that the group has a record of. Timing a
+  /// user out (`conv.mute`) creates that record, even if the timeout expires
   /// immediately.
   void restore_ban(json_view ban) {
     const auto mute = [&](std::uint64_t until) {
@@ -510,8 +524,9 @@ private:
     }
   }
 
-  /// Adds the members whose visible history starts at or before message
-  /// `number`. Members with full access must join before the history is hidden.
+  /// Adds the late joiners whose visible history starts at or before exported
+  /// message `number`. Members who may read everything are added first, before
+  /// history is hidden from new members.
   void add_latecomers(std::uint64_t number) {
     for (auto i = absent_.upper_bound(0);
          i != absent_.end() && i->first <= number; i = absent_.erase(i)) {
@@ -556,7 +571,8 @@ private:
     return stable_hash(message["from"].text() + ' ' + message["cid"].text());
   }
 
-  /// Reads the seqs of the messages stored since the last call.
+  /// Fetches the sequence numbers that the node has assigned to messages since
+  /// the last call.
   void read_stored() {
     read_through_ = read_all_messages(
       context_.node, conv_, read_through_, [this](json_view message) {
@@ -582,7 +598,8 @@ private:
     if (const auto decided = message["decided"]; !decided.is_null())
       fields.set("decided", raw_json{write_decision(decided)});
     auto body = choose_body(message["body"]);
-    // An unfinished stream has no writer after the import, so mark it failed.
+    // Nobody can finish a streamed message after the import, so mark an
+    // unfinished one as failed.
     if (const auto status = message["stream"].text(); !status.empty())
       fields.set("stream", status == "open" ? std::string{"failed"} : status);
     fields.set_list("reactions", list_reactions(message["reactions"]));
@@ -634,8 +651,8 @@ private:
              : make_bodies({.text = text}).front();
   }
 
-  /// Maps an exported message number to its seq. The node assigns seqs, so this
-  /// may have to flush the batch first.
+  /// Maps a message's number in the export to its sequence number on the node.
+  /// This may have to send the pending messages first.
   std::optional<std::uint64_t> find_seq(std::uint64_t number) {
     const auto key = keys_.find(number);
     if (key == keys_.end())
@@ -651,9 +668,14 @@ private:
   caucus_import_context& context_;
   json_view row_;
   std::string conv_;
-  std::unordered_map<std::uint64_t, std::uint64_t> keys_; // by `number`
-  std::unordered_map<std::uint64_t, std::uint64_t> seqs_; // by `key_of`
-  /// Members that may still need adding, by `first_number` (0: full history).
+  /// Maps a message's number in the export to a hash of its author and
+  /// idempotency key.
+  std::unordered_map<std::uint64_t, std::uint64_t> keys_;
+  /// Maps a hash of author and idempotency key to the message's seq on the
+  /// node.
+  std::unordered_map<std::uint64_t, std::uint64_t> seqs_;
+  /// Members that may still need adding, by the number of the first exported
+  /// message that they may read (0: full history).
   std::map<std::uint64_t, std::vector<std::string>> absent_;
   bool has_latecomers_ = false;
   std::uint64_t read_through_ = 0;

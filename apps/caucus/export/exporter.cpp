@@ -183,7 +183,8 @@ private:
     return row;
   }
 
-  /// Returns whether any message was written. Fills `seqs` for all authors.
+  /// Exports a conversation's messages, and returns whether it wrote any.
+  /// `seqs` receives every message's seq, even if its author is not exported.
   bool write_messages(const std::string& conv, const std::string& path,
                       std::vector<std::uint64_t>& seqs) {
     json_lines_file file{folder_ / path};
@@ -193,8 +194,8 @@ private:
       const auto from = message["from"].text();
       if (!is_wanted(from))
         return;
-      // Make each `cid` unique. A client may reuse one after a week, and an
-      // import would drop the second message as a retry.
+      // Make each idempotency key (`cid`) unique. A client may reuse one after
+      // a week, and an import would drop the second message as a retry.
       auto cid = message["cid"].text();
       while (!cids.insert(stable_hash(from + ' ' + cid)).second)
         cid = "export-" + std::to_string(stable_hash(cid) + seqs.size());
@@ -266,7 +267,8 @@ private:
     read_all_rows(
       node_, make_op("profile.get").set("users", std::vector{user}), "profiles",
       [&](json_view profile) { add_picture(row, profile, "avatar"); });
-    if (account["disabled"].is_true()) // `as` fails for a disabled user
+    // The commands below act as the user, which fails for a disabled account.
+    if (account["disabled"].is_true())
       return;
     std::vector<std::string> contacts;
     std::vector<std::string> blocks;
@@ -298,8 +300,9 @@ private:
         row.set(field, raw_json{file->text()});
   }
 
-  /// `known` is the file's metadata from its message. Returns nullopt if the
-  /// file is missing, damaged or was just deleted.
+  /// Downloads a file into the export. `known` is the file's metadata from its
+  /// message. Returns nullopt if the file is missing, damaged or was just
+  /// deleted.
   std::optional<json_object> save_file(const std::string& id, json_view known) {
     const auto part = folder_ / "files" / "part";
     try {

@@ -2,8 +2,9 @@
 // All IDs derive from the source's IDs, so a second import creates no
 // duplicates.
 //
-// A reader only parses: it identifies users by their source keys, and emits one
-// `old_record` per message. The importer handles accounts, members and counts.
+// A reader only parses: it identifies users by their IDs in the source system,
+// and emits one `old_record` per message. The importer handles accounts,
+// members and counts.
 #pragma once
 
 #include "apps/caucus/import/people_directory.hpp"
@@ -35,7 +36,7 @@ struct old_room {
   std::string title{}; // empty: none
   bool is_titled_by_members = false;
   std::string team{}; // added to titles if there are several teams
-  // Users, by their source keys:
+  // These sets hold user IDs of the source system.
   std::set<std::string> members{};
   std::set<std::string> authors{};
   std::set<std::string> owners{};
@@ -44,7 +45,7 @@ struct old_room {
 
 struct old_reaction {
   std::string code{};   // such as `+1`
-  std::string person{}; // the user's source key
+  std::string person{}; // user ID in the source system
 };
 
 /// An attachment. The post's text has a placeholder line `[name]`, which is
@@ -58,12 +59,12 @@ struct old_file {
 };
 
 struct old_post {
-  std::string author{};  // the user's source key
+  std::string author{};  // user ID in the source system
   std::string program{}; // the bot's name, if there is no `author`
   std::uint64_t ts = 0;  // ms since 1970
   std::string cid{};
   std::string text{};                  // Markdown, valid UTF-8
-  std::vector<std::string> mentions{}; // users' source keys
+  std::vector<std::string> mentions{}; // user IDs in the source system
   std::vector<old_reaction> reactions{};
   bool is_pinned = false;
   std::string parent_cid{}; // the thread's root; empty: not a reply
@@ -73,17 +74,17 @@ struct old_post {
   std::vector<old_file> files{};
 };
 
-/// A skipped message. The summary shows the reason.
+/// A skipped message. The import summary shows the reason.
 struct left_out {
   std::string reason;
 };
 
 using old_record = std::variant<old_post, left_out>;
 
-/// How often each reason occurs.
+/// The number of skipped records, by reason.
 using reason_counts = std::map<std::string, std::uint64_t>;
 
-/// Skip reasons shared by several readers.
+/// Reasons for skipping a record, shared by several export formats.
 namespace reasons {
 inline constexpr const char* notice = "system messages, such as joins";
 inline constexpr const char* no_text = "messages without text";
@@ -124,7 +125,9 @@ public:
   /// first.
   virtual void read(std::size_t room, const sink& take) = 0;
 
-  /// Chooses and truncates a group's single topic, and counts what is dropped.
+  /// A Caucus group has only a topic, so choose between the source's `topic`
+  /// and `purpose`, and truncate it. Dropped text is counted in the import
+  /// summary.
   void choose_topic(old_room& room, std::string_view topic,
                     std::string_view purpose);
 
@@ -137,7 +140,7 @@ public:
   reason_counts extras_left_out{};
   /// Files and lines that cannot be read, each with the reason.
   line_list unreadable{};
-  /// Users who did not get their preferred ID.
+  /// Users who got a different ID, because theirs was invalid or already taken.
   line_list changed_ids{};
 
   // Progress of reading the messages, measured in `unit`.

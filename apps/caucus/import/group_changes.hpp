@@ -1,4 +1,5 @@
-// Finds the changes in a group that a second import must not undo.
+// Finds the changes made to a group chat in Caucus, which a repeated import
+// must not undo.
 #pragma once
 
 #include "apps/caucus/back_end/node_api.hpp"
@@ -9,8 +10,8 @@
 
 namespace caucus::cli {
 
-/// Scans a group's system messages. If part of the history has expired, assumes
-/// that anything may have changed.
+/// Scans a group's system messages for changes to roles and settings. If part
+/// of the history has expired, assumes that anything may have changed.
 class group_changes {
 public:
   /// Reads the whole history. Throws `node_refusal`.

@@ -62,7 +62,8 @@ std::unique_ptr<chat_export> open_export(const import_options& options,
   if (!file)
     throw std::runtime_error{"cannot open " + options.file};
   auto from = open_mattermost(file, ids);
-  // Read only from `data/`, because private files may be next to the export.
+  // Read attachments only from `data/`, because private files may be next to
+  // the export.
   const auto data = std::filesystem::path{options.file}.parent_path() / "data";
   if (std::filesystem::is_directory(std::filesystem::symlink_status(data)))
     from->open_file
@@ -75,7 +76,8 @@ std::unique_ptr<chat_export> open_export(const import_options& options,
   return from;
 }
 
-/// An admin API key could create the groups, but not import their messages.
+/// Fails early unless the API key has the `service` role. An admin key could
+/// create the groups, but not import their messages.
 void require_service(const node_api& node) {
   const auto probe = node.run(R"([{"op":"event.list","limit":1}])");
   for (const auto answer : json_view::parse(probe))

@@ -16,7 +16,8 @@ std::string write_counts(const std::string& title,
   return write_lines(title, items);
 }
 
-/// Every skip reason counts as data loss unless it is listed here as harmless.
+/// Counts the skipped records that mean data loss: all except those with one of
+/// the harmless reasons below.
 std::uint64_t count_lost(const record_counts& counts) {
   static const std::set<std::string> harmless{reasons::notice, reasons::no_text,
                                               reasons::copy, reasons::outdated};

@@ -28,13 +28,13 @@ struct import_summary {
   reason_counts extras_left_out{}; // such as reactions
   line_list changed_ids{};
   line_list without_members{}; // groups with messages but no members
-  line_list kept{};            // differences that an admin may have made
-  line_list unreadable{};      // files and lines
-  line_list refused{};         // commands
+  line_list kept{};            // changes in Caucus that were preserved
+  line_list unreadable{};      // unreadable files and lines
+  line_list refused{};         // commands that the node rejected
   /// Names from `--existing-user` that no user of the source has matched.
   std::set<std::string> unmatched_users{};
 
-  /// False if any data was lost, apart from harmless skips.
+  /// False if any data was lost. Deliberately skipped records do not count.
   [[nodiscard]] bool is_complete() const;
 
   [[nodiscard]] std::string to_text() const;

@@ -31,7 +31,7 @@ namespace {
 /// request.
 constexpr std::size_t members_at_once = 500;
 
-/// The `data` of a group that an import has created.
+/// The custom `data` field that marks a group chat as created by an import.
 constexpr std::string_view imported_data = R"({"imported":true})";
 
 /// Sends commands, and records those that the node rejects.
@@ -120,7 +120,8 @@ public:
   }
 
 private:
-  /// A failure aborts the import, because anyone could register the unused ID.
+  /// Aborts the import if the node rejects an account, because anyone could
+  /// then register that user ID.
   static json_view require(const node_answer& answer, const std::string& user) {
     if (answer.ok().is_null())
       throw std::runtime_error{"the node rejected the user " + user + ": "
@@ -128,8 +129,9 @@ private:
     return answer.ok();
   }
 
-  /// Whether to write the account. An unclaimed member account gets the
-  /// source's password hash; other existing accounts stay unchanged.
+  /// Whether to create or update the account. An imported account with the
+  /// `member` role and no login method yet gets the source's password hash.
+  /// Other existing accounts stay unchanged.
   bool needs_put(const old_person& person, const node_answer& answer) {
     if (answer.error("code") == "user_not_found")
       return true;
@@ -239,7 +241,7 @@ private:
     return stable_hash(from + ' ' + cid);
   }
 
-  /// A valid `cid` that differs for each `variant`.
+  /// Derives a valid idempotency key from `cid`, different for each `variant`.
   static std::string derive_cid(const std::string& cid, std::uint64_t variant) {
     return "import-"
            + std::to_string(stable_hash(cid + ' ' + std::to_string(variant)));
@@ -273,8 +275,9 @@ private:
     std::vector<std::string> uploads;
     if (!known_.contains(key_of(from, post.cid)))
       uploads = upload_files(post);
-    // A multi-part message keeps its file placeholders, so that every run
-    // splits it identically.
+    // Rebuild the body without the `[name]` placeholders of uploaded files. A
+    // long message that is split keeps them, so that every run splits it
+    // identically.
     if (!uploads.empty() && bodies.size() == 1)
       bodies = make_bodies(post);
     bool is_new = false;
@@ -286,8 +289,8 @@ private:
     return {};
   }
 
-  /// Returns the message's `files`, and removes their placeholders from its
-  /// text.
+  /// Uploads the attachments, and removes their `[name]` placeholders from the
+  /// text. Returns the message's `files` field.
   std::vector<std::string> upload_files(old_post& post) {
     std::vector<std::string> uploads;
     for (const auto& file : post.files) {
@@ -330,9 +333,9 @@ private:
     }
   }
 
-  /// The node deduplicates by author and `cid`, so a colliding `cid` is
-  /// replaced. Returns false for a true duplicate, with the same timestamp and
-  /// content.
+  /// The node deduplicates by author and idempotency key (`cid`), so a
+  /// colliding key is replaced. Returns false for a true duplicate, with the
+  /// same timestamp and content.
   bool make_cid_unique(const std::string& from, old_post& post) {
     const auto content = stable_hash(post.text + post.body) + post.ts;
     if (post.cid.empty()
@@ -346,7 +349,8 @@ private:
     }
   }
 
-  /// Returns false if the conversation has this part already.
+  /// Queues one part of a message; long messages have several. Returns false if
+  /// that part was already imported.
   bool queue_part(const std::string& from, const old_post& post,
                   std::size_t part, const std::string& body,
                   const std::vector<std::string>& uploads) {
@@ -374,8 +378,8 @@ private:
   }
 
   /// Returns the seq of the thread's root. The node assigns seqs, so this may
-  /// flush the batch first. If the source lacks the root, the first reply
-  /// starts the thread.
+  /// send the pending messages first. If the source lacks the root, the first
+  /// reply starts the thread.
   std::optional<std::uint64_t> find_parent(const old_post& post) {
     const auto parent = parents_.find(stable_hash(post.parent_cid));
     if (post.parent_cid.empty() || parent == parents_.end())
@@ -388,7 +392,8 @@ private:
     return known == known_.end() ? std::nullopt : std::optional{known->second};
   }
 
-  /// Writes mentions, reactions and the pin, for a message's first part only.
+  /// Writes mentions, reactions and the pin, which go only on the first part of
+  /// a split message.
   void write_extras(json_fields& put, const old_post& post, std::uint64_t key) {
     std::vector<std::string> mentions;
     for (const auto& mention : post.mentions)
@@ -441,13 +446,16 @@ private:
   import_summary& summary_;
   std::string conv_;
   std::string failure_;
-  /// Maps `key_of` to seq for the stored messages up to `read_through_`.
+  /// The seq of each message on the node up to `read_through_`, by the hash of
+  /// its author and idempotency key (`key_of`).
   std::unordered_map<std::uint64_t, std::uint64_t> known_;
   std::uint64_t read_through_ = 0;
-  /// Maps the hash of a thread root's source `cid` to its `key_of`.
+  /// Finds thread roots: maps the hash of a message's ID in the source to its
+  /// `key_of` hash.
   std::unordered_map<std::uint64_t, std::uint64_t> parents_;
-  std::unordered_set<std::uint64_t> pins_; // `key_of` values
-  /// Maps `key_of` to a content hash for the source messages read so far.
+  std::unordered_set<std::uint64_t> pins_; // pinned messages, by `key_of`
+  /// Detects duplicates in the source: the content hash of each message read so
+  /// far, by author and idempotency key (`key_of`).
   std::unordered_map<std::uint64_t, std::uint64_t> seen_;
   message_batch batch_;
 };
@@ -521,7 +529,8 @@ private:
           "`data`."};
   }
 
-  /// Reads all messages, even if they cannot be imported, to count them.
+  /// Imports one conversation. Reads its messages even if they cannot be
+  /// imported, so that the summary counts them.
   void import_room(std::size_t position) {
     const auto& room = from_.rooms[position];
     auto plan = plan_room(room, from_.people, names_teams_);
@@ -552,7 +561,8 @@ private:
     show_();
   }
 
-  /// Adding a banned user would lift the ban.
+  /// Removes banned users from the planned members, because adding them would
+  /// lift their bans.
   void leave_out_banned(room_plan& plan) const {
     const auto leave_out = [&](json_view ban) {
       const auto user = ban["user"].text();
@@ -611,8 +621,8 @@ private:
     });
   }
 
-  /// Call this after importing the messages, so that its system messages do not
-  /// shift their seqs.
+  /// Assigns the group's owners. Call this after importing the messages, so
+  /// that the resulting system messages do not shift their sequence numbers.
   void finish_group(const room_plan& plan, bool has_messages) {
     add_extras(plan.members_left_out);
     if (plan.members.empty() && has_messages)

@@ -27,8 +27,9 @@ bool has_role(json_view entry, std::string_view role) {
   return entry["roles"].text().find(role) != std::string::npos;
 }
 
-/// Returns a post with only `author` or `program` set. In a webhook's post,
-/// `user` is the webhook's creator rather than the author.
+/// Returns a post with only its sender set: `author` for a user, or `program`
+/// for a bot. In a webhook's post, `user` is the webhook's creator rather than
+/// the author.
 old_post read_mattermost_author(json_view post) {
   const auto props = post["props"];
   const auto marker = props["from_webhook"];
@@ -243,7 +244,8 @@ private:
     post.ts = entry["create_at"].number().value_or(0);
     post.text = net::replace_emoji_codes(message.text());
     post.mentions = find_mentions(post.text);
-    // The export has no message IDs.
+    // The export has no message IDs, so derive the idempotency key from the
+    // timestamp and text.
     post.cid = "mm-" + std::to_string(post.ts) + '-'
                + std::to_string(stable_hash(message.text()));
     const auto add_line = [&post](const std::string& line) {

@@ -9,14 +9,16 @@
 
 namespace caucus::cli {
 
-/// Counts each record as added or rejected. A rejected batch is resent message
-/// by message, so that one invalid message does not block the others.
+/// Batches messages, and counts each as imported or rejected. A rejected batch
+/// is resent message by message, so that one invalid message does not block the
+/// others.
 class message_batch {
 public:
   message_batch(const node_api& node, import_summary& summary, std::string conv)
     : node_(node), summary_(summary), conv_(std::move(conv)) {}
 
-  /// Add the parts of a split message consecutively, with the same `record`.
+  /// Queues a message. `record` identifies the source message: if that was
+  /// split, add its parts consecutively with the same `record`.
   void add(std::string json, std::uint64_t record);
   void flush();
 

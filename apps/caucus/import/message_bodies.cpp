@@ -21,7 +21,8 @@ std::string write_body(std::string_view text) {
 
 bool fits_as_body(std::string_view body, std::size_t bytes_max,
                   std::size_t extra_levels) {
-  // Nesting around a body: frame array, command, `messages` array and message.
+  // Four JSON levels enclose a body and count towards the depth limit: the
+  // command array, the command, `messages` and the message.
   const std::size_t levels_around = 4 + extra_levels;
   return !body.empty() && body.size() <= bytes_max
          && find_json_error(body, limits::json_depth_max - levels_around)

@@ -23,13 +23,13 @@ std::string readable_part(std::string_view name) {
   return id;
 }
 
-/// `~` is reserved for derived IDs.
+/// `~` is reserved for the IDs that the import generates (`derive_id`).
 bool is_plain_id(const std::string& id) {
   return valid_user_id(id) && id.find('~') == std::string::npos;
 }
 
-/// The highest-priority state among the users competing for an ID, and how many
-/// of them have that state.
+/// For source users who map to the same Caucus ID: their highest-priority
+/// account state, such as `active`, and how many of them have it.
 struct id_claim {
   person_state state;
   std::size_t count = 0;

@@ -8,8 +8,9 @@
 
 namespace caucus::cli {
 
-/// In order of priority when users compete for an ID. Users who are not
-/// `active` get disabled accounts.
+/// A user's state in the source system. If two users map to the same Caucus ID,
+/// the state listed first wins. Users who are not `active` get disabled
+/// accounts.
 enum class person_state {
   active,
   deactivated,
@@ -21,7 +22,8 @@ struct old_person {
   std::string user{}; // Caucus ID; only a preference until `assign_ids`
   std::string name{};
   person_state state = person_state::active;
-  /// Stored with the account, so that a later import recognises it.
+  /// The source system and the user's ID there, such as `slack:U1`. It is
+  /// stored with the account, so that a repeated import recognises the user.
   std::string origin{};
   bool is_admin = false;       // in the source
   std::string password_hash{}; // Argon2id, as auth/password.cpp makes it
@@ -52,23 +54,24 @@ struct id_options {
 /// and never collides with an imported user's ID.
 [[nodiscard]] std::string bot_id(std::string_view name);
 
-/// Returns an origin such as `slack:U1`. A long or invalid key is hashed.
+/// Returns the label that records where an account was imported from, such as
+/// `slack:U1`. `key` is the user's ID there, and is hashed if long or invalid.
 [[nodiscard]] std::string make_origin(std::string_view system,
                                       std::string_view key);
 
 class people_directory {
 public:
-  /// Does nothing if the key is known.
+  /// Does nothing if a user with the same source ID (`key`) was already added.
   void add(old_person person);
 
-  /// Call this once, after the last `add`. A user gets a derived ID if the
-  /// preferred ID is invalid, or if another user has equal or higher priority
-  /// for it. Returns one line per changed ID. Throws std::runtime_error if a
-  /// rename is impossible.
+  /// Assigns the Caucus user IDs. Call this once, after the last `add`. A user
+  /// gets a generated ID if the preferred ID is invalid, or if another user has
+  /// equal or higher priority for it. Returns one line per changed ID. Throws
+  /// std::runtime_error if a rename is impossible.
   std::vector<std::string>
   assign_ids(const std::map<std::string, std::string>& renames);
 
-  /// Null if the key is unknown.
+  /// Finds a user by their ID in the source system. Null if unknown.
   [[nodiscard]] const old_person* find(const std::string& key) const;
 
   [[nodiscard]] const std::vector<old_person>& all() const { return people_; }

@@ -58,7 +58,7 @@ std::optional<parsed_url> parse_redis_url(std::string text) {
   if (!url || url->scheme != "redis"
       || url->path.find_first_not_of("0123456789", 1) != text.npos)
     return std::nullopt;
-  // In `redis://NAME@HOST`, NAME could be a user or a password.
+  // Reject `redis://NAME@HOST`, because NAME could be a user or a password.
   if (url->has_credentials && !text.starts_with("redis://" + url->user + ':'))
     return std::nullopt;
   return std::move(*url);

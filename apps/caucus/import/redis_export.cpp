@@ -25,8 +25,8 @@ std::string key_before(const std::string& key, std::string_view suffix) {
   return key.ends_with(suffix) ? key.substr(0, key.size() - suffix.size()) : "";
 }
 
-/// Scores are Unix times in seconds, or in milli-, micro- or nanoseconds.
-/// Returns ms, or 0 if the score cannot be a time.
+/// Sorted-set scores are Unix times in seconds, or in milli-, micro- or
+/// nanoseconds. Returns ms, or 0 if the score cannot be a time.
 std::uint64_t read_score(const std::string& text) {
   constexpr double seconds_max = 1e11; // as a timestamp in ms, 1973
   double score = 0;
@@ -104,8 +104,9 @@ private:
       if (!run_({"HGET", key, "password"}).text.empty()
           || !run_({"HGET", key, "username"}).text.empty())
         add_person(key.substr(account_prefix.size()));
-    // Messages may name their author `ann` although the account is `user:1`.
-    // Skip numeric names, which could be the key of a deleted user.
+    // Index users by name too: a message's author may be `ann` although the
+    // account is `user:1`. Skip numeric names, which could be a deleted user's
+    // ID.
     for (const auto& person : people.all())
       if (people.find(person.user) == nullptr
           && !parse_number<std::uint64_t>(person.user))
@@ -117,7 +118,7 @@ private:
     return found == keys_by_name_.end() ? name : found->second;
   }
 
-  /// Returns the user's source key.
+  /// Adds the user if new, and returns their ID in the source system.
   std::string add_person(const std::string& name) {
     auto key = key_of_person(name);
     if (people.find(key) != nullptr)
@@ -190,7 +191,9 @@ private:
       if (const auto name = author_of(json_view::parse(member)); !name.empty())
         room.authors.insert(add_person(name));
     });
-    if (!is_ours) // the member set may list only online users
+    // Other applications may list only online users as members, so add the
+    // authors.
+    if (!is_ours)
       room.members.insert(room.authors.begin(), room.authors.end());
     if (kind == "group")
       room.owners = {run_({"HGET", key + ":info", "owner"}).text};
@@ -261,7 +264,7 @@ private:
       return left_out{"messages without the field " + layout_.text_field};
     if (post.ts == 0)
       return left_out{"messages whose score is not a timestamp"};
-    // In other applications' messages, `cid` may mean something else.
+    // Only caucus-redis is known to store an idempotency key in `cid`.
     post.cid = is_ours ? message["cid"].text() : std::string{};
     if (post.cid.empty())
       post.cid = "redis-" + std::to_string(post.ts) + '-'

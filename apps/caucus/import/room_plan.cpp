@@ -12,7 +12,7 @@ namespace {
 
 using person_list = std::vector<const old_person*>;
 
-/// Sorted by their ids in Caucus.
+/// Looks up users by their source IDs. The result is sorted by Caucus ID.
 person_list find_people(const std::set<std::string>& keys,
                         const people_directory& people) {
   person_list found;
@@ -30,8 +30,8 @@ person_list only_active(person_list people) {
   return people;
 }
 
-/// Never uses a name with a `~` as it is, because it could collide with another
-/// room's derived ID.
+/// Derives a group's ID from its name. A name with a `~` is never used
+/// verbatim, because it could collide with an ID generated for another room.
 std::string choose_group_id(const std::string& name) {
   const auto conv = "a:" + name;
   return valid_conv_id(conv) && name.find('~') == std::string::npos

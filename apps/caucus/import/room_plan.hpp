@@ -14,14 +14,14 @@ struct room_plan {
   bool is_open = false;
   std::vector<std::string> members{}; // ids in Caucus, the owners first
   std::vector<std::string> owners{};
-  /// Members of the old conversation who are not in `members`.
+  /// Counts the source conversation's members who are not imported, by reason.
   reason_counts members_left_out{};
 };
 
 /// Only active users become members, up to the group size limit. A channel
-/// without members, such as an archived one, gets its authors. A public channel
-/// that is still empty gets the source's admins. `names_team` adds the team
-/// name to the title.
+/// without members, such as an archived one, gets its message authors as
+/// members. A public channel that is still empty gets the source's admins.
+/// `names_team` adds the team name to the title.
 [[nodiscard]] room_plan plan_room(const old_room& room,
                                   const people_directory& people,
                                   bool names_team);

@@ -53,7 +53,8 @@ const char* find_reason_to_skip(json_view message) {
   return nullptr;
 }
 
-/// Returns a post with only `author` or `program` set.
+/// Returns a post with only its sender set: `author` for a user, or `program`
+/// for a bot.
 old_post read_slack_author(json_view message) {
   auto user = first_text({message["user"], message["comment"]["user"]});
   const auto username = message["username"];
@@ -118,7 +119,8 @@ public:
   }
 
 private:
-  /// The result points into `content`. Throws an error that names the file.
+  /// Parses a file that holds a JSON array. The result points into `content`.
+  /// Throws an error that names the file.
   json_view read_list(std::size_t file, std::string& content) const {
     try {
       content = files_.read(file);

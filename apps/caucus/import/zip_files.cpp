@@ -27,7 +27,9 @@ std::string unpack_file(zip_t* archive, std::size_t index) {
     zip_fopen_index(archive, index, 0), zip_fclose};
   if (!file)
     throw std::runtime_error{zip_strerror(archive)};
-  std::string content(size + 1, '\0'); // libzip tests the checksum at the end
+  // The extra byte lets the loop read to EOF, where libzip verifies the
+  // checksum.
+  std::string content(size + 1, '\0');
   std::size_t filled = 0;
   for (zip_int64_t count = 1; count != 0;) {
     count = zip_fread(file.get(), &content[filled], content.size() - filled);

@@ -31,7 +31,7 @@ struct account {
 
 class client_pool;
 
-/// One user connection. Use it only on the loop's thread. Not movable.
+/// One user connection. Use it only on the event loop's thread. Not movable.
 class client final : public session_owner {
 public:
   using answer = std::function<void(const frame_item&)>;
@@ -58,7 +58,8 @@ public:
   const std::size_t number;
 
 private:
-  /// The requests that count against one of the node's limits.
+  /// The requests that count against one of the node's in-flight request
+  /// limits.
   struct request_queue {
     std::size_t in_flight_max;
     std::size_t in_flight = 0;
@@ -79,12 +80,14 @@ private:
   std::shared_ptr<lean_session> session_;
   std::map<std::uint64_t, request> asked_;
   request_queue pages_{limits::pages_in_flight_max};
-  // Paginated requests count against both limits, so reserve slots for them.
+  // Paginated requests also count against the overall in-flight limit, so other
+  // requests get only the remaining slots.
   request_queue others_{limits::in_flight_max - limits::pages_in_flight_max};
   std::uint64_t next_rid_ = 1;
 };
 
-/// All connections of a load test. Destroy it before the loop that it uses.
+/// All connections of a load test. Destroy it before the event loop that it
+/// uses.
 class client_pool {
 public:
   client_pool() = default;
@@ -113,8 +116,8 @@ public:
 
   /// Called for each event that a connection receives.
   std::function<void(const client&, const frame_item&)> on_event;
-  /// If set, replaces the default `hello` on new sockets. Do not use with
-  /// `open`.
+  /// If set, authenticates each new socket instead of the default `hello`
+  /// command. Do not combine with `open`.
   std::function<void(const client&)> greet;
   /// If set, handles closed connections, which then do not count as `lost`.
   std::function<void(const client&)> reconnect;

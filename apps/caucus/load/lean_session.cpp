@@ -136,7 +136,8 @@ void lean_session::connect(const loop::endpoint& node) {
   checked(::setsockopt(socket_.raw(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on),
           "TCP_NODELAY");
   const auto* to = reinterpret_cast<const sockaddr*>(&node.address);
-  // Errors surface in `flush`, so `on_closed` is never called from here.
+  // Ignore the result: `flush` detects a failed connect later, so `on_closed`
+  // is never called from here.
   (void)::connect(socket_.raw(), to, node.address_bytes);
   leaving_ = node.upgrade;
   epoll_event event{};
@@ -184,7 +185,8 @@ void lean_session::flush() {
   }
 }
 
-/// Frames the queued commands into `leaving_`, batched as set in `dialing`.
+/// Encodes the queued commands as WebSocket frames in the send buffer,
+/// `leaving_`. `dialing::separator` controls batching.
 void lean_session::gather() {
   const auto kind = loop_.how_.binary ? ws_op::binary : ws_op::text;
   const auto& separator = loop_.how_.separator;

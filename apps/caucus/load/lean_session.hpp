@@ -88,12 +88,13 @@ private:
   timer_queue timers_;
 };
 
-/// One WebSocket. Use it only on the loop's thread.
+/// One WebSocket. Use it only on the event loop's thread.
 class lean_session : public std::enable_shared_from_this<lean_session> {
 public:
   lean_session(loop& on, session_owner& owner) : loop_(on), owner_(owner) {}
 
-  /// Queues one command. `dialing` determines the framing.
+  /// Queues one command. It may share a WebSocket frame with others (see
+  /// `dialing::separator`).
   void send(std::string command);
   /// Closes the socket immediately, without a close frame or further callbacks.
   void cut();

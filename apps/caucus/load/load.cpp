@@ -37,7 +37,8 @@ std::string complete_day(load_options& options) {
            : "";
 }
 
-/// Completes the options of scenarios that send messages.
+/// Fills in defaults and validates the options for scenarios that send
+/// messages.
 std::string complete_talk(load_options& options) {
   const auto& traits = traits_of(options.workload);
   const auto history = options.workload == scenario::history;
@@ -128,14 +129,16 @@ void add_day_options(CLI::App& load, load_options& into) {
   load
     .add_option("--speed", into.speed, "day: speed-up factor for user activity")
     ->check(CLI::Range(0.01, 1000.0));
-  // Hidden option for the test that compares `day` with the real web client.
+  // Hidden option for the test that compares the `day` scenario with the real
+  // web client.
   load.add_flag("--scripted", into.scripted)->group("");
 }
 
 } // namespace
 
 const scenario_traits& traits_of(scenario workload) noexcept {
-  // In the order of the enum: name, unit, connections, users, members, window.
+  // One row per scenario, in enum order. Columns: name, unit of work,
+  // connections, users, group size, messages in flight.
   static constexpr scenario_traits all[]{
     {"send", "send", 32, 100, 0, 256},
     {"fanout", "delivery", 100, 100, 100, 64},

@@ -11,7 +11,8 @@ namespace caucus::cli {
 enum class scenario : std::uint8_t {
   /// Pairs of clients exchange messages. Measures latency and throughput.
   send,
-  /// Up to four clients per group send, and all receive.
+  /// In each group chat, up to four clients send messages, and all receive
+  /// them.
   fanout,
   /// Like `fanout`, but with many small groups.
   groups,

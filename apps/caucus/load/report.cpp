@@ -21,7 +21,8 @@ double rate(std::uint64_t count, const load_report& report) {
   return per(static_cast<double>(count), report.seconds);
 }
 
-/// The server's or generator's CPU time for each `scenario_traits::unit`.
+/// The server's or generator's CPU time per unit of work, such as a send or a
+/// delivery.
 double cpu_us_per_unit(const load_report& report, const usage_span& usage) {
   const auto units = [&report] {
     const auto errands = static_cast<double>(report.errand.count());
@@ -66,7 +67,8 @@ nlohmann::json timeline_json(const load_report& report) {
   return samples;
 }
 
-/// Empty if nothing of this kind was measured.
+/// Formats one table row with a rate and its latencies. Empty if there are no
+/// samples.
 std::string latency_row(std::string_view title, double per_second,
                         const nlohmann::json& latency) {
   if (latency["count"] == 0)
@@ -125,7 +127,7 @@ std::uint64_t tally::take(std::string_view page) {
       ++found_[number];
     ours = true;
   }
-  // A page is sorted by `seq`, so the first one is the lowest.
+  // A history page is sorted by `seq`, so the first match is the lowest seq.
   return ours ? number_after(page, R"("seq")") : 0;
 }
 
@@ -142,7 +144,8 @@ read_back_counts tally::counts() const {
 bool good(const load_report& report) {
   const auto& totals = report.totals;
   const auto found = report.found.value_or(read_back_counts{});
-  // Only `day` clients fetch the messages that a `heads` event replaces.
+  // The node sends slow clients a `heads` event instead of messages. Only the
+  // `day` scenario fetches those messages, so the others may miss deliveries.
   const auto may_skip
     = totals.heads > 0 && report.options.workload != scenario::day;
   return totals.sessions_lost == 0 && totals.errors.empty()

@@ -43,10 +43,12 @@ struct read_back_counts {
   bool whole = true;         // whether all pages were read
 };
 
-/// Counts how often each message of a run was found.
+/// Counts how often each sent message appears in the history, to detect losses
+/// and duplicates.
 class tally {
 public:
-  /// Each `cid` is `run` followed by the message's number.
+  /// Each message's idempotency key (`cid`) is the prefix `run` followed by the
+  /// message's number.
   tally(const std::string& run, std::vector<bool> acknowledged);
 
   /// Counts the messages in one `msg.history` response. Returns `before` for
@@ -83,7 +85,8 @@ struct load_report {
   load_totals totals;
   std::optional<read_back_counts> found;
   usage_span own;
-  // Zeros if `options.server` is empty.
+  // The server's CPU and memory usage. Zero unless `options.server` lists its
+  // PIDs.
   usage_span server;
   usage_span sessions; // while the connections were being opened
 };
@@ -95,7 +98,7 @@ struct load_report {
 
 /// Whether the run passed: no connection was lost, no request failed or went
 /// unanswered, and each acknowledged message was delivered once. A slow
-/// consumer may receive `heads` events instead of messages.
+/// consumer may miss messages if the node reported that with a `heads` event.
 [[nodiscard]] bool good(const load_report& report);
 
 /// Returns one object. Latencies are in microseconds.

@@ -1,5 +1,6 @@
-// Runs and measures one load test. `talk` sends messages, and `errands` reads
-// history pages. Everything runs on the loop's thread.
+// Runs and measures one load test. The class `talk` sends messages, and the
+// class `errands` reads message history. Everything runs on the event loop's
+// thread.
 #include "apps/caucus/load/client.hpp"
 #include "apps/caucus/load/context.hpp"
 #include "apps/caucus/load/day/busy_day.hpp"
@@ -26,13 +27,15 @@ constexpr double warm_up_share = 0.1;
 constexpr auto sample_interval = std::chrono::seconds{10};
 /// Backoff after an error, so that retries do not dominate the load.
 constexpr auto pause_after_error = std::chrono::milliseconds{20};
-/// Receipts in flight per connection. A later receipt covers any skipped ones.
+/// Maximum delivery receipts in flight per connection. A later receipt covers
+/// any skipped ones.
 constexpr std::size_t marks_max = 64;
 constexpr std::size_t padding_bytes = 74; // a body of 100 bytes in JSON
 
-/// Drives the senders of a plan. With a window, each response triggers the next
-/// message. With a rate, latency is measured from the scheduled send time, to
-/// avoid coordinated omission when the server stalls.
+/// Sends the load test's messages. With a fixed number in flight (`window`),
+/// each response triggers the next message. With a fixed `rate`, latency is
+/// measured from the scheduled send time, to avoid coordinated omission when
+/// the server stalls.
 class talk {
 public:
   explicit talk(load_context& context)
@@ -107,7 +110,8 @@ public:
     return head_[conversation];
   }
 
-  /// Reads all conversations back, newest page first.
+  /// Reads every conversation's history, newest first, to count lost and
+  /// duplicated messages.
   [[nodiscard]] read_back_counts read_back(clock::time_point deadline) {
     std::vector<bool> acknowledged;
     for (const auto& each : sent_)
@@ -195,7 +199,8 @@ private:
       ++report.totals.heads;
     if (item.type != frame_item::kind::message)
       return;
-    // Including the brace speeds up the search, because braces are rare.
+    // `n` in the body is the message's number. Searching for it with the brace
+    // is faster, because braces are rare.
     const auto number = number_after(item.text, R"({"n")");
     if (number >= sent_.size())
       return;
@@ -209,7 +214,7 @@ private:
            number_after(item.text, R"("seq")"));
   }
 
-  /// Sends `mark.delivered`, as real clients do.
+  /// Sends a delivery receipt, as real clients do.
   void mark(std::size_t session, std::size_t conversation, std::uint64_t seq) {
     auto& waiting = marking_[session];
     if (waiting == marks_max)
@@ -235,7 +240,7 @@ private:
         return context_.loop.at(
           clock::now() + pause_after_refusal,
           [this, conversation, before] { read_page(conversation, before); });
-      // The first message of a conversation has seq 1.
+      // Continue with older history until seq 1, the start of the conversation.
       if (const auto next = found_->take(item.text); next > 1)
         read_page(conversation, next);
       else
@@ -249,9 +254,9 @@ private:
   std::vector<std::string> conv_; // ids, by conversation
   std::vector<std::uint64_t> head_;
   std::string padding_;
-  /// The prefix of each `cid`, followed by the message number. It is unique per
-  /// run, because pairs reuse their conversation, and the node would
-  /// deduplicate a repeated `cid`.
+  /// Each idempotency key (`cid`) is this prefix plus the message number. The
+  /// prefix is unique per run, because runs reuse direct conversations, and the
+  /// node would drop a repeated key as a retry.
   std::string run_;
   std::vector<message> sent_;        // by number
   std::vector<std::size_t> marking_; // receipts in flight per connection

@@ -38,7 +38,7 @@ using nlohmann::json;
 using std::chrono::steady_clock;
 using tcp_sockets = std::vector<tcp::socket>;
 
-/// How the sockets probe sends.
+/// The system call with which `caucus probe sockets` sends data.
 enum class send_method : std::uint8_t {
   send, // one system call for each socket
   uring // io_uring: one system call per 1024 sockets
@@ -156,7 +156,8 @@ double thread_cpu_seconds() {
          + static_cast<double>(spent.tv_nsec) / 1e9;
 }
 
-/// Sends `rate` rounds per second, or as many as possible if `rate` is 0.
+/// Writes to all sockets `rate` times per second, or continuously if `rate` is
+/// 0.
 json send_rounds(tcp_sockets& writers, const probe_options& options) {
   const std::string bytes(options.bytes, 'x');
   const auto round = make_round(writers, bytes, options.by);

@@ -24,8 +24,8 @@ void describe(auto& d, const service_key& key) {
 void describe(auto& d, const traced_account& account) {
   std::vector<grant_kind> made;
   std::vector<std::string> devices;
-  // Deduplicate, because successive API keys with the same name each have a
-  // grant.
+  // A grant records access to this account that an API key created. Successive
+  // keys with the same name can repeat a grant, so deduplicate.
   const auto add_once = [](auto& list, const auto& item) {
     if (std::ranges::count(list, item) == 0)
       list.push_back(item);

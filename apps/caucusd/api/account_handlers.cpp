@@ -7,8 +7,8 @@ namespace caucus::http_ops {
 
 namespace {
 
-/// Attaches the caller, so that the accounts actor can serve IP prefixes
-/// round-robin and skip disconnected clients.
+/// Adds the requesting client to `op`, so that the accounts actor can serve IP
+/// prefixes round-robin and skip disconnected clients.
 auto with_sender(const api_context& at, auto op) {
   op.from = at.request->from;
   return op;

@@ -83,9 +83,10 @@ task<stop_check> serve(api_context at, upgrade_check op) {
     = AWAIT(survey_replicas(at.self, at.actors(), /*probes=*/true));
   const auto groups = survey.find_groups(at.services().status.obstacles.get());
   stop_check check{cluster::find_stop_obstacles(groups, op.node)};
-  // The node to be stopped may be the only relay between two other nodes. If
-  // this node is not involved in a relayed cluster link, it reaches all nodes
-  // directly and can take over as the relay.
+  // Two nodes that cannot connect directly communicate through a third, which
+  // may be the node to be stopped. Stopping is safe if this node takes no part
+  // in such relaying: it then reaches all nodes directly and can become the
+  // relay.
   if (check.obstacles.empty()
       && mono_now(at.self) < at.services().status.relayed_until)
     check.obstacles.emplace_back("some nodes reach each other only through a "

@@ -129,8 +129,8 @@ struct member_delivery {
       "The delivery status for one member. If the member's shard does not "
       "respond, `push` is `unknown` and the optional fields are absent.");
     d.required("user", member.user);
-    // A new member's receipts start at the latest seq, so they say nothing
-    // about earlier messages.
+    // A new member's read and delivery positions start at the latest message,
+    // so they say nothing about earlier messages.
     d.required("delivered", !facts.joined_later && member.delivered >= seq);
     d.required("read", !facts.joined_later && verdict.is_read);
     d.required(

@@ -1,4 +1,5 @@
-// Declares a `serve` handler for each HTTP-only operation.
+// Declares a `serve` handler for each REST API operation that has no WebSocket
+// equivalent.
 #pragma once
 
 #include "actors/services/requests.hpp"
@@ -19,7 +20,8 @@ struct api_context {
   /// an operator token.
   auth::claims sender{};
   caf::scheduled_actor* self = nullptr; // only if `serve` returns a task
-  /// Shared by all copies. Empty until `audit` is called.
+  /// The request's audit log record, shared by all copies of this context.
+  /// Empty until `audit` is called.
   std::shared_ptr<std::optional<audited_request>> audited
     = std::make_shared<std::optional<audited_request>>();
 
@@ -45,7 +47,7 @@ struct api_context {
 // thread, so they respond even if the actors are stuck. They must be cheap and
 // must not use actor handles.
 
-// account_handlers.cpp
+// Defined in account_handlers.cpp.
 entry_points serve(const api_context&, const registration_info&);
 task<net::account_answer> serve(const api_context&, const account_register&);
 task<net::account_answer> serve(const api_context&, const account_login&);
@@ -62,7 +64,7 @@ net::account_answer serve(const api_context&, const node_route&);
 node_urls serve(const api_context&, const node_fallbacks&);
 public_push_key serve(const api_context&, const push_key&);
 
-// access_handlers.cpp
+// Defined in access_handlers.cpp.
 task<admin_answer> serve(const api_context&, const key_list&);
 task<new_key> serve(api_context, key_add);
 task<admin_answer> serve(const api_context&, const key_remove&);
@@ -79,7 +81,7 @@ task<webhook_answer> serve(const api_context&, const webhook_rotate&);
 task<webhook_answer> serve(const api_context&, const webhook_retire&);
 task<webhook_answer> serve(const api_context&, const webhook_rewind&);
 
-// cluster_handlers.cpp
+// Defined in cluster_handlers.cpp.
 task<cluster_state> serve(const api_context&, const cluster_status&);
 task<cluster_state> serve(const api_context&, const node_drain&);
 task<cluster_state> serve(const api_context&, const node_undrain&);
@@ -94,7 +96,7 @@ activity_curves serve(const api_context&, const cluster_activity&);
 task<explained_delivery> serve(api_context, msg_explain);
 dead_pushes serve(const api_context&, const push_list&);
 
-// second_factor_handlers.cpp
+// Defined in second_factor_handlers.cpp.
 task<net::account_answer> serve(const api_context&, const second_factor_info&);
 task<second_factor_page> serve(api_context, second_factor_list);
 totp_secret serve(const api_context&, const second_factor_start&);
@@ -103,7 +105,7 @@ task<net::account_answer> serve(const api_context&,
 task<net::account_answer> serve(const api_context&,
                                 const second_factor_remove&);
 
-// setting_handlers.cpp
+// Defined in setting_handlers.cpp.
 task<shown_settings> serve(api_context, setting_list);
 task<shown_settings> serve(api_context, setting_put);
 

@@ -55,7 +55,8 @@ errc check_privilege(api_context& at, std::string_view token, access needed) {
     code = tokens.verify(token, now, at.sender);
   if (!is_key || code != errc::none)
     return code;
-  // The key may have been removed while this node was down.
+  // Reject API keys until this node has contacted the cluster, because the key
+  // may have been deleted while the node was down.
   if (at.services().settings.map_lease_end == 0)
     return errc::unavailable;
   const auto given = at.sender.role == user_role::service ? access::service_keys
@@ -108,7 +109,8 @@ void audit_denial(api_context at, errc code) {
   const auto& call = *at.request;
   const auto& tokens = *at.parts->tokens;
   const auto now = at.services().now();
-  // Verifying an invalid token again would count its rejection twice.
+  // Identify the caller only if the token looks valid. Verifying an invalid
+  // token again would count its rejection twice in the metrics.
   const bool is_known
     = (tokens.is_login(call.token, now)
        || (code == errc::forbidden && call.token.starts_with(auth::key_prefix)))
@@ -303,7 +305,8 @@ void http_frontend::read_metrics(std::string_view token, on_response done) {
             std::move(done));
 }
 
-/// The success response must be exactly `ok`, or Alertmanager retries the post.
+/// Handles a post to an incoming webhook. The success response must be exactly
+/// `ok`, or Prometheus Alertmanager retries the post.
 void http_frontend::post_to_hook(net::hook_request request, on_response done) {
   done = answer_surely(std::move(done));
   if (const auto now = parts())

@@ -59,12 +59,13 @@ public:
     return metrics_token_.load(file);
   }
 
-  /// The activity history. Usable before `open` and after `close`.
+  /// The data for the admin page's activity charts. Usable before `open` and
+  /// after `close`.
   [[nodiscard]] activity_board& activity() noexcept { return activity_; }
 
   [[nodiscard]] sign_on_parts sign_on() const { return sign_on_.get(); }
 
-  /// Whether the initial setup link is still unused.
+  /// Whether the one-time URL that creates the first operator is still unused.
   [[nodiscard]] bool awaits_setup() const;
 
   void run(std::shared_ptr<const http_ops::call> request,
@@ -100,7 +101,8 @@ private:
   std::mutex gathering_;
   mutable std::mutex mutex_;
   std::shared_ptr<const frontend_parts> parts_; // guarded by mutex_
-  /// The last `warn_once` subject, by event name. Guarded by mutex_.
+  /// What `warn_once` last warned about, by log event name, so that it does not
+  /// repeat itself. Guarded by mutex_.
   std::map<std::string, std::string> warned_;
 };
 

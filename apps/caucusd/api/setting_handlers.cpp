@@ -18,7 +18,8 @@ constexpr const char* no_settings_text
   = "the cluster has no settings yet, so message retention is paused: start "
     "every node and upgrade it to this release";
 
-/// The controller's settings, which may be newer than those of this node.
+/// The cluster-wide settings from the cluster controller's response, which may
+/// be newer than this node's cached copy.
 cluster_settings newest_settings(const node_settings::state& here,
                                  const admin_answer& cluster) {
   const auto stored = decode_settings(cluster.settings);
@@ -38,8 +39,8 @@ setting_source source_of(const std::string& name,
                                       : setting_source::built_in;
 }
 
-/// The nodes whose startup option for this setting is ignored, or all nodes if
-/// their options conflict.
+/// Lists the nodes whose startup option is overridden by this cluster-wide
+/// setting, or all nodes if their options conflict.
 std::vector<node_option> find_options(const setting& declared,
                                       const cluster_settings& stored,
                                       const admin_answer& cluster) {
@@ -163,7 +164,8 @@ task<shown_settings> serve(api_context at, setting_put op) {
                              "option, and restart the node");
   const auto change = check_change(*at.parts->settings, op, stored);
   if (!change) {
-    // The value is omitted, because it may be a misplaced secret.
+    // The audit log omits the invalid value, because it may be a secret pasted
+    // by mistake.
     at.audit("op=setting.put name=" + op.name);
     co_return change.error();
   }
@@ -187,9 +189,9 @@ task<shown_settings> serve(api_context at, setting_put op) {
       "another request changed a setting at the same time; try again");
   if (!result)
     co_return result.error();
-  // The local controller installs the new cluster map before it handles this
-  // next request. So the change is in effect here when the operator gets the
-  // response.
+  // This node's controller actor applies the new settings before it handles the
+  // list request below. So the change is in effect here when the operator gets
+  // the response.
   auto shown = AWAIT(serve(at, setting_list{}));
   if (op.name == "oidc")
     shown = AWAIT(add_discovery_error(at, shown));

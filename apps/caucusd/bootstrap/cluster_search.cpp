@@ -37,8 +37,9 @@ greeting_round greet_or_stop(neighbours& others,
   return round;
 }
 
-/// Aborts the startup of a single-node cluster `self` if `other` shows that the
-/// data directory is outdated, or that another cluster has the same name.
+/// Aborts the startup of a single-node cluster `self` if another node's
+/// handshake message, `other`, shows that the data directory is outdated, or
+/// that another cluster has the same name.
 void refuse_rival(const identity& self, const cluster::greeting& other) {
   if (other.cluster == self.cluster
       && cluster::find_node(self.map, other.row.node) == nullptr)
@@ -111,8 +112,8 @@ private:
     return step;
   }
 
-  /// Sends a join request to one cluster member per round, chosen round-robin.
-  /// Records a rejection in `round.problems`.
+  /// Sends a join request to one cluster member per discovery round, chosen
+  /// round-robin. Records a rejection in `round.problems`.
   std::optional<join_answer> ask_members(greeting_round& round) {
     auto members = round.answers;
     std::erase_if(

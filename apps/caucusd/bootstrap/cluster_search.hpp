@@ -27,15 +27,16 @@ struct search_deps {
 };
 
 /// Blocks until a cluster admits this node. Returns nothing if the node must
-/// instead bootstrap the cluster that it voted for. Throws on shutdown, or if
-/// the node is rejected permanently.
+/// instead bootstrap a new cluster, as agreed in the new nodes' vote. Throws on
+/// shutdown, or if the node is rejected permanently.
 [[nodiscard]] std::optional<join_answer> search_cluster(search_deps deps);
 
 /// A split-brain check at startup, for a node that already has a cluster.
 /// Throws if another process runs a copy of this data directory, if the cluster
-/// has a member unknown to this node, or if this node `was_single` and another
-/// cluster has the same name. Only a single-node cluster that is about to grow
-/// runs discovery here, for limits::discovery_listen_time.
+/// has a member unknown to this node, or if this node last ran without a
+/// cluster port and another cluster has the same name. Only a single-node
+/// cluster that is about to grow runs discovery here, for
+/// limits::discovery_listen_time.
 void reject_name_conflict(neighbours& others, const identity& self,
                           const cluster_config& options);
 

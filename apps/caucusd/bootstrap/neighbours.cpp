@@ -1,4 +1,5 @@
-// Exchanges greetings (cluster id and bootstrap vote) with discovered nodes.
+// Exchanges greetings with discovered nodes: handshake messages with the
+// sender's cluster id and its vote on bootstrapping a new cluster.
 #include "apps/caucusd/bootstrap/neighbours.hpp"
 
 #include "actors/cluster/link/remoting.hpp"
@@ -66,8 +67,8 @@ neighbours::answer(const cluster::greeting& visitor) {
     return std::nullopt;
   take_greeting(visitor);
   if (visitor.cluster != cluster_id{})
-    // The proposal contains the signing key, which only joining nodes may
-    // receive.
+    // The proposal for a new cluster contains the signing key, which only
+    // joining nodes may receive.
     own.vote.proposal = {};
   return own;
 }
@@ -106,7 +107,8 @@ std::set<std::string> neighbours::find_addresses() {
 
 greeting_round neighbours::greet(const std::set<std::string>& addresses) {
   auto own = own_greeting();
-  // Withhold the signing key: the recipient may have another cluster name.
+  // Omit the proposal for a new cluster: it contains the signing key, and the
+  // recipient may belong to an unrelated cluster.
   own.vote.proposal = {};
   std::vector<std::future<expected<cluster::greeting, dial_error>>> calls;
   for (const auto& address : addresses)
@@ -114,7 +116,9 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
       return ask_for_greeting(system_, address, own);
     }));
   greeting_round round;
-  std::set<std::uint64_t> folders; // a node may have several addresses
+  // Deduplicate by data directory id, because a node may have several
+  // addresses.
+  std::set<std::uint64_t> folders;
   for (auto& call : calls) {
     auto result = call.get();
     if (!result) {
@@ -123,8 +127,9 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
       round.has_silent_node
         |= problem.answered && problem.code != errc::forbidden;
     } else if (auto& other = *result; has_same_identity(own, other)) {
-      // The node may have reached itself, and its advertised address may have
-      // changed during the call. Neither is a duplicate.
+      // The peer has our identity. It is a second process only if its address
+      // differs from ours, both before and after the call. Otherwise we dialled
+      // ourselves.
       if (other.row != own.row && other.row != own_greeting().row)
         round.duplicate = other.row;
     } else if (folders.insert(other.vote.folder).second) {
@@ -135,15 +140,16 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
   return round;
 }
 
-/// Returns the known addresses that have no cluster link. Includes members that
-/// are down, since they may have restarted with an empty disk.
+/// Returns the known node addresses to which this node has no connection.
+/// Includes members that are down, since they may have restarted with an empty
+/// disk.
 std::set<std::string> neighbours::find_unlinked() {
   auto addresses = find_addresses();
   const auto& actors = services_->actors;
   if (const auto map = services_->settings.map.get())
     for (const auto& row : map->nodes) {
-      // If the cluster map lists this node at another address, probe that
-      // address for a duplicate node.
+      // If the cluster's member list has this node at another address, probe
+      // that address: a copy of this node may be running there.
       if (row.node == actors.node
             ? row.cluster_address == find_row_().cluster_address
             : actors.reaches(row.node))

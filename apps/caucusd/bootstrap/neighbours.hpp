@@ -1,5 +1,6 @@
 // Exchanges greetings with discovered nodes. A greeting is the handshake
-// message in which a node states its cluster id and its bootstrap vote.
+// message in which a node states its cluster id and its vote on bootstrapping a
+// new cluster.
 #pragma once
 
 #include "actors/services/services.hpp"
@@ -19,11 +20,12 @@
 
 namespace caucus::node {
 
-/// The result of exchanging greetings with several addresses in parallel.
+/// The result of exchanging handshake messages (greetings) with several nodes
+/// in parallel.
 struct greeting_round {
   std::vector<cluster::greeting> answers{}; // one for each other node
   std::vector<std::string> problems{};      // error messages, with addresses
-  /// True if a node completed the handshake but sent no greeting.
+  /// True if a node accepted the connection but did not identify itself.
   bool has_silent_node = false;
   /// Another process that runs with a copy of this node's data directory.
   std::optional<node_row> duplicate{};
@@ -33,9 +35,9 @@ struct greeting_round {
 /// also in use elsewhere.
 [[nodiscard]] std::string describe_duplicate(const node_row& duplicate);
 
-/// Verifies discovered addresses by exchanging greetings over the cluster port.
-/// Discovery is untrusted, whereas greetings are authenticated by TLS. Thread
-/// safe.
+/// Verifies discovered addresses by exchanging handshake messages (greetings)
+/// over the cluster port. Discovery is untrusted, whereas greetings are
+/// authenticated by TLS. Thread safe.
 class neighbours {
 public:
   /// `find_row` returns this node's current addresses, and must be thread safe.
@@ -43,11 +45,13 @@ public:
              services_ptr services, std::function<node_row()> find_row);
 
   [[nodiscard]] cluster::greeting own_greeting() const;
-  /// Uses only the node id and the process start time (`since_ms`) from
-  /// `own.row`. The addresses come from `find_row`.
+  /// Sets the handshake message that this node sends. Uses only the node id and
+  /// the process start time (`since_ms`) from `own.row`. The addresses come
+  /// from `find_row`.
   void set_own_greeting(cluster::greeting own);
 
-  /// Handles an incoming greeting. Returns nothing if the cluster names differ.
+  /// Responds to another node's handshake message. Returns nothing if the
+  /// cluster names differ.
   std::optional<cluster::greeting> answer(const cluster::greeting& visitor);
 
   /// Returns candidate node addresses, and periodically restarts discovery.
@@ -56,9 +60,9 @@ public:
   /// Contacts all addresses in parallel, and blocks until every call completes.
   greeting_round greet(const std::set<std::string>& addresses);
 
-  /// Runs on a cluster member until `stop`. Periodically probes nodes that have
-  /// no cluster link, and updates `node_status::other_cluster`. Calls `leave`
-  /// if an older process runs with a copy of this data directory.
+  /// Runs on a cluster member until `stop`. Periodically probes nodes that it
+  /// is not connected to, and updates `node_status::other_cluster`. Calls
+  /// `leave` if an older process runs with a copy of this data directory.
   void watch(std::function<void(std::string)> leave, std::stop_token stop);
 
 private:

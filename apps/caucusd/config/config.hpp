@@ -27,8 +27,8 @@ namespace caucus::node {
 // options are per node. Cluster-wide settings belong in
 // apps/caucusd/settings/setting_table.cpp.
 
-/// Discovery and cluster link options. Without `listen`, the node runs as a
-/// single-node cluster that no other node can join.
+/// Options for node discovery and connections between nodes. Without `listen`,
+/// the node runs as a single-node cluster that no other node can join.
 struct cluster_config {
   std::optional<host_port> listen{};
   std::string advertise{}; // HOST:PORT; auto-detected if empty
@@ -40,7 +40,8 @@ struct cluster_config {
   std::optional<host_port> dns{};
   std::optional<host_port> multicast{};
   std::string interface {}; // IPv4 address for multicast; empty: all
-  /// Without a secret or certificates, cluster links work only on loopback.
+  /// Without a secret or certificates, nodes can connect to each other only on
+  /// loopback.
   std::filesystem::path secret_file{};
   /// Set all three TLS files, or none.
   std::filesystem::path tls_ca{};
@@ -65,8 +66,8 @@ struct access_config {
 };
 
 struct backup_config {
-  /// The destination (storage/files/store_url.hpp). Empty disables scheduled
-  /// backups.
+  /// The directory or bucket for backups (storage/files/store_url.hpp). Empty
+  /// disables scheduled backups.
   std::string to{};
   backups::policy rules{};
   backups::cipher key{};
@@ -83,8 +84,8 @@ struct config {
   resources allowed{}; // detected by `parse`; not an option
   sizing sizes{};
   std::string min_free{}; // see `min_free_of`
-  /// The file store (storage/files/store_url.hpp). Defaults to the data
-  /// directory.
+  /// Where uploaded files are stored (storage/files/store_url.hpp). Defaults to
+  /// the data directory.
   std::string files{};
   bool check_config = false;
   bool repair = false;

@@ -23,8 +23,9 @@ namespace caucus::node {
 /// Rejects a TLS certificate without a key, and vice versa.
 void check_access(const access_config& access);
 
-/// Validates settings given as options, except those with key files, which are
-/// checked at startup. `host` is the `--listen` host.
+/// Validates cluster-wide settings given as startup options, except those that
+/// name credential files, which are checked at startup. `host` is the
+/// `--listen` host.
 void check_settings(const given_settings& given, const std::string& host);
 
 /// Rejects conflicting cluster options, and fills in derived defaults.

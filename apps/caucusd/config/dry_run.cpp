@@ -80,7 +80,8 @@ void require_separate_ports(const config& options) {
 }
 
 void require_valid_settings(const config& options) {
-  // The size limit applies to the encrypted key files, so any key will do.
+  // Credential files named in settings are encrypted before their size is
+  // checked. Only the size matters here, so a dummy encryption key will do.
   const auto tokens = std::make_shared<auth::token_authority>(
     std::string(auth::key_ring::key_bytes, 'x'));
   const node_settings loaded{

@@ -12,8 +12,9 @@ namespace caucus::node {
 /// Returns the first error, or an empty string. Opens no port and no database
 /// and writes nothing, so it is safe beside a running node.
 ///
-/// A real start does not call this function, because a key may come from a pipe
-/// that can be read only once. Add every new startup check here too.
+/// A real start does not call this function, because a private key or secret
+/// may come from a pipe that can be read only once. Add every new startup check
+/// here too.
 [[nodiscard]] std::string dry_run(const config& options);
 
 } // namespace caucus::node

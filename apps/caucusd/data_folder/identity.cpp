@@ -27,7 +27,8 @@ constexpr std::string_view attempt_key = "join_attempt";
 constexpr std::string_view disk_report_key = "disk_report";
 constexpr std::string_view vote_file = "founding.vote";
 
-/// Encodes the Raft commands that build the initial cluster map.
+/// Encodes the Raft commands that build a new cluster's initial metadata (the
+/// cluster map).
 std::string encode_initial_commands(const cluster::initial_cluster& initial) {
   const auto& map = initial.map;
   std::vector commands{
@@ -80,8 +81,9 @@ std::string load_identity(storage::node_store& facts, identity& out) {
 
 std::string save_identity(storage::node_store& facts,
                           const identity& identity) {
-  // A new cluster has no cluster map yet. It starts at this binary's highest
-  // cluster version, unless a restore has stored a different version.
+  // A new cluster has no replicated metadata yet, so store its version locally.
+  // It starts at the highest version that this binary supports, unless a
+  // restore has stored another.
   if (identity.map.format.version == 0)
     if (auto status = storage::save_format(
           facts, {storage::load_cluster_version(facts), this_program().shards});

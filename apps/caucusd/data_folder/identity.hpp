@@ -29,14 +29,15 @@ struct identity {
   /// node's number would produce duplicate message ids.
   std::optional<node_id> node{};
   cluster_id cluster{};
-  /// The newest cluster map that this node has received. Version 0 means none.
+  /// The newest cluster metadata (nodes, shard placement, settings) that this
+  /// node has received. Version 0 means none.
   cluster_map map{};
 };
 
 /// The placeholder cluster address of a node that has no cluster port.
 inline constexpr const char* no_cluster_address = "none";
 
-/// Whether the node's previous run had no cluster port.
+/// Whether the node last ran standalone, without a port for other nodes.
 [[nodiscard]] bool was_single(const identity& self);
 
 /// Returns an error message if the stored identity is corrupt.
@@ -55,8 +56,8 @@ inline constexpr const char* no_cluster_address = "none";
 /// retried join. The first call creates and stores it. Returns 0 if that fails.
 [[nodiscard]] std::uint64_t join_attempt(storage::node_store& facts);
 
-/// Loads the rollback detector's state, or an empty report if none is stored.
-/// Throws if it is corrupt.
+/// Loads the state used to detect that a node's disk was reverted to an earlier
+/// point in time. Empty if none is stored. Throws if it is corrupt.
 [[nodiscard]] cluster::disk_report load_disk_report(storage::node_store& facts);
 
 /// Returns an error message on failure.
@@ -81,13 +82,15 @@ inline constexpr const char* no_cluster_address = "none";
 begin_initial_groups(storage::log_store& log,
                      const cluster::initial_cluster& initial, node_id node);
 
-/// Loads the bootstrap vote. It is stored outside the database, so that its
-/// signing key stays out of backups. A vote for a data directory id other than
-/// `folder` (see `join_attempt`) is ignored. Throws if the file is corrupt.
+/// Loads this node's vote on bootstrapping a new cluster. It is stored outside
+/// the database, so that its signing key stays out of backups. A vote for a
+/// data directory id other than `folder` (see `join_attempt`) is ignored.
+/// Throws if the file is corrupt.
 [[nodiscard]] cluster::founding_vote
 load_vote(const std::filesystem::path& data, std::uint64_t folder);
 
-/// Syncs the bootstrap vote to disk. Returns an error message on failure.
+/// Syncs this node's vote on bootstrapping a new cluster to disk. Returns an
+/// error message on failure.
 [[nodiscard]] std::string save_vote(const std::filesystem::path& data,
                                     const cluster::founding_vote& vote);
 

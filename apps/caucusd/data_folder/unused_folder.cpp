@@ -32,7 +32,9 @@ bool has_remote_store(const store_layout& stores) {
 
 bool is_setting_used(const set_setting& setting) {
   const auto& name = setting.name;
-  if (name == setting_server) // the initial value comes from options
+  // The node itself writes the initial server settings, so only a later change
+  // shows operator activity.
+  if (name == setting_server)
     return !setting.before.value_or("").empty();
   return name.starts_with(setting_key_prefix) || name == setting_setup
          || name == setting_webhooks
@@ -58,10 +60,10 @@ bool is_batch_used(std::string_view payload) {
   });
 }
 
-/// Checks unapplied Raft log entries, because an acknowledged write may exist
-/// only in the log after a shutdown or power loss. For the control group,
-/// checks the whole log, because only the log shows whether settings were
-/// changed.
+/// Whether a Raft log shows user or operator activity. Checks unapplied
+/// entries, because an acknowledged write may exist only there after a shutdown
+/// or power loss. For the Raft group with the cluster metadata, checks all
+/// entries, because only they show whether settings were changed.
 bool is_log_used(storage::database& db, shard_id shard) {
   shard_log log; // loaded without command payloads
   if (!db.log().load(shard, log).ok())
@@ -97,9 +99,10 @@ bool may_set_aside(storage::database& db, const cluster_config& cluster) {
   return true;
 }
 
-/// Moves the contents instead of the data directory itself, which may be a
-/// mount point or contain the operator's files. The database moves last, so
-/// that the next startup completes an interrupted move.
+/// Moves an unused database and its files into a subdirectory. The data
+/// directory itself stays, because it may be a mount point or contain the
+/// operator's files. The database moves last, so that the next startup
+/// completes an interrupted move.
 void set_store_aside(const std::filesystem::path& data) {
   storage::folder_lock lock;
   if (std::string holder;

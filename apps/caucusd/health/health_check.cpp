@@ -41,8 +41,8 @@ std::string host_of_node(const node_row& row) {
   return has_cluster_port ? row.cluster_address : row.client_url;
 }
 
-/// A write can block on a disk before it reaches any Raft log. So while any
-/// disk is slow, shards that look idle must be tested with a probe write.
+/// Whether any node has a slow disk. Shards that look idle then need a test
+/// write, because a write can block on the disk before it reaches any Raft log.
 bool has_slow_disks(const node_services& services) {
   return std::ranges::any_of(
     services.status.obstacles.get(),
@@ -96,7 +96,8 @@ cluster::readiness_facts read_readiness_facts(const node_services& services) {
     facts.quarantine = problem.text + "; " + problem.advice;
   }
   facts.shards_led = services.status.shards_ready;
-  // A single node needs no lease, but backups and files need the cluster map.
+  // Readiness requires contact with the cluster controller. Even a single node
+  // waits for the cluster metadata, which backups and uploads need.
   facts.has_heard_controller = services.settings.map_lease_end != 0
                                && services.settings.map.format().version != 0;
   facts.has_caught_up = services.status.has_caught_up;
@@ -124,9 +125,9 @@ cluster::readiness_facts read_readiness_facts(const node_services& services) {
 task<checked_cluster>
 check_health(caf::scheduled_actor* self, services_ptr services,
              std::shared_ptr<const node_settings> settings, admin_call call) {
-  // The controller writes the cluster map to disk, so a stalled disk can block
-  // it. A status query therefore uses a short timeout and falls back to local
-  // data.
+  // The controller actor writes cluster metadata to disk, so a stalled disk can
+  // block it. A status query therefore uses a short timeout and falls back to
+  // local data.
   const bool is_optional
     = call.op == admin_op::list && services->settings.map.get() != nullptr;
   auto request

@@ -18,15 +18,15 @@ read_readiness_facts(const node_services& services);
 
 struct checked_cluster {
   admin_answer answer{};
-  /// If false, the controller did not respond, and `answer` was built from the
-  /// local cluster map and the replicas' status.
+  /// If false, the cluster controller did not respond, and `answer` was built
+  /// from cached cluster metadata and the replicas' status.
   bool has_controller = true;
   cluster::health_report health{};
 };
 
-/// Sends `call` to the controller, and queries the status of all replicas.
-/// Propagates controller errors, except that `admin_op::list` falls back to the
-/// local cluster map if there is one.
+/// Sends the admin request `call` to the cluster controller, and queries the
+/// status of all replicas. Propagates controller errors, except that
+/// `admin_op::list` falls back to cached cluster metadata, if any.
 task<checked_cluster>
 check_health(caf::scheduled_actor* self, services_ptr services,
              std::shared_ptr<const node_settings> settings,

@@ -36,7 +36,8 @@ private:
     caf::timespan pause = limits::catch_up_interval;
     while (!services.status.has_caught_up) {
       AWAIT(delay(self_, pause));
-      // Back off, because snapshot transfers may take hours.
+      // Poll less and less often, because catching up from Raft snapshots may
+      // take hours.
       pause
         = std::min<caf::timespan>(pause + pause / 16, limits::health_interval);
       const auto survey = AWAIT(survey_replicas(self_, services.actors));
@@ -58,7 +59,7 @@ private:
   task<> report() {
     const auto checked
       = AWAIT_RESULT(check_health(self_, deps_.services, deps_.settings));
-    if (checked) // fails until the node has a cluster map
+    if (checked) // fails until the node has the cluster metadata
       deps_.on_report(checked->health);
   }
 

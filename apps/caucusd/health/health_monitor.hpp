@@ -21,8 +21,8 @@ using health_monitor_actor = caf::typed_actor<
   // INTERNAL: starts monitoring.
   caf::result<void>(caf::tick_atom)>;
 
-/// Spawns the actor that sets `node_status::has_caught_up`. It evaluates
-/// cluster health once the node has caught up, and every
+/// Spawns the actor that sets `node_status::has_caught_up` once this node's
+/// replicas are up to date. It evaluates cluster health then, and every
 /// limits::health_interval. `services` must be fully initialised.
 health_monitor_actor spawn_health_monitor(caf::actor_system& system,
                                           health_monitor_deps deps);

@@ -201,7 +201,8 @@ void append_command_metrics(std::string& out, const command_stats& stats) {
       continue;
     const auto label = fmt::format("command=\"{}\"", row.name);
     append_buckets(out, duration, label, row.duration_us, us_as_seconds);
-    // Export server errors even at 0, or alerts would miss the first increase.
+    // Export the server error counters even at 0, or alerts would miss the
+    // first increase.
     for (std::size_t i = 0; i < row.errors.size(); ++i)
       if (const auto code = static_cast<errc>(i);
           row.errors[i] > 0 || is_server_error(code))

@@ -32,7 +32,8 @@ void append_token_metrics(std::string& out,
 void append_transfer_metrics(std::string& out, const transfer_counts& counts);
 void append_frame_metrics(std::string& out, const frame_counts& counts);
 
-/// Omits commands that have not been used yet, except `msg.send`.
+/// Appends the metrics for each client command. Omits commands that have not
+/// been used yet, except `msg.send`.
 void append_command_metrics(std::string& out, const command_stats& stats);
 
 void append_hook_metrics(std::string& out, const hook_post_counts& counts);
@@ -63,8 +64,8 @@ private:
   std::map<std::string, unix_ms> expiries_; // by label; guarded by mutex_
 };
 
-/// The node's role in the cluster. Cached from the last report to the
-/// controller, so /metrics never blocks on an actor. Thread safe.
+/// The node's role in the cluster. Cached from its last status report to the
+/// cluster controller, so /metrics never blocks on an actor. Thread safe.
 class cluster_gauges {
 public:
   void update(const node_report& mine, const cluster_map& map);

@@ -61,7 +61,7 @@ std::vector<path> find_cgroup_folders(std::string_view group,
     return {};
   for (int field = 0; field < 3; ++field)
     take_part(mount, ' ');
-  // A container often has only its own part of the hierarchy.
+  // A container often mounts only its own subtree of the cgroup hierarchy.
   const auto top = unescape_mount_path(take_part(mount, ' '));
   std::vector<path> folders{unescape_mount_path(take_part(mount, ' '))};
   for (const auto& name : path{group}.lexically_relative(top)) {
@@ -72,7 +72,8 @@ std::vector<path> find_cgroup_folders(std::string_view group,
   return folders;
 }
 
-/// "No limit" is `max` or -1, which `leading_number` reads as 0.
+/// Lowers `allowed` to one cgroup's limits. "No limit" is `max` or -1, which
+/// `leading_number` reads as 0.
 void apply_cgroup_folder(resources& allowed, const path& folder) {
   // In cgroup v1, memory.stat also covers ancestors that are not mounted.
   for (const auto& limit : {read_kernel_value(folder / "memory.max"),

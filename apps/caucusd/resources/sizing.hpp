@@ -15,7 +15,8 @@ struct sizing {
   /// Each thread hashes one password at a time.
   std::size_t account_threads = 0;
   std::size_t block_cache_mib = 0;
-  /// See `storage::database_options`.
+  /// Scales the database's write buffers and row caches (see
+  /// `storage::database_options`).
   std::size_t cache_percent = 0;
 
   bool operator==(const sizing&) const = default;

@@ -154,10 +154,9 @@ private:
 };
 
 /// Treats a repaired database like a restored backup, since it may have lost
-/// recent writes: old sync cursors must expire, and the names of lost accounts
-/// must not become available. This applies even if no loss was detected,
-/// because one bad sector can erase both copies of a shard's last entries
-/// without trace.
+/// recent writes: clients must resync, and nobody may register the username of
+/// an account that was lost. This applies even if no loss was detected, because
+/// one bad sector can erase both copies of a shard's last writes without trace.
 void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
   const auto recovered = fresh / "recovered";
   recover({.survivors = {fresh},
@@ -167,8 +166,8 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
            .progress = [](const std::string&) {}});
   fs::remove_all(fresh / "db");
   fs::rename(recovered / "db", fresh / "db");
-  // The file store's ownership marker has the old cluster id. The node writes a
-  // new marker.
+  // The marker file that records which cluster owns the uploads has the old
+  // cluster id. Delete it, so that the node writes a new one.
   if (fs::remove(data / files::local_folder / files::marker_name))
     files::sync_path(data / files::local_folder);
   std::cout << "The node will start a new cluster, as after a recovery. If "
@@ -260,8 +259,8 @@ void repair(const fs::path& data) {
   std::error_code error;
   if (!fs::is_directory(data / "db", error))
     stop_with(data.string() + " has no database to repair");
-  // Check the version first, because rows from a newer release would look
-  // corrupt.
+  // Check the version first, because database rows from a newer release would
+  // look corrupt.
   stop_if(storage::find_version_problem(data), data.string() + ": ");
   std::cout << "Reading " << (data / "db").string()
             << " without changing it ...\n";
@@ -280,7 +279,7 @@ void repair(const fs::path& data) {
     return;
   }
   if (finish_fresh_store(data, fresh, report)) {
-    // The search index may refer to lost rows.
+    // Delete the search index, because it may refer to messages that were lost.
     fs::remove_all(data / search::folder_name);
     const auto kept = replace_store(data, fresh);
     std::cout

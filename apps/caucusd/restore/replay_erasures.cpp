@@ -88,8 +88,8 @@ unix_ms replay_erasures(storage::offline_store& store, node_id self,
   erasure_replay replay{store, self, horizon_ms};
   for (const auto& erasure : erasures)
     replay.commit(shard_of(erasure.user), erasure);
-  // Repeat until done: a deleted user's home shard creates work for all other
-  // shards, including those already scanned.
+  // Repeat until done: the shard that stores a deleted account creates work for
+  // all other shards, including those already scanned.
   for (bool had_work = true; had_work;) {
     had_work = false;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)

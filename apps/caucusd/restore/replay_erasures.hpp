@@ -8,9 +8,9 @@
 
 namespace caucus::node {
 
-/// Runs the account deletions to completion. Takes the message id high-water
-/// mark (`horizon_ms`), and returns its new value. Blocks, and does not sync.
-/// Throws if a write or a command fails.
+/// Runs the account deletions to completion. `horizon_ms` is an upper bound on
+/// the timestamps in all issued message ids; returns its new value. Blocks, and
+/// does not sync to disk. Throws if a write or a command fails.
 [[nodiscard]] unix_ms replay_erasures(storage::offline_store& store,
                                       node_id self, unix_ms horizon_ms,
                                       std::span<const remove_user> erasures);

@@ -38,7 +38,8 @@ bool is_copy(const fs::path& dir) {
 
 std::unique_ptr<storage::database> open(const fs::path& dir,
                                         bool read_only = false) {
-  // A low open file limit is enough, because each row is read only once.
+  // A low open file limit is enough, because each database row is read only
+  // once.
   constexpr std::size_t files_per_store = 128;
   return storage::database::open({.dir = dir,
                                   .open_files_max = files_per_store,
@@ -111,8 +112,9 @@ restore_plan plan_restore(const recovery& request) {
   return plan;
 }
 
-/// Returns the longest token.key among the sources, because each rotation grows
-/// the file. Empty if no source has one.
+/// Returns the newest signing key file (token.key) among the restore sources.
+/// That is the longest, because each key rotation grows the file. Empty if no
+/// source has one.
 std::string read_newest_token_key(const recovery& request) {
   auto folders = request.survivors;
   folders.insert(folders.end(), request.backups.begin(), request.backups.end());
@@ -175,7 +177,8 @@ public:
   }
 
 private:
-  /// Whether the old cluster's most recent file store has survived.
+  /// Whether the directory or bucket that the old cluster last used for uploads
+  /// has survived.
   [[nodiscard]] bool has_file_store() const {
     const auto& last = control_.map.files.back();
     return !request_.has_lost_file_store
@@ -189,8 +192,8 @@ private:
     auto& layout = control_.map.files;
     if (layout.empty() || request_.is_store_only)
       return;
-    // If the file store survived, ignore files in backups. They could include
-    // deleted files, which no later purge would find.
+    // If the storage for uploads survived, ignore the uploads in backups. They
+    // could include deleted files, which would then never be cleaned up.
     const bool keeps_store = has_file_store();
     std::vector<std::string> folders;
     for (const auto& source : plan_.sources())
@@ -198,7 +201,8 @@ private:
         folders.push_back(source.dir.string());
     const auto before = layout;
     stop_if(files::restore_files(folders, dir.string(), self_, layout).problem);
-    if (keeps_store) { // keep all shared stores, even those being migrated
+    if (keeps_store) {
+      // Keep all buckets and shared directories, even those being migrated.
       const auto is_shared = std::not_fn(&store_row::is_local);
       std::erase_if(layout, is_shared);
       std::ranges::copy_if(before, std::back_inserter(layout), is_shared);
@@ -233,8 +237,8 @@ private:
     }
   }
 
-  /// Replays account deletions. Returns the new message id high-water mark,
-  /// which exceeds the ids in all sources.
+  /// Replays account deletions. Returns a timestamp above those in the message
+  /// ids of all restore sources.
   unix_ms repeat_removals(storage::offline_store& store) const {
     const auto horizon_ms
       = std::ranges::max_element(plan_.sources(), {}, &source_store::horizon_ms)
@@ -244,9 +248,9 @@ private:
                       ? std::vector<remove_user>{}
                       : storage::find_removals(store, now_ms());
     for (auto erasure : request_.erasures) {
-      // If the restored data already has this deletion, replay it as a
-      // self-deletion. That preserves the abuse reports that the original
-      // deletion left open, which are evidence.
+      // If the restored data already has this account deletion, replay it as if
+      // the user had requested it. That variant keeps open abuse reports, which
+      // are evidence.
       const auto account = store.state().user(erasure.user);
       erasure.by_self
         = account && account->removal && account->removal->mode >= erasure.mode;
@@ -292,8 +296,9 @@ std::vector<fs::path> find_backup_copies(const std::vector<fs::path>& from,
 }
 
 std::unique_ptr<storage::database> open_backup_copy(const fs::path& dir) {
-  // RocksDB mistakes a truncated MANIFEST for an earlier state, so verify the
-  // checksum list. Skip that if a node or a repair has since modified the copy.
+  // RocksDB would open a truncated MANIFEST as an older database, so verify the
+  // backup's checksums first. Skip that if a node or a repair has since
+  // modified the files.
   if (!storage::folder_lock::was_taken(dir))
     stop_if(files::verify_database_checksums(dir).problem);
   return open(dir, true);

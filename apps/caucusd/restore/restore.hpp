@@ -22,7 +22,8 @@ using restore_progress = std::function<void(const std::string&)>;
 struct recovery {
   /// The data directories of surviving nodes, which must be stopped.
   std::vector<std::filesystem::path> survivors{};
-  /// Unpacked backups: database copies, or directories with node-N copies.
+  /// Unpacked backups. Each is a database copy, or a directory with one copy
+  /// per node in node-N subdirectories.
   std::vector<std::filesystem::path> backups{};
   std::vector<remove_user> erasures{}; // account deletions to replay
   std::filesystem::path to{};

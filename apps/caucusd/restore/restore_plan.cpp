@@ -136,7 +136,8 @@ restore_plan::loss restore_plan::loss_of(shard_id shard) const {
       missing.erase(source.replicas[shard.value()].id);
   if (missing == voters)
     return loss::unfinished;
-  // After a disk rollback, even a surviving quorum may lack committed entries.
+  // If a node's disk was reverted to an earlier state, even a surviving quorum
+  // may lack committed Raft log entries.
   if (std::ranges::any_of(sources_, [](const source_store& source) {
         return source.disks.quarantine != cluster::quarantine_cause::none;
       }))
@@ -195,8 +196,8 @@ std::string restore_plan::describe() const {
     if (const auto count = shards_with(kind).size(); count > 0)
       text += fmt::format("{} of {} shards: {}\n", count, limits::shard_count,
                           meaning);
-    // Only webhooks depend on a control group replica: every node caches the
-    // settings and API keys in its cluster map.
+    // If the Raft group with the cluster metadata is lost, only webhooks are
+    // affected, because every node caches the settings and API keys.
     if (kind == control)
       text += fmt::format(
         "{}: {}\n",

@@ -26,7 +26,7 @@ struct source_store {
   std::filesystem::path dir{};
   bool is_survivor = false;
   identity owner{};                // `owner.node` is always set
-  unix_ms horizon_ms = 0;          // message id high-water mark
+  unix_ms horizon_ms = 0;          // bounds the timestamps in message ids
   unix_ms newest_message_ms = 0;   // 0 if there are no messages
   std::vector<replica> replicas{}; // by Raft group
   cluster::disk_report disks{};
@@ -47,9 +47,11 @@ public:
   [[nodiscard]] const std::vector<source_store>& sources() const {
     return sources_;
   }
-  /// Null if no source contains the Raft group.
+  /// The backup or surviving node from which to restore this Raft group. Null
+  /// if none contains it.
   [[nodiscard]] const source_store* source_of(shard_id shard) const;
-  /// Lists the shards that no source contains, such as "7, 9". May be empty.
+  /// Lists the shards, such as "7, 9", that no backup or surviving node
+  /// contains. May be empty.
   [[nodiscard]] std::string lost_shards() const;
   /// Returns one line for each absent node that held shards which the surviving
   /// nodes lack.

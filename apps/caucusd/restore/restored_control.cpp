@@ -1,4 +1,5 @@
-// Carries the old control group's state over to a restored cluster.
+// Carries cluster-wide state, such as settings, API keys and webhooks, over to
+// a restored cluster.
 #include "apps/caucusd/restore/restored_control.hpp"
 
 #include "apps/caucusd/data_folder/identity.hpp"
@@ -28,9 +29,9 @@ restored_control read_control_tables(storage::state_store& tables) {
     webhook_progress progress;
     if (!from_bytes(tables.setting(name).value_or(""), progress))
       continue;
-    // The webhook's feed cursor may be ahead of the restored shards, so replace
-    // it with a timestamp. Rewind a minute, because shards store an event
-    // slightly after its timestamp.
+    // The webhook's position in the event feed may be ahead of the restored
+    // shards, so replace it with a timestamp. Rewind a minute, because shards
+    // store an event slightly after its timestamp.
     constexpr unix_ms minute = 60'000;
     progress.cursor
       = "@" + std::to_string(std::max(progress.caught_up_ms, minute) - minute);
@@ -71,15 +72,17 @@ restored_control read_control(const restore_plan& plan) {
                                                 control_shard);
     control = read_control_tables(scratch->state());
   }
-  // On a tie, prefer a surviving node, because backups omit bucket credentials.
+  // Use the newest cluster metadata. On a tie, prefer a surviving node, because
+  // backups omit bucket credentials.
   for (const auto& source : plan.sources())
     if (const auto& map = source.owner.map;
         map.version > control.map.version
         || (source.is_survivor && map.version == control.map.version
             && map.version != 0))
       control.map = map;
-  // Keep the cluster version, because only `upgrade finish` may rule out a
-  // downgrade. The exception is rc.1's version, which is raised automatically.
+  // Keep the old cluster version: raising it prevents a downgrade, so that is
+  // left to `caucus admin upgrade finish`. Only rc.1's version is raised
+  // automatically.
   auto version
     = std::max<version_number>(control.map.format.version, version_1_0);
   for (const auto& source : plan.sources())
@@ -96,8 +99,8 @@ void write_control(restored_control control, storage::database& db) {
   std::erase_if(control.webhooks, [&db](const webhook& definition) {
     return db.state().is_fenced(shard_id{}, definition.provenance);
   });
-  // Invalidate any logged setup link, which may have been used since the
-  // backup.
+  // Invalidate any logged URL for creating the first operator, because it may
+  // have been used since the backup.
   if (control.map.setup != setup_finished)
     control.map.setup = setup_on_demand;
   log_write job{.shard = control_shard};
@@ -109,8 +112,8 @@ void write_control(restored_control control, storage::database& db) {
                              encode_batch(bytes, control.map.format.version))});
   }
   stop_if(db.log().write({&job, 1}).error);
-  // Keys and settings must take effect before the node has applied the Raft
-  // log.
+  // Also cache the API keys and settings locally, because they must take effect
+  // before the node has applied the Raft log.
   stop_if(save_map(db.node(), {.keys = control.map.keys,
                                .setup = control.map.setup,
                                .settings = control.map.settings}));

@@ -1,5 +1,5 @@
-// The control group state that a restored cluster inherits. State about the old
-// cluster's nodes is dropped.
+// The cluster-wide state that a restored cluster inherits, such as settings,
+// API keys and webhooks. State about the old cluster's nodes is dropped.
 #pragma once
 
 #include "apps/caucusd/restore/restore_plan.hpp"
@@ -19,14 +19,14 @@ struct restored_control {
   std::map<std::string, webhook_progress> progress{}; // by name
 };
 
-/// Reads the control group from the selected source. Every node caches the
-/// cluster map, so the newest map among all sources is used. Throws
-/// std::runtime_error.
+/// Reads the cluster-wide state from the restore source that `plan` selected.
+/// Every node caches part of it (the cluster map), so the newest map among all
+/// sources is used. Throws std::runtime_error.
 [[nodiscard]] restored_control read_control(const restore_plan& plan);
 
-/// Appends the state to the new control group's Raft log, to be applied at
-/// startup. Omits API keys that the shards in `db` record as revoked, and their
-/// webhooks. Throws std::runtime_error.
+/// Appends the cluster-wide state to the new cluster's metadata Raft log, to be
+/// applied at startup. Omits API keys that the shards in `db` record as
+/// revoked, and their webhooks. Throws std::runtime_error.
 void write_control(restored_control control, storage::database& db);
 
 } // namespace caucus::node

@@ -1,4 +1,5 @@
-// Unpacks a backup's tables and files, and adds node metadata.
+// Unpacks a backup's database tables and uploaded files, and adds node
+// metadata.
 #include "apps/caucusd/restore/unpack_backup.hpp"
 
 #include "actors/sequencer/sequencer.hpp"

@@ -17,7 +17,7 @@ setting_rows rows_without(setting_rows rows, const setting_rows& known) {
 }
 
 /// Logs changed settings. At startup, logs all non-default values, including
-/// stored values whose option has since been removed.
+/// stored values that came from a startup option which is no longer passed.
 void log_settings(const node_settings::state& before,
                   const node_settings::state& after) {
   const auto known = before.obeyed.empty() ? find_obeyed(stored_settings{}, {})
@@ -132,7 +132,8 @@ void node_settings::read_row(const setting_row& row,
 void node_settings::update() {
   state next{.stored = decode_settings(map_.settings), .options = options_};
   const auto known = next.stored.value_or(stored_settings{});
-  // Compare plaintexts, because a signing key rotation changes the ciphertext.
+  // Reuse the stored ciphertext of unchanged credential files. Compare
+  // plaintexts, because a signing key rotation changes the ciphertext.
   for (auto& option : next.options)
     if (const auto* row = find_row(known.rows, option.name);
         row && !option.files.empty()
@@ -182,8 +183,8 @@ std::string node_settings::find_update(
     }
     wanted = find_agreement(options);
   }
-  // Skip an oversized value. The state machine would reject it, and the failing
-  // write would block the controller's other work.
+  // Skip an oversized value. The Raft state machine would reject it, and the
+  // failing write would block the cluster controller's other work.
   const auto bytes = encode_settings(*wanted);
   const bool fits = bytes.size() <= limits::setting_value_bytes_max;
   return fits && wanted != decode_settings(map_.settings) ? bytes : "";

@@ -10,8 +10,9 @@
 
 namespace caucus::node {
 
-/// Loads the key files named in options, and validates all values. Throws
-/// `bad_setting` with a message that starts with the option's name.
+/// Loads the credential files named in startup options, and validates all
+/// values. Throws `bad_setting` with a message that starts with the option's
+/// name.
 [[nodiscard]] std::map<std::string, setting_input>
 load_options(const given_settings& given, bool is_loopback);
 
@@ -23,7 +24,8 @@ public:
     bool has_cluster_port = false;
     bool is_loopback = false; // the client port listens only on loopback
     std::shared_ptr<const auth::token_authority> tokens{}; // encrypts files
-    /// Acts as the `registration` option until that setting is stored.
+    /// The value to assume for `--registration` until the cluster has stored
+    /// that setting.
     std::string initial_registration{};
   };
 
@@ -32,14 +34,15 @@ public:
     = std::function<void(const parsed_settings&, const setting_rows& changed)>;
 
   struct state {
-    /// True for a single node, whose options override the stored settings.
+    /// True for a single-node cluster, where startup options override the
+    /// stored settings.
     bool is_single = false;
     cluster_settings stored{}; // includes a single node's options
     setting_rows options{};
     setting_rows obeyed{};
     parsed_settings values{};
     /// Errors for stored values that this node cannot use, by setting name. The
-    /// node falls back to its own option, or to the default.
+    /// node falls back to its own startup option, or to the default.
     std::map<std::string, std::string> problems{};
   };
 
@@ -52,21 +55,21 @@ public:
 
   void take_map(const cluster_map& map);
 
-  /// Reloads the key files named in options. On failure, throws `bad_setting`
-  /// and keeps the previous keys.
+  /// Reloads the credential files named in startup options. On failure, throws
+  /// `bad_setting` and keeps the previous credentials.
   void reload();
 
   [[nodiscard]] state get() const;
 
-  /// Checks a value, stores it in `into`, and encrypts its files. Throws
-  /// `bad_setting`.
+  /// Validates a setting's value and parses it into `into`. Returns the record
+  /// to store, with any credential files encrypted. Throws `bad_setting`.
   [[nodiscard]] setting_row make_row(const setting& declared,
                                      const setting_input& input,
                                      parsed_settings& into) const;
 
-  /// Returns the `setting_server` value that the control group leader should
-  /// store, given each node's reported options. Empty if there is nothing to
-  /// store.
+  /// Returns the encoded cluster-wide settings that should be written through
+  /// Raft, given each node's startup options. Empty if there is nothing to
+  /// write.
   [[nodiscard]] std::string
   find_update(const std::map<node_id, setting_rows>& reported) const;
 

@@ -1,4 +1,4 @@
-// Loads the key files that a setting's value refers to.
+// Loads the credential files that a setting's value refers to.
 #include "apps/caucusd/settings/setting_input.hpp"
 
 #include "model/limits.hpp"

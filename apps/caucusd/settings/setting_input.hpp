@@ -1,4 +1,4 @@
-// A setting's raw value, together with the key files that it refers to.
+// A setting's raw value, together with the credential files that it refers to.
 #pragma once
 
 #include <map>

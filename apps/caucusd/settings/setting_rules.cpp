@@ -59,8 +59,9 @@ stored_settings with_choices(stored_settings settings,
     has_provider |= (row.name == "oidc" || row.name == "jwt-issuer")
                     && row.text != no_value;
   }
-  // Store `closed` explicitly, so that disabling the identity provider later
-  // does not open registration.
+  // With an identity provider, registration defaults to `closed`. Store that
+  // explicitly, so that disabling the identity provider later does not open
+  // registration.
   if (has_provider && !find_row(rows, "registration"))
     rows.push_back({"registration", "closed"});
   std::ranges::sort(rows, {}, &setting_row::name);

@@ -1,5 +1,5 @@
-// Determines whether a setting's stored value or a node's option takes effect
-// (docs/internals/decisions/0080-settings-and-options.md).
+// Determines whether a setting's stored value or a node's startup option takes
+// effect (docs/internals/decisions/0080-settings-and-options.md).
 #pragma once
 
 #include "apps/caucusd/settings/setting_table.hpp"
@@ -10,7 +10,8 @@ namespace caucus::node {
 /// Empty if the cluster has not stored any settings yet.
 using cluster_settings = std::optional<stored_settings>;
 
-/// Convert to and from the value stored under `setting_server`.
+/// Encode and decode all cluster-wide settings as the one value that is stored
+/// under the key `setting_server`.
 [[nodiscard]] std::string encode_settings(const stored_settings& settings);
 [[nodiscard]] cluster_settings decode_settings(std::string_view bytes);
 
@@ -20,7 +21,8 @@ using cluster_settings = std::optional<stored_settings>;
 [[nodiscard]] setting_row row_or_default(const setting_rows& rows,
                                          const setting& declared);
 
-/// The setting's value according to `options` alone, ignoring stored values.
+/// The setting's value according to a node's startup `options` alone, ignoring
+/// stored values.
 [[nodiscard]] setting_row row_by_options(const setting_rows& options,
                                          const setting& declared);
 
@@ -32,19 +34,21 @@ using cluster_settings = std::optional<stored_settings>;
 [[nodiscard]] stored_settings with_choices(stored_settings settings,
                                            const setting_rows& chosen);
 
-/// Derives an rc.1 cluster's initial settings from all nodes' options, where a
-/// missing option means the default. If the nodes disagree, the setting is
-/// marked undecided, and an access policy takes its strictest value.
+/// Release 1.0.0-rc.1 stored no cluster-wide settings. This derives them from
+/// all nodes' startup options, where a missing option means the default. If the
+/// nodes disagree, the setting is marked undecided, and an access policy takes
+/// its strictest value.
 [[nodiscard]] stored_settings
 find_agreement(const std::vector<setting_rows>& options);
 
-/// Returns the effective value of every setting, in table order. For an
-/// undecided setting without a stored value, the node uses its own option,
-/// except that retention settings use the value that deletes least.
+/// Returns the effective value of every setting, in table order. If the nodes'
+/// startup options disagreed and no value is stored, the node uses its own
+/// option, except that retention settings use the value that deletes least.
 [[nodiscard]] setting_rows find_obeyed(const cluster_settings& stored,
                                        const setting_rows& options);
 
-/// The options that are ignored because they differ from the cluster's setting.
+/// The startup options that are ignored because they differ from the cluster's
+/// setting.
 [[nodiscard]] setting_rows find_ignored(const cluster_settings& stored,
                                         const setting_rows& options);
 

@@ -425,7 +425,7 @@ const std::vector<setting> setting_table = {
    size_type(&server_settings::max_file)},
   {"file-quota", "File storage quota per user. 0 means unlimited",
    size_type(&server_settings::file_quota)},
-  // The SDKs keep a streamed message open with an append every 2 s.
+  // The minimum is 5 s, because the SDKs send a keepalive append every 2 s.
   {"stream-silence",
    "Idle timeout for streamed messages: a stream fails if nothing is appended "
    "for this long",
@@ -516,8 +516,8 @@ std::string read_setting_value(const setting& declared,
     throw bad_setting{"must not contain control characters"};
   auto changed = into;
   auto text = declared.type.read({hide_paths(input), input.files}, changed);
-  // Other nodes parse the canonical value, so check that it names the same
-  // number of files.
+  // Other nodes parse the normalised `text`, so it must still name one path per
+  // credential file. `hide_paths` throws otherwise.
   (void)hide_paths({text, input.files});
   if (changed.origins.has_all() && !is_loopback)
     throw bad_setting{"* is allowed only if the node listens on loopback: list "

@@ -35,13 +35,14 @@ enum class setting_form : std::uint8_t {
 };
 
 struct setting_type {
-  /// Stores the value, and returns its canonical text. Throws `bad_setting`.
+  /// Parses the input into `parsed_settings`, and returns its canonical text.
+  /// Throws `bad_setting`.
   std::function<std::string(const setting_input&, parsed_settings&)> read;
   std::string default_text{no_value};
   setting_form form = setting_form::word;
   std::vector<std::string> choices{}; // empty for free-form values
-  /// Set only for access policies. Combines two values into one that is at
-  /// least as strict as both.
+  /// Set only for settings that restrict access. Combines two values into one
+  /// that is at least as strict as both.
   std::function<std::string(const std::string&, const std::string&)> stricter{};
   const char* placeholder = "VALUE"; // in --help, unless there are choices
 
@@ -56,7 +57,8 @@ struct setting {
   setting_type type;
   /// Set only for retention settings: the value that deletes the least data.
   std::string safe_text{};
-  /// Below this cluster version, some nodes would ignore the setting.
+  /// The cluster version that introduced the setting. Until the cluster is
+  /// upgraded to it, some nodes would ignore the setting.
   version_number added_in = first_version;
 };
 

@@ -1,4 +1,5 @@
-// Distinguishes pasted text from typed keys, so that a paste never sends.
+// Distinguishes pasted text from typed keys, so that a paste never sends a
+// message.
 #pragma once
 
 #include "apps/caucus/chat/screen/line_editor.hpp"
@@ -23,8 +24,8 @@ public:
   /// A pause this long also ends a paste, in case the end marker is lost.
   static constexpr std::chrono::seconds silence_max{2};
 
-  /// Filters the keys from one read. Pasted keys become `key::character`, with
-  /// one U+000A per line break.
+  /// Filters the keystrokes from one terminal read. Pasted keys become
+  /// `key::character`, with one U+000A per line break.
   [[nodiscard]] std::vector<keystroke> filter(std::span<const keystroke> keys,
                                               time_point now);
 

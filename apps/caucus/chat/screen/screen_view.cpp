@@ -23,7 +23,7 @@ constexpr std::size_t remarks_max = 500;
 /// Narrower terminals do not show the list of conversations.
 constexpr int wide_columns = 80;
 constexpr int list_columns = 24;
-/// The title, the status and the input line.
+/// Screen rows reserved for the title, the status and the input line.
 constexpr int frame_rows = 3;
 
 /// The indent of a wrapped line's continuation rows.
@@ -55,7 +55,7 @@ constexpr char32_t ctrl(char letter) {
   return static_cast<char32_t>(letter & 0x1F);
 }
 
-/// Above the key codes that ncurses assigns.
+/// Custom key codes for bracketed paste, above those that ncurses assigns.
 constexpr int paste_start_code = 2000;
 constexpr int paste_end_code = 2001;
 
@@ -245,7 +245,8 @@ void screen_view::remember(const std::string& text) {
 void screen_view::entries(const conversation& conversation,
                           const std::vector<entry>& entries,
                           const name_cache& book, bool are_new) {
-  // Nothing to store: `draw` reads the entries from the log.
+  // Only the scroll position may need updating, because `draw` reads the
+  // messages directly from the conversation.
   if (!are_new || scroll_ == 0 || conversation.conv() != shown_conv_)
     return;
   // Keep the scroll position while the user reads older messages.
@@ -334,7 +335,8 @@ void screen_view::draw_pane(int column, int columns) {
     found = rows_of(conversation, remarks_, unsent, size, scroll_,
                     book); // `load_page` may have added an error line
   }
-  if (!loading_) // the new page will fill the rows above
+  // Do not clamp the scroll position while older messages are loading.
+  if (!loading_)
     scroll_ = found.scroll;
   auto row = 1 + rows - static_cast<int>(found.rows.size());
   for (const auto& text : found.rows)

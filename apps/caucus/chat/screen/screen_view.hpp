@@ -12,7 +12,7 @@
 
 namespace caucus::cli::chat {
 
-/// A local status or error line, shown after the entry `seq`.
+/// A local status or error line, shown after the message with this `seq`.
 struct remark {
   std::string conv{}; // empty: no conversation was open
   std::uint64_t seq = 0;
@@ -24,15 +24,16 @@ struct pane_size {
   std::size_t columns = 0;
 };
 
-/// The result of `rows_of`.
+/// The visible text of the message pane.
 struct pane_rows {
   std::vector<std::string> rows{}; // from top to bottom
   std::size_t scroll = 0;          // limited to the oldest row
 };
 
-/// Returns the rows to show: messages with remarks between them, then unsent
-/// messages. The newest are at the bottom, and the view is `scroll` rows above
-/// them. `conversation` is null if no conversation is open.
+/// Returns the screen rows to show: messages with local status lines (remarks)
+/// between them, then unsent messages. The newest are at the bottom, and the
+/// view is `scroll` rows above them. `conversation` is null if no conversation
+/// is open.
 [[nodiscard]] pane_rows rows_of(const conversation* conversation,
                                 const std::deque<remark>& remarks,
                                 const send_queue& unsent, pane_size size,

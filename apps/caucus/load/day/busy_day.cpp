@@ -197,7 +197,7 @@ void busy_day::perform_line(const std::string& line) {
   auto& page = pages_.at(person);
   if (verb == "connect")
     return page.connect();
-  // The previous line's requests may still be in flight.
+  // Wait for the requests that the previous script line started.
   (void)run_.loop.run_until(loop::clock::now() + setup_max,
                             [&page] { return page.is_idle(); });
   if (verb == "disconnect")

@@ -41,7 +41,8 @@ void plan_rooms(company& firm) {
     }
 }
 
-/// Creates companies over a connection authenticated with the API key.
+/// Creates the users and conversations of simulated companies, using the API
+/// key.
 class company_creator {
 public:
   explicit company_creator(load_context& run)
@@ -51,7 +52,8 @@ public:
   }
 
   void create(const company& firm) {
-    // A user named after the company marks it as completely created.
+    // A marker account with the company's name shows that an earlier run has
+    // completely created this simulated company.
     const auto marker = R"(,"user":")" + firm.name + '"';
     bool exists = false;
     session_[0].ask("user.info", marker, [&exists](const frame_item& answer) {

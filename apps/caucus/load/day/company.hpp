@@ -13,12 +13,13 @@
 
 namespace caucus::cli {
 
-/// A set of users, numbered from 0, who talk only to each other.
+/// A simulated company: a set of users, numbered from 0, who talk only to each
+/// other.
 struct company {
   struct room {
     std::string conv;
     std::vector<std::size_t> members;
-    double share;            // of each member's messages, in percent
+    double share;            // percentage of each member's messages sent here
     std::size_t history;     // messages that exist before the run
     std::uint64_t acked = 0; // the highest acknowledged seq
 
@@ -46,7 +47,7 @@ struct company {
 create_companies(load_context& run, const std::vector<company>& companies);
 
 [[nodiscard]] std::string random_word(std::mt19937& random);
-/// Returns habits::text_bytes of words.
+/// Returns random words with a total length of habits::text_bytes.
 [[nodiscard]] std::string random_sentence(std::mt19937& random);
 
 /// Like `make_accounts`, but without passwords, which take long to hash.

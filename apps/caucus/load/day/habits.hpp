@@ -14,7 +14,7 @@ namespace caucus::cli::habits {
 /// constant, and a per-core result can be extrapolated.
 inline constexpr std::size_t company_size = 300;
 
-/// A kind of conversation.
+/// A kind of conversation in the simulated workload, with its size and traffic.
 struct circle {
   std::size_t members;
   double share;        // of all messages, in percent
@@ -50,8 +50,8 @@ struct habit {
 };
 
 inline constexpr std::array<habit, 7> rates{{
-  // Opens a conversation, types and sends. That is a whole day's messages in
-  // one hour, as in a lively exchange.
+  // Opens a conversation, types and sends. This hourly rate equals a whole
+  // day's messages, as in a lively exchange.
   {action::write, 60},
   // Opens a conversation with unread messages. Users read more often than they
   // write. New messages in the open conversation are read immediately.
@@ -70,16 +70,17 @@ inline constexpr std::array<habit, 7> rates{{
 
 /// The time to type a short sentence. It produces two typing events.
 inline constexpr double typing_seconds = 4;
-/// The time to change from one network to another.
+/// How long a simulated phone is offline while it changes networks.
 inline constexpr double roaming_seconds = 2;
-/// Long enough for others to see the user go offline. Including roaming, 2 % of
-/// the users are disconnected at any time.
+/// How long a user keeps the web client closed: long enough to appear offline.
+/// Including network changes, 2 % of the users are disconnected at any time.
 inline constexpr double absence_seconds = 30;
 
 /// The length of a message's text. It makes the JSON body 100 bytes, as in the
 /// other scenarios.
 inline constexpr std::size_t text_bytes = 89;
-/// The words follow Zipf's law, so that the search index has real work.
+/// The number of distinct words in messages. Their frequencies follow Zipf's
+/// law, so that the search index has real work.
 inline constexpr double vocabulary = 20'000;
 
 } // namespace caucus::cli::habits

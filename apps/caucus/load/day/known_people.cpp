@@ -14,8 +14,8 @@ namespace caucus::cli {
 
 namespace {
 
-/// Returns a `users` field with one batch from `chosen`, and removes that batch
-/// from `wanted`.
+/// Builds a request's `users` field from up to 100 users in `chosen`, and
+/// removes them from `wanted`.
 std::string take_users_field(const company& firm, people_set chosen,
                              people_set& wanted) {
   constexpr std::size_t batch_max = 100;

@@ -11,7 +11,8 @@
 
 namespace caucus::cli {
 
-/// A set of one company's users. The extra bit stands for any outside user.
+/// A set of one simulated company's users. The extra bit stands for any outside
+/// user.
 using people_set = std::bitset<habits::company_size + 1>;
 
 class known_names {

@@ -161,7 +161,8 @@ void web_page::type() {
 void web_page::send(const std::string& text, loop::clock::time_point due) {
   auto& shown = *current_;
   session_.tell("typing", conv_field_of(shown) + R"(,"on":false)");
-  // The `cid` carries the scheduled send time, for measuring delivery latency.
+  // The idempotency key (`cid`) carries the scheduled send time, for measuring
+  // delivery latency.
   session_.ask(
     "msg.send",
     fmt::format(R"({},"cid":"{}","body":{{"text":"{}"}})", conv_field_of(shown),
@@ -211,7 +212,8 @@ void web_page::note_newest(const chat& shown, std::string_view message) {
   }
 }
 
-/// Sends the request with which the real client detects a rollback.
+/// Refetches the newest known message, as the real client does to detect server
+/// data loss.
 void web_page::verify_newest() {
   if (!cursor_.empty() && newest_chat_ && newest_chat_->last > 0)
     ask("msg.history",
@@ -242,7 +244,8 @@ void web_page::on_event(const frame_item& event) {
   }
 }
 
-/// Resyncs after dropped events. The real web client spreads this work out.
+/// Resyncs after the node reports that it dropped events. The real web client
+/// spreads this work over time.
 void web_page::take_gap(std::string_view event) {
   ++run_.report.totals.heads;
   plan_sync(0,
@@ -388,7 +391,9 @@ void web_page::take_entry(chat& shown, std::uint64_t seq, std::size_t author) {
     shown.last = seq;
     shown.last_author = author;
   }
-  if (author == me_ && seq == shown.read.seq + 1) // mirrors the node's rule
+  // As on the server, sending a message marks it as read if the sender had read
+  // everything before it.
+  if (author == me_ && seq == shown.read.seq + 1)
     shown.read.seq = seq;
   else if (author != me_ && seq > shown.read.seq)
     ++shown.unread;
@@ -414,7 +419,8 @@ void web_page::fill_hole(chat& shown) {
   });
 }
 
-/// Handles new entries: fills any gap before them and sends a delivery receipt.
+/// Handles new messages: fills any gap before them and sends a delivery
+/// receipt.
 void web_page::confirm(chat& shown) {
   fill_hole(shown);
   if (shown.last_author != me_ && shown.last > shown.delivered.seq
@@ -422,7 +428,7 @@ void web_page::confirm(chat& shown) {
     schedule_receipt(shown, shown.delivered);
 }
 
-/// Schedules a receipt for the newest message.
+/// Schedules a read or delivery receipt for the newest message.
 void web_page::schedule_receipt(chat& shown, own_mark& mark) {
   mark.seq = shown.last;
   if (std::exchange(mark.is_owed, true))
@@ -446,7 +452,8 @@ void web_page::send_mark(chat& shown, own_mark& mark) {
     return;
   mark.paused_until = now + pause_between_marks;
   ++mark.in_flight;
-  // Not timed, because the node delays receipts deliberately.
+  // Receipts are left out of the latency figures, because the node delays them
+  // deliberately.
   session_.ask(is_read ? "mark.read" : "mark.delivered",
                fmt::format(R"({},"seq":{})", conv_field_of(shown), mark.seq),
                [this, &shown, &mark](const frame_item& answer) {

@@ -33,20 +33,21 @@ public:
   /// The client's state of one conversation.
   struct chat {
     company::room* room;
-    // The entries (base, seen] are loaded. `head` is the latest known seq.
+    // The conversation events with seqs in (base, seen] are loaded. `head` is
+    // the latest known seq.
     std::uint64_t base = 0;
     std::uint64_t seen = 0;
     std::uint64_t head = 0;
-    std::set<std::uint64_t> held{}; // entries after a gap
+    std::set<std::uint64_t> held{}; // seqs received out of order
     std::uint64_t last = 0;         // the newest message
     std::size_t last_author = 0;
     people_set authors{};
-    people_set members{}; // first page only
+    people_set members{}; // from the first page of the member list
     own_mark delivered{};
     own_mark read{};
     std::uint64_t unread = 0;
     bool is_known = false;
-    bool is_touched = false; // has changed since the cursor
+    bool is_touched = false; // has changed since the last `sync`
     bool is_loading = false;
     bool is_filling = false;
     bool has_members = false;
@@ -61,7 +62,8 @@ public:
 
   // -- user actions -----------------------------------------------------------
 
-  /// Connects. Resumes from the sync cursor, if there is one.
+  /// Connects. After a reconnect, fetches only the changes since the last
+  /// `sync`.
   void connect();
   void disconnect();
   /// Disconnects, and clears all state except which conversation is open.
@@ -75,8 +77,8 @@ public:
   void send(const std::string& text, loop::clock::time_point due);
   void scroll();
   void search(const std::string& word);
-  /// Runs the scheduled `sync` now, if any. Scripted runs call this instead of
-  /// using a timer.
+  /// Runs the scheduled `sync` now, if any. With `--scripted`, this replaces
+  /// the timer.
   void skip_wait();
 
   // -- connection events ------------------------------------------------------
@@ -99,7 +101,7 @@ private:
   void ask(std::string_view op, const std::string& fields, reader then = {});
   [[nodiscard]] chat* find_chat(std::string_view object);
 
-  // These mirror clients/javascript/.
+  // These functions imitate the JavaScript SDK in clients/javascript/.
   void take_gap(std::string_view event);
   void touch(chat& shown);
   void plan_sync(double min_seconds, double max_seconds);
@@ -118,7 +120,7 @@ private:
   void schedule_receipt(chat& shown, own_mark& mark);
   void send_mark(chat& shown, own_mark& mark);
 
-  // These mirror web/.
+  // These functions imitate the web client in web/.
   void on_ready();
   void watch_current();
   void alert();
@@ -140,7 +142,7 @@ private:
   const chat* newest_chat_ = nullptr; // has the message with the highest id
   std::uint64_t newest_id_ = 0;
   loop::clock::time_point sync_due_ = loop::clock::time_point::max();
-  people_set partners_; // of direct conversations
+  people_set partners_; // users who share a direct chat with this one
   known_names names_;
   loop::clock::time_point names_expire_;
   known_presence presence_;
