@@ -46,7 +46,8 @@ enum class errc : std::uint8_t {
   cursor_expired = 29,    // an event feed or `sync` cursor
   upgrade_pending = 30,   // requires a higher cluster version; not applied
   incompatible = 31,      // INTERNAL: the requesting node has the wrong binary
-  // The next three reach clients as the `reason` of `bad_token`.
+  // Clients receive the next three codes in the `reason` field of a `bad_token`
+  // error.
   password_reset = 32,
   removal_pending = 33,
   account_removed = 34,
@@ -68,7 +69,8 @@ constexpr auto added_values(errc) {
                     added_value{errc::bad_new_otp, 4}};
 }
 
-/// Maps a `reason` value to its parent error code. Other codes are unchanged.
+/// Maps a detailed code, which clients see in an error's `reason` field, to its
+/// general code, such as `muted` to `forbidden`. Other codes are unchanged.
 [[nodiscard]] constexpr errc without_reason(errc code) noexcept {
   switch (code) {
     case errc::password_reset:

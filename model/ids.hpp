@@ -50,7 +50,8 @@ using message_seq = strong_id<std::uint64_t, struct seq_tag>;
 using message_id = strong_id<std::uint64_t, struct message_tag>;
 /// A node id from 0 to 1023, also embedded in Snowflake ids.
 using node_id = strong_id<std::uint16_t, struct node_tag>;
-/// 0..shard_count-1: a partition of conversations and of users.
+/// Identifies a shard, a partition of the conversations and users. Ranges from
+/// 0 to shard_count - 1.
 using shard_id = strong_id<std::uint16_t, struct shard_tag>;
 /// Identifies an authenticated connection. Unique in the cluster; never reused.
 using session_id = strong_id<std::uint64_t, struct session_tag>;

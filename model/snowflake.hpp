@@ -28,12 +28,12 @@ inline constexpr std::uint64_t ids_per_ms = 1ULL << count_bits;
          + static_cast<unix_ms>(id.value() >> (node_bits + count_bits));
 }
 
-/// An id's time counts as the message's time if it differs from the wall clock
-/// by at most this many milliseconds.
+/// The timestamp embedded in a message id counts as the message's time if it
+/// differs from the wall clock by at most this many milliseconds.
 inline constexpr unix_ms time_error_max = 1000;
 
-/// The `ts` to store with an id assigned at `now`, or 0 if the id's own
-/// timestamp is accurate enough.
+/// The separate timestamp to store with a message id assigned at `now`, or 0 if
+/// the id's own timestamp is accurate enough.
 [[nodiscard]] constexpr unix_ms ts_beside(message_id id, unix_ms now) noexcept {
   const auto error = time_of(id) - now;
   return error > time_error_max || error < -time_error_max ? now : 0;
@@ -49,8 +49,9 @@ inline constexpr unix_ms time_error_max = 1000;
 
 namespace caucus {
 
-/// The storage key of the sequencer's high-water mark: a time later than that
-/// of every message id issued by this node, as decimal Unix milliseconds.
+/// The storage key of the message id generator's high-water mark: a time later
+/// than that of every message id issued by this node, as decimal Unix
+/// milliseconds.
 inline constexpr std::string_view fact_sequencer_high_water_mark
   = "sequencer_horizon_ms";
 

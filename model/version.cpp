@@ -5,7 +5,8 @@
 
 namespace caucus {
 
-// Weak, so that tests/process/older/older_program.cpp can replace it.
+// This is a weak symbol, so that tests/process/older/older_program.cpp can
+// replace it to simulate an older binary.
 [[gnu::weak]] program_format this_program() noexcept {
   return {first_version, newest_version, limits::shard_count};
 }

@@ -12,12 +12,12 @@ namespace caucus {
 /// The highest cluster version that this source tree supports.
 inline constexpr version_number newest_version = 4;
 
-/// The version that release 1.1 adds. Below it, a cluster stores and issues
-/// only what 1.0.0 understands.
+/// The cluster version of release 1.1. Until a cluster is upgraded to it, the
+/// nodes store and issue only what 1.0.0 understands.
 inline constexpr version_number version_1_1 = 4;
 
-/// The version of release 1.0.0. Every comparison with this constant exists
-/// only for data written by 1.0.0-rc.1: see docs/internals/rc1_data.md.
+/// The cluster version of release 1.0.0. Every comparison with this constant
+/// exists only for data written by 1.0.0-rc.1: see docs/internals/rc1_data.md.
 inline constexpr version_number version_1_0 = 3;
 
 /// The range of cluster versions, and the shard count, that a binary supports.
@@ -37,8 +37,8 @@ struct cluster_format {
   bool operator==(const cluster_format&) const = default;
 };
 
-/// Use this instead of `newest_version`, because tests override it to simulate
-/// an older binary.
+/// The cluster versions that this binary supports. Use this instead of
+/// `newest_version`, because tests override it to simulate an older binary.
 [[nodiscard]] program_format this_program() noexcept;
 
 /// Formats the version range: `version 2`, or `versions 2 to 3`.

@@ -13,10 +13,11 @@ class cancel_token {
 public:
   using never_encoded = void; // for support/codec.hpp
 
-  /// A token that is never cancelled: `leave` does nothing.
+  /// Creates a token that can never be cancelled.
   cancel_token() = default;
 
-  /// Creates a token that `leave` cancels.
+  /// Creates a token that is cancelled by calling `leave` when the client
+  /// disconnects.
   [[nodiscard]] static cancel_token of_client() {
     cancel_token result;
     result.gone_ = std::make_shared<std::atomic<bool>>(false);

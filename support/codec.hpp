@@ -387,7 +387,8 @@ private:
     rest_ = {}; // skip unknown fields from a newer version
   }
 
-  /// Initialises the shared pointers in a missing field, so that none is null.
+  /// Initialises the shared pointers in a field that is absent from the input,
+  /// so that none is null.
   template <class T>
   static void complete(T& field) {
     if constexpr (requires { field.use_count(); })

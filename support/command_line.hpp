@@ -48,7 +48,8 @@ inline std::string format_entry(const std::string& label, std::string_view text,
 /// The placeholder for an option's value: its choices, its `type_name` if one
 /// was set, N for a number, or else the last word of the option's name.
 inline std::string placeholder_of(const CLI::Option& option) {
-  // CLI11 appends each validator: `TEXT:{a,b}`, `UINT:INT in [1 - 9]`.
+  // CLI11 appends each validator to the type name: `TEXT:{a,b}`, `UINT:INT in
+  // [1 - 9]`.
   auto type = option.get_type_name();
   if (const auto open = type.find('{'); open != type.npos) {
     std::ranges::replace(type, ',', '|');

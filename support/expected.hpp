@@ -76,7 +76,8 @@ private:
       throw std::runtime_error{"the result has no value"};
   }
 
-  // Not a std::variant, which is slow to compile.
+  // The value and the error are separate members, because std::variant is slow
+  // to compile.
   std::optional<T> value_;
   E error_{};
 };

@@ -47,7 +47,7 @@ inline void write_all(const fd& file, std::string_view bytes) {
       checked(::write(file.raw(), bytes.data(), bytes.size()), "write")));
 }
 
-/// Empty if the file cannot be opened.
+/// Returns the file's content, or an empty string if it cannot be opened.
 [[nodiscard]] inline std::string read_whole_file(const std::string& path) {
   std::ifstream in{path, std::ios::binary};
   return {std::istreambuf_iterator<char>{in}, {}};

@@ -80,7 +80,8 @@ private:
   }
 
   std::uint64_t read_bmp() {
-    // Higher compression methods embed a JPEG or PNG with its own dimensions.
+    // Reject BMP compression methods above 3, which can embed a JPEG or PNG
+    // with its own dimensions.
     if (little_endian(14, 4) < 40 || little_endian(30, 4) > 3)
       return 0;
     // The height is negative if the rows are stored from the top down.

@@ -7,7 +7,8 @@
 
 namespace caucus {
 
-/// The slow path of `check_invariant`.
+/// Counts and logs a failed assertion. This is the slow path of
+/// `check_invariant`.
 [[gnu::cold]] void report_broken_invariant(const char* rule,
                                            std::string_view subject) noexcept;
 
@@ -21,7 +22,7 @@ inline void check_invariant(bool holds, const char* rule,
     report_broken_invariant(rule, subject);
 }
 
-/// The number of failed checks since the process started.
+/// The number of failed assertions since the process started.
 [[nodiscard]] std::uint64_t count_broken_invariants() noexcept;
 
 /// Sets CAUCUS_TEST_ASSERTIONS. For tests only: no other thread may be reading

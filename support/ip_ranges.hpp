@@ -15,7 +15,8 @@ enum class ip_scope : std::uint8_t {
   reserved, // everything else, such as multicast, tunnels and documentation
 };
 
-/// An address that embeds an IPv4 address has the scope of the latter.
+/// Classifies an IP address. An IPv6 address that embeds an IPv4 address is
+/// classified like that IPv4 address.
 [[nodiscard]] ip_scope scope_of_ip(const ip_bytes& address) noexcept;
 
 /// Whether the last four bytes are the IPv4 destination (RFC 4291, RFC 6052).

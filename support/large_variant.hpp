@@ -13,8 +13,9 @@
 
 namespace caucus {
 
-/// The entries of the function tables. Each depends on a single alternative, so
-/// compile time grows linearly with the number of alternatives.
+/// The functions in the dispatch tables of `large_variant`. Each depends on a
+/// single alternative, so compile time grows linearly with the number of
+/// alternatives.
 namespace variant_detail {
 
 template <class T>

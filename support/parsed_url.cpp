@@ -17,7 +17,8 @@ using url_handle = std::unique_ptr<CURLU, freed_by<&curl_url_cleanup>>;
 
 CURLUcode set_url(const url_handle& handle, const std::string& text,
                   unsigned flags) {
-  // libcurl stops at a null byte, and 8.14 escapes some control characters.
+  // Reject control characters here, because libcurl stops at a null byte, and
+  // libcurl 8.14 escapes some other control characters.
   if (std::ranges::any_of(text, [](unsigned char byte) { return byte < ' '; }))
     return CURLUE_MALFORMED_INPUT;
   return curl_url_set(handle.get(), CURLUPART_URL, text.c_str(),
@@ -31,11 +32,13 @@ std::string url_part(const url_handle& handle, CURLUPart part) {
   return text == nullptr ? "" : text;
 }
 
-/// `text` is the URL that `handle` holds.
+/// Extracts the components of a URL. `handle` must hold the parsed form of
+/// `text`.
 expected<parsed_url> read_url(const url_handle& handle, std::string_view text) {
   const auto host = ascii_lowercase(url_part(handle, CURLUPART_HOST));
-  // libcurl also accepts one or three slashes after the scheme, and it does not
-  // keep the original spelling of the authority.
+  // Inspect the original text, because libcurl also accepts one or three
+  // slashes after the scheme, and it does not keep the original spelling of the
+  // authority.
   auto rest = text.substr(text.find(':') + 1);
   if (host.empty() || !rest.starts_with("//") || rest.starts_with("///"))
     return unexpected{"no host after the scheme"};

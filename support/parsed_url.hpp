@@ -19,7 +19,8 @@ struct parsed_url {
   std::string user{};
   std::string password{};
   std::string authority{}; // HOST[:PORT], exactly as in `text`
-  /// In lower case, without brackets, and normalised: `127.1` is `127.0.0.1`.
+  /// The host in lower case, without brackets, and normalised: `127.1` is
+  /// `127.0.0.1`.
   std::string host{};
   std::string zone{}; // of an IPv6 address
   std::string port{}; // also empty for 80 with HTTP, and 443 with HTTPS

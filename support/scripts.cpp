@@ -51,7 +51,8 @@ char32_t unify_letter(char32_t letter) {
 
 struct proclitic {
   std::u32string_view letters;
-  /// If fewer letters follow, the apparent prefix is usually part of the word.
+  /// The fewest letters that must follow this grammatical prefix. With fewer,
+  /// the apparent prefix is usually part of the word itself.
   std::size_t stem_letters_min;
 };
 
@@ -106,8 +107,8 @@ std::set<std::size_t> find_stems(std::u32string_view word) {
   for (const auto& [letters, stem_letters_min] : proclitics)
     if (word.substr(start).starts_with(letters)
         && word.size() >= start + letters.size() + stem_letters_min) {
-      // In the prefixes for "for the" and "when", the second letter may instead
-      // be the start of the stem.
+      // In the two-letter prefixes that mean "for the" (Arabic) and "when"
+      // (Hebrew), the second letter may instead be the start of the stem.
       if (letters.size() == 2 && letters.front() != U'\u0627')
         stems.insert(start + 1);
       stems.insert(start += letters.size());

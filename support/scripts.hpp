@@ -1,7 +1,8 @@
 // Search tokenisation rules for scripts such as Arabic and Han.
 //
-// The directory stores the results in index keys, so they must never change.
-// For that reason, the rules do not use Unicode's tables, which grow.
+// The search index of users and groups stores the results in its keys, so they
+// must never change. For that reason, the rules do not use Unicode's tables,
+// which grow.
 #pragma once
 
 #include <set>

@@ -21,7 +21,8 @@ namespace caucus {
     return is_letter_or_digit(c)
            || std::string_view{"+/-_="}.find(c) != std::string_view::npos;
   };
-  // Differences between adjacent characters: "abc" and "123" are one pattern.
+  // Count the distinct three-character patterns. A pattern consists of the
+  // differences between adjacent characters, so "abc" and "123" are the same.
   std::set<std::pair<int, int>> patterns;
   for (std::size_t i = 2; i < secret.size(); ++i)
     patterns.emplace(secret[i] - secret[i - 1], secret[i - 1] - secret[i - 2]);

@@ -38,7 +38,8 @@ did_you_mean(std::string_view typed, const std::vector<std::string>& names,
   auto best = std::string::npos;
   for (const auto& name : names) {
     const auto distance = edit_distance(typed, name);
-    // A missing or extra suffix, such as `data-dir` for `data`.
+    // Also match a name with a missing or extra suffix, such as `data-dir` for
+    // `data`.
     const bool shares_stem
       = std::min(typed.size(), name.size()) >= 4
         && (name.starts_with(typed) || typed.starts_with(name));

@@ -12,7 +12,8 @@ struct type_list {
   /// The position of `T`, or `size` if `T` is not in the list.
   template <class T>
   static consteval std::size_t index_of() {
-    // std::is_same_v would instantiate a template for each pair of types.
+    // Use the compiler built-in, because std::is_same_v would instantiate a
+    // template for each pair of types.
     const bool matches[] = {__is_same(T, Ts)..., true};
     std::size_t index = 0;
     while (!matches[index])

@@ -1,5 +1,5 @@
-// Which users a regular user can find in the directory. Admins and services can
-// always find all users.
+// Which users a regular user can find in the user directory. Admins and API
+// clients can always find all users.
 #pragma once
 
 #include "model/conversations/message.hpp"

@@ -22,8 +22,9 @@ bool leads_into_group(const invite_row& invite, const invite_facts& facts) {
                  || facts.creator->role != member_role::member));
 }
 
-/// Whether the invite is temporarily unusable: its creator is timed out, or the
-/// group is read-only or abandoned. Requires `leads_into_group`.
+/// Whether the invite is temporarily unusable: a moderator has timed out its
+/// creator, or its chat group is read-only or has no members left. Call this
+/// only if `leads_into_group` is true.
 bool is_suspended(const invite_row& invite, const invite_facts& facts,
                   unix_ms now) {
   if (!facts.has_sanctions)
@@ -93,8 +94,9 @@ bool invite_policy::allows(const invite_row& invite,
                            const user_row& creator) const noexcept {
   if (creator.disabled)
     return false;
-  // For a group invite, only an explicit denial counts, because the group may
-  // grant `invite` to a user who lacks that permission by default.
+  // An invite to a chat group fails only if its creator is explicitly denied
+  // the `invite` permission. Lacking the permission by default is not enough,
+  // because the group may grant it.
   if (const auto rights = rights_of_user(creator, no_rights);
       rights
       && (invite.has_group() ? rights->overrides.denied.has(right::invite)

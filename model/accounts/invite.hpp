@@ -23,8 +23,9 @@ inline constexpr std::size_t invite_id_size = 8;
 
 [[nodiscard]] bool valid_invite_code(std::string_view code) noexcept;
 
-/// The shard that stores the invite: the group's shard, or the creator's for a
-/// server invite. Accepts a full code or only the invite id.
+/// The shard that stores the invite: the chat group's shard, or the creator's
+/// shard if the invite is for no group. Accepts a full code or only the invite
+/// id.
 [[nodiscard]] shard_id shard_of_invite(std::string_view code) noexcept;
 
 enum class invite_state : std::uint8_t {
@@ -51,25 +52,27 @@ inline constexpr const char* unknown_invite_text
 /// Reserves one use of an invite while another shard creates the account.
 struct invite_reservation {
   user_id user{};
-  /// The registration attempt that may release the reservation. 0 if several
-  /// attempts share the reservation, in which case none may release it.
+  /// Identifies the registration attempt that made this reservation and may
+  /// cancel it. 0 if several attempts share the reservation, in which case none
+  /// may cancel it.
   std::uint64_t attempt = 0;
 };
 
 struct invite_row {
-  /// Only the id part of the code is stored. Rows written by 1.0.0-rc.1 contain
-  /// the full code and no `secret`.
+  /// The non-secret id prefix of the invite code. Invites stored by 1.0.0-rc.1
+  /// have the full code here, and no `secret` field.
   std::string code{};
-  conv_id conv{}; // empty for a server invite
+  conv_id conv{}; // empty if the invite is not for a group
   user_id creator{};
   unix_ms created_ms = 0;
   unix_ms expires_ms = 0;     // 0: never
   std::uint32_t max_uses = 0; // 0: no limit
-  /// True if the creator acted as a service or a server admin.
+  /// True if the invite was created with the privileges of an API client or a
+  /// server admin.
   bool privileged = false;
   key_list provenance{};
-  /// The group's `start` seq, which distinguishes the group from one that is
-  /// later created with the same id.
+  /// The sequence number at which the chat group's history starts. It keeps the
+  /// invite from working for a later group that reuses the id.
   message_seq group_start{};
   std::uint32_t uses = 0;
   bool revoked = false;
@@ -84,13 +87,17 @@ struct invite_row {
   [[nodiscard]] bool is_reserved_for(const user_id& user) const;
 };
 
-/// The other state in the invite's shard that affects the invite's validity.
+/// The stored data, besides the invite itself, that determines whether an
+/// invite is valid. All of it comes from the invite's shard.
 struct invite_facts {
   const conversation_row* group = nullptr; // null if there is no group
   const member_row* creator = nullptr;     // null if not a group member
-  // True if an API key in the invite's `provenance` was revoked.
+  // True if the invite was created with access from an API key that has since
+  // been revoked.
   bool is_fenced = false;
-  // Whether invites can be suspended. False below `version_1_0`.
+  // Whether the invite stops working while its creator is timed out, or its
+  // chat group is read-only or empty. False until the cluster is upgraded to
+  // `version_1_0`.
   bool has_sanctions = true;
 };
 
@@ -100,7 +107,7 @@ struct invite_facts {
                                     const invite_facts& facts, unix_ms now);
 
 /// Whether `user` may use the invite. An invite that has reached `max_uses`
-/// still admits users who hold a reservation.
+/// still admits users whose pending registration has already reserved a use.
 [[nodiscard]] bool admits(const invite_row& invite, invite_state state,
                           const user_id& user);
 

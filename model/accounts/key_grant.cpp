@@ -10,8 +10,8 @@ namespace caucus {
 
 namespace {
 
-/// Whether all tokens covered by the grant have expired. Allows one extra day
-/// for clock skew between nodes.
+/// Whether `grant` records that an API key issued tokens, all of which have
+/// expired by now. Allows one extra day for clock skew between nodes.
 bool covers_only_expired(const key_grant& grant, unix_ms now) {
   constexpr auto life = in_ms(limits::token_grant_time + limits::token_lifetime
                               + std::chrono::days{1});
@@ -83,8 +83,9 @@ bool add_grants(key_grants& grants, const key_list& keys, grant_kind kind,
     else
       same->at_ms = std::max(same->at_ms, now);
   }
-  // Prune expired grants only when the list is full. Otherwise a clock that is
-  // weeks ahead would erase the record of tokens that are still valid.
+  // Prune the records of expired tokens only when the list is full. Otherwise a
+  // clock that is weeks ahead would erase the record of tokens that are still
+  // valid.
   if (grants.size() > limits::key_grants_max)
     std::erase_if(grants, [now](const key_grant& grant) {
       return covers_only_expired(grant, now);

@@ -21,9 +21,9 @@ struct key_ref {
   bool operator==(const key_ref&) const = default;
 };
 
-/// The provenance of a command, or of the object it created: the sender's API
-/// key, and all keys that granted the sender access. Empty for an operator, or
-/// for a user whose access does not derive from a key.
+/// The API keys that a command, or an object it created, can be traced to (its
+/// "provenance"): the sender's own key, and all keys that gave the sender
+/// access. Empty for an operator, or if no API key was involved.
 using key_list = std::vector<key_ref>;
 
 inline constexpr const char* revoked_key_text
@@ -32,7 +32,7 @@ inline constexpr const char* revoked_key_text
 /// What an API key did to an account. The values are stored on disk, so never
 /// renumber them.
 enum class grant_kind : std::uint8_t {
-  claim = 0,    // claimed the account
+  claim = 0,    // set up the account's first login method
   tokens = 1,   // issued tokens
   password = 2, // set the password, which the user may have changed since
   role = 3,     // made the user an admin
@@ -59,10 +59,11 @@ using key_grants = std::vector<key_grant>;
 
 [[nodiscard]] bool has_key(const key_list& keys, std::string_view name);
 
-/// Appends the keys that `list` lacks.
+/// Appends the API keys from `more` that are not yet in `list`.
 void merge_keys(key_list& list, const key_list& more);
 
-/// Whether the API key named `key` has a grant of this kind.
+/// Whether `grants` records that the API key named `key` made this kind of
+/// change to the account.
 [[nodiscard]] bool has_grant(const key_grants& grants, std::string_view key,
                              grant_kind kind);
 
@@ -72,14 +73,15 @@ void merge_keys(key_list& list, const key_list& more);
 /// The API keys whose holders could currently be logged in to the account.
 [[nodiscard]] key_list keys_behind_login(const key_grants& grants, unix_ms now);
 
-/// Whether existing grants cover a token that `keys` issue at `now`. One grant
-/// covers all tokens issued within limits::token_grant_time.
+/// Whether `grants` already records that each of these API keys recently issued
+/// a token for the account. If so, a new token needs no new record: one record
+/// covers a period of limits::token_grant_time.
 [[nodiscard]] bool covers_token(const key_grants& grants, const key_list& keys,
                                 unix_ms now);
 
-/// Records a grant for each of `keys`. Returns false if the account then
-/// exceeds limits::key_grants_max, in which case the caller must discard the
-/// change.
+/// Records that each of these API keys made a change of this `kind` to the
+/// account. Returns false if the account then exceeds limits::key_grants_max,
+/// in which case the caller must discard the change.
 [[nodiscard]] bool add_grants(key_grants& grants, const key_list& keys,
                               grant_kind kind, unix_ms now,
                               const std::string& device = {});

@@ -11,11 +11,11 @@
 
 namespace caucus {
 
-/// A placeholder id for all sessions that predate session tracking and
-/// therefore have no row.
+/// A placeholder id for all login sessions that began before the server started
+/// recording sessions.
 inline constexpr std::uint64_t earlier_logins_id = 0;
 
-/// A session. It starts with a password or SSO login, and survives token
+/// A login session. It starts with a password or SSO login, and survives token
 /// renewals.
 struct login_info {
   static constexpr version_number added_in = 3;
@@ -28,28 +28,31 @@ struct login_info {
   /// is client-supplied.
   std::string address{};
   std::string agent{};
-  /// True if the session's first token predates session tracking, and therefore
-  /// has no serial number.
+  /// True if this login session began before the server started recording
+  /// sessions. Its first token therefore has no `token_facts::serial`.
   bool is_adopted = false;
 
   bool operator==(const login_info&) const = default;
 };
 
-/// A session, and whether it has a push device. Never stored.
+/// A login session, and whether it has registered a device for push
+/// notifications. This struct is never stored.
 struct login_state {
   static constexpr version_number added_in = 3;
 
   login_info login{};
   bool has_pushes = false;
 
-  /// Push notifications continue after a token expires. An expired session
-  /// therefore stays listed while it has a push device; otherwise an attacker
-  /// could keep receiving messages unnoticed.
+  /// Whether to hide this login session from the user's session list. Push
+  /// notifications continue after a token expires, so an expired session stays
+  /// listed while it has a push device. Otherwise an attacker could keep
+  /// receiving messages unnoticed.
   [[nodiscard]] bool is_over(unix_ms now) const {
     return login.expires_ms <= now && !has_pushes;
   }
 
-  /// The session without the personal data that `expire_logins` would clear.
+  /// Returns the login session without the personal data (IP address, user
+  /// agent) that is no longer needed at `now`.
   [[nodiscard]] login_info kept_at(unix_ms now) const {
     auto kept = login;
     if (login.expires_ms <= now)

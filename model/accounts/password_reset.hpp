@@ -12,15 +12,15 @@ namespace caucus {
 /// recent link, which invalidates earlier links.
 struct reset_link {
   user_id user{};
-  // The user or API key that created the link. Empty if an operator created it
-  // on the command line.
+  // The user or API key that created the password reset link. Empty if an
+  // operator created it on the command line.
   user_id by{};
   unix_ms expires_ms = 0;
 
   bool operator==(const reset_link&) const = default;
 };
 
-/// A reset link that has not been used yet.
+/// A password reset link that has not been used yet.
 struct pending_reset {
   reset_link link{};
   key_list provenance{};
@@ -31,7 +31,7 @@ struct pending_reset {
 
 /// A completed password reset, kept so that the user can be informed.
 struct password_reset {
-  user_id by{}; // as in reset_link
+  user_id by{}; // who created the password reset link
   unix_ms at_ms = 0;
   std::uint64_t ended_epoch = 0; // the token epoch that the reset revoked
 

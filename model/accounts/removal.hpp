@@ -20,7 +20,7 @@ enum class removal_mode : std::uint8_t { keep = 0, erase = 1, last = erase };
 struct user_removal {
   unix_ms at_ms = 0;
   removal_mode mode = removal_mode::keep;
-  // One bit for each shard that has finished processing the deletion.
+  // One bit for each shard that has finished processing the account deletion.
   std::uint64_t swept = 0;
 
   [[nodiscard]] std::uint32_t shards_done() const noexcept {

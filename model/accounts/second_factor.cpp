@@ -13,7 +13,8 @@ unix_ms wrong_codes::wait_ms(unix_ms now) const {
   const auto doubled = std::min(count - limits::wrong_codes_free, 30U);
   const auto pause = std::min(in_ms(limits::wrong_code_pause_min) << doubled,
                               in_ms(limits::wrong_code_pause_max));
-  // Clock skew between nodes can make `last_ms` later than `now`.
+  // The clamp is needed because clock skew between nodes can put the last
+  // failed attempt (`last_ms`) after `now`.
   return std::clamp<unix_ms>(last_ms + pause - now, 0, pause);
 }
 

@@ -24,7 +24,8 @@ struct wrong_codes {
   std::uint32_t count = 0;
   unix_ms last_ms = 0;
 
-  /// Milliseconds until the next attempt is allowed, or 0 if it is allowed now.
+  /// Milliseconds until the user may try another one-time code, or 0 if there
+  /// is no wait.
   [[nodiscard]] unix_ms wait_ms(unix_ms now) const;
 
   bool operator==(const wrong_codes&) const = default;
@@ -37,11 +38,12 @@ struct second_factor_row {
   std::vector<std::string> recovery_hashes{}; // of unused recovery codes
   /// The last accepted TOTP time step. Codes up to this step cannot be reused.
   std::uint64_t last_step = 0;
-  /// The attempt id of the last accepted `try_code` command, so that a retry of
-  /// that command also succeeds.
+  /// Identifies the last attempt whose one-time code was accepted, so that a
+  /// retry of the same Raft command (`try_code`) also succeeds.
   std::uint64_t last_attempt = 0;
-  /// Failures are counted separately, so that the holder of a reset link cannot
-  /// throttle the account owner's password logins.
+  /// Incorrect one-time codes are counted separately for logins and for
+  /// password resets, so that the holder of a reset link cannot lock the
+  /// account owner out.
   wrong_codes with_password{};
   wrong_codes with_reset_link{};
   /// True if 2FA was enabled using a password that an API key had set. The key

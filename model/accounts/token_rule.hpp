@@ -11,17 +11,22 @@ namespace caucus {
 
 /// The token claims that determine validity once the signature is verified.
 struct token_facts {
-  /// Identifies the token among the user's tokens. If `serial` is set, this is
-  /// the session id, which stays the same across renewals.
+  /// Identifies the token among the user's tokens. For a token of a recorded
+  /// login session (`serial` is set), this is the session id, which stays the
+  /// same when the token is renewed.
   std::uint64_t hash = 0;
-  /// The user's token epoch at issue time. Unused for external issuers.
+  /// The user's token epoch when the token was issued. The epoch is a counter
+  /// that changes whenever all of the user's tokens are revoked. Unused for
+  /// external JWTs.
   std::uint64_t epoch = 0;
   unix_ms issued_ms = 0;
-  /// The `issuer_hash` of the token's issuer, or 0 for this cluster. External
-  /// tokens have no epoch, so their revocation is checked against `issued_ms`.
+  /// A hash of the external JWT issuer's name, or 0 if this cluster issued the
+  /// token. Revocation of external tokens is checked against `issued_ms`
+  /// instead of `epoch`.
   std::uint64_t issuer = 0;
-  /// The value of `token_rule::last_serial` after the session was recorded. 0
-  /// if the token has no session, or predates session tracking.
+  /// How many login sessions the user had started once this token's session was
+  /// recorded (`token_rule::last_serial`). 0 if the token belongs to no
+  /// recorded session.
   std::uint64_t serial = 0;
 
   static constexpr std::tuple added_fields{
@@ -30,7 +35,8 @@ struct token_facts {
   bool operator==(const token_facts&) const = default;
 };
 
-/// Hashes an issuer name. Never returns 0.
+/// Hashes the name of a token issuer. Never returns 0, which stands for this
+/// cluster.
 [[nodiscard]] inline std::uint64_t issuer_hash(std::string_view name) noexcept {
   const auto hash = stable_hash(name);
   return hash == 0 ? 1 : hash;
@@ -53,10 +59,11 @@ struct ended_token {
 
 /// A user's token revocation state. Stored with the password hash.
 struct token_rule {
-  /// Tokens issued by this cluster are valid only if they carry this epoch.
+  /// A counter that changes to revoke all of the user's tokens at once. Tokens
+  /// issued by this cluster are valid only if they carry the current value.
   std::uint64_t epoch = 0;
-  /// When the epoch last changed, or 0 if never. External tokens issued up to
-  /// this time are invalid.
+  /// When all of the user's tokens were last revoked, or 0 if never. External
+  /// JWTs issued up to this time are invalid.
   unix_ms since_ms = 0;
   /// Individually revoked tokens; at most limits::ended_tokens_max.
   std::vector<ended_token> ended{};
@@ -64,12 +71,13 @@ struct token_rule {
   std::uint64_t issuer = 0;
   /// The user cannot log in: no token is valid.
   bool disabled = false;
-  /// The ids of the user's sessions. A token with a serial number is valid only
-  /// while its session is in this list.
+  /// The ids of the user's login sessions. A token issued for a recorded
+  /// session is valid only while that session is in this list.
   std::vector<std::uint64_t> login_ids{};
   std::uint64_t last_serial = 0; // the number of sessions ever recorded
-  /// True if the sessions that predate session tracking were revoked. Tokens
-  /// without a serial number must then also be in `login_ids`.
+  /// True if the user has revoked the old login sessions that the server never
+  /// recorded. Every token must then be in `login_ids`, even if it has no
+  /// `token_facts::serial`.
   bool only_listed = false;
 
   static constexpr std::tuple added_fields{
@@ -93,9 +101,9 @@ struct token_rule {
            && ((token.serial == 0 && !only_listed) || lists(token));
   }
 
-  /// Like `allows`, but for a possibly stale copy of the rule. Also accepts
-  /// tokens from a later epoch or session, which the user's shard has validated
-  /// against newer state.
+  /// Like `allows`, but for a cached copy of the revocation state, which may be
+  /// stale. Also accepts tokens that are newer than the copy, because the
+  /// user's shard has validated them against the current state.
   [[nodiscard]] bool may_allow(const token_facts& token) const {
     return allows(token)
            || (token.issuer == 0 && issuer == 0

@@ -15,7 +15,8 @@ namespace caucus {
 enum class node_state : std::uint8_t {
   /// Hosts replicas and accepts clients.
   active = 1,
-  /// Transfers shard leadership, then clients, then replicas to other nodes.
+  /// The node is being emptied: it transfers shard leadership, then clients,
+  /// then replicas to other nodes.
   draining = 2,
   /// Permanently removed. The node id is never reused, and other nodes
   /// reject the node.
@@ -38,7 +39,7 @@ struct node_row {
   unix_ms since_ms = 0;
   std::string zone{}; // if empty, the node is its own zone
   /// True if a new node has joined at this node's address, and this node has
-  /// not reported since.
+  /// not sent a status report since.
   bool is_superseded = false;
 
   static constexpr std::tuple added_fields{
@@ -85,13 +86,14 @@ struct service_key {
   bool operator==(const service_key&) const = default;
 };
 
-/// The nodes, shard placement and API keys as of one applied Raft index of the
-/// control group. A higher `version` means a newer map.
+/// The nodes, shard placement and API keys at one point in time, as stored by
+/// the Raft group for cluster metadata. A higher `version` means a newer map.
 struct cluster_map {
   std::uint64_t version = 0;
   cluster_id cluster{};
   std::vector<node_row> nodes{}; // sorted by node id
-  // Sorted by shard. Includes the control group.
+  // The nodes assigned to each shard, sorted by shard. Includes the Raft group
+  // for cluster metadata (`control_shard`).
   std::vector<placement_row> placement{};
   std::vector<service_key> keys{}; // sorted by name
   cluster_format format{};
@@ -107,21 +109,21 @@ struct cluster_map {
   bool operator==(const cluster_map&) const = default;
 };
 
-/// The control group setting that holds the cluster id, in decimal. Set once.
+/// The cluster-wide setting that holds the cluster id, in decimal. Set once.
 inline constexpr std::string_view setting_cluster_id = "cluster_id";
-/// The two fields of `cluster_format`, in decimal. Written only by
-/// `raise_version`.
+/// The names of the settings that hold the cluster version and the shard count,
+/// in decimal. Only the Raft command `raise_version` writes them.
 inline constexpr std::string_view setting_cluster_version = "cluster_version";
 inline constexpr std::string_view setting_shards = "shards";
-/// The time, in decimal, until which `sync` accepts the unencrypted cursors of
-/// 1.0.0. Set by `upgrade finish`. Absent if the cluster never issued such
-/// cursors.
+/// The setting that holds the time, in decimal, until which the `sync` command
+/// accepts the unencrypted cursors of 1.0.0. Set by `upgrade finish`. Absent if
+/// the cluster never issued such cursors.
 inline constexpr std::string_view setting_plain_cursors_end
   = "plain_cursors_end";
 /// Each API key is stored in a setting named `key/NAME`. Setting an empty value
 /// deletes the key.
 inline constexpr std::string_view setting_key_prefix = "key/";
-/// The state of the initial setup link:
+/// The state of the setup link, which creates the first operator account:
 /// - Empty: unused.
 /// - A user id: reserved for that user.
 /// - `setup_finished`, which is not a valid user id: used.
@@ -131,9 +133,9 @@ inline constexpr std::string_view setting_setup = "setup";
 inline constexpr std::string_view setup_finished = "(finished)";
 inline constexpr std::string_view setup_on_demand = "(on demand)";
 
-/// Whether nodes print setup links to their logs and accept them. A deployment
-/// with an API key or a JWT issuer never uses the link, so it would otherwise
-/// be logged indefinitely.
+/// Whether nodes log, and accept, the setup link that creates the first
+/// operator account. A deployment with an API key or a JWT issuer never uses
+/// the link, which would otherwise be logged indefinitely.
 [[nodiscard]] inline bool logs_setup_links(const cluster_map& map,
                                            bool has_issuers) {
   return !has_issuers && map.keys.empty() && map.setup != setup_on_demand

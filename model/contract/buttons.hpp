@@ -21,7 +21,8 @@ void describe(auto& d, Row& row) {
              api::line(1, limits::action_label_characters_max));
 }
 
-/// The fields shared by an approval's decision and the `message.acted` event.
+/// Declares the JSON fields that describe a button click. They appear both in a
+/// decided approval message and in the `message.acted` event.
 void describe_click_record(auto& d, auto& click) {
   d.optional("credential", click.credential, api::credential);
   d.optional("key", click.key,

@@ -1,4 +1,5 @@
-// The JSON schema of conversation entries, in events and history pages.
+// The JSON schema of conversation entries (messages, edits, membership changes
+// and so on), as sent in events and message history.
 #pragma once
 
 #include "model/contract/rows.hpp"
@@ -7,7 +8,8 @@
 
 namespace caucus {
 
-/// The fields that all kinds of entries have.
+/// The fields shared by messages, edits and all other kinds of conversation
+/// entries.
 struct entry_header {
   const conv_id& conv;
   const conv_entry& entry;
@@ -161,7 +163,8 @@ void describe_entry(auto& d, entry_header header, const mute_entry& mute) {
   d.required("until", mute.until_ms, api::mute_end);
 }
 
-/// `roles_entry` and `settings_entry` both produce this event.
+/// Declares the `conv.updated` event, which is sent both for role changes and
+/// for changes to a chat group's settings.
 void describe_conv_updated(auto& d, entry_header header) {
   d.event("conv.updated", "A group's settings or member roles changed.",
           "The event contains either `members` and `role`, or all of the "
@@ -190,8 +193,9 @@ void describe_entry(auto& d, entry_header header,
   d.either({"role"}, {"open", "topic", "keep_messages_s", "avatar", "data"});
 }
 
-/// For each event type that an entry can produce, describes the event to a new
-/// `Visitor` and passes the visitor to `take`.
+/// For each event type that a conversation entry (message, edit, etc.) can
+/// produce, describes the event to a new `Visitor` and passes the visitor to
+/// `take`.
 template <class Visitor>
 void describe_entry_events(auto take) {
   const conv_entry entry;
@@ -213,7 +217,8 @@ void describe_entry_events(auto take) {
   describe_kind(edit_entry{.stream = stream_state{}});
 }
 
-/// The event types, other than entries, that event feed consumers can request.
+/// The event types that backends can request from the event feed, besides those
+/// stored in a conversation's log, such as messages and edits.
 inline constexpr std::array other_feed_events{
   "conv.added", "conv.joined", "conv.removed", "user.changed",
   "mark",       "typing",      "presence"};

@@ -1,5 +1,5 @@
-// The JSON schema of stored rows in the client protocol. Only visitors include
-// this file, which keeps JSON out of the rows' own headers.
+// The JSON schemas with which stored structs appear in the client protocol.
+// They are kept here so that the structs' own headers contain no JSON code.
 #pragma once
 
 #include "model/contract/buttons.hpp"
@@ -58,8 +58,9 @@ void describe(auto& d, imported_message& message) {
   d.optional("edited", message.edited_ms, api::sent_time);
   d.optional("deleted", message.deleted_ms, api::sent_time,
              "When the message was deleted. If set, `body` must be `{}`.");
-  // Any content would remain in the Raft log, because importing a deleted
-  // message does not schedule a purge.
+  // A message imported as deleted must have no content. The import schedules no
+  // purge of deleted text from disk, so the content would remain in the Raft
+  // log.
   d.check(message.deleted_ms == 0
             || (message.body == "{}" && !d.has("files") && !d.has("reactions")
                 && !d.has("mentions") && !d.has("pinned") && !d.has("actions")),

@@ -46,8 +46,9 @@ inline constexpr auto sent_time
       .refused_with("must be a Unix time in milliseconds")
       .named("SentTime", "Unix time in milliseconds. Imported messages keep "
                          "their original timestamps.");
-/// The lower bound catches timestamps mistakenly given in seconds, which would
-/// fall in 1970 and expire immediately.
+/// An end time in Unix milliseconds. The lower bound catches timestamps
+/// mistakenly given in seconds, which would fall in 1970 and expire
+/// immediately.
 inline constexpr auto until
   = number(snowflake::epoch_ms, limits::import_time_max)
       .refused_with(sent_time.refusal);

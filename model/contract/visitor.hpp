@@ -92,7 +92,7 @@ public:
   void event(const char* /*name*/, const char* /*summary*/,
              const char* /*details*/ = "") {}
   /// Supplies the conversation id, which `conv_entry` does not contain. Must be
-  /// called before any field that holds entries.
+  /// called before any field that holds messages or other conversation entries.
   void entries_of(const conv_id& /*conv*/) {}
   /// Inlines the fields of an already serialised JSON object.
   void include_json(std::string_view /*object*/) {}

@@ -26,7 +26,8 @@ struct button {
   bool operator==(const button&) const = default;
 };
 
-/// The values are stored on disk, so never renumber them.
+/// How the user who clicked a button was authenticated. The values are stored
+/// on disk, so never renumber them.
 enum class credential_kind : std::uint8_t {
   login = 0, // a password or SSO login
   token = 1, // issued by a backend or an external issuer
@@ -40,14 +41,16 @@ to_string(credential_kind kind) noexcept {
   return names[static_cast<std::size_t>(kind)];
 }
 
-/// The first click on an approval, which decides the outcome.
+/// The first button click on a message that requests an approval. That click
+/// decides the outcome.
 struct button_decision {
   static constexpr version_number added_in = 3;
 
   user_id by{};
   std::string action{};
   unix_ms at_ms = 0;
-  // Absent below cluster version 4.
+  // How the user who clicked was authenticated. Recorded only once the cluster
+  // is upgraded to version 4 (release 1.1).
   std::optional<credential_kind> credential{};
   user_id key{}; // the API key or service behind the click, if any
   // The message's edit timestamp at the time of the click, or 0 if unedited.
@@ -65,9 +68,9 @@ struct button_decision {
   bool operator==(const button_decision&) const = default;
 };
 
-/// The buttons of an approval (`is_once`) or a poll. Individual votes are
-/// stored in the `vote` table, so this struct does not grow with the number of
-/// voters.
+/// The buttons of a poll or an approval request. In an approval (`is_once`),
+/// only the first click counts. Individual votes are stored in the `vote`
+/// table, so this struct does not grow with the number of voters.
 struct button_set {
   static constexpr version_number added_in = 3;
 

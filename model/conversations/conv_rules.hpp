@@ -29,15 +29,16 @@ namespace caucus {
   return member.shown.value_or(mark_pair{member.delivered, member.read});
 }
 
-/// Advances the member's delivery and read positions, at most to `head`, and
-/// returns whether the row changed. Reading implies delivery. A `hidden` update
-/// stays invisible to other members until the next non-hidden update.
+/// Advances the member's delivery and read positions, at most to the
+/// conversation's latest sequence number (`head`), and returns whether `member`
+/// changed. Reading implies delivery. A `hidden` update stays invisible to
+/// other members until the next non-hidden update.
 inline bool advance_marks(member_row& member, mark_pair wanted,
                           message_seq head, bool hidden) {
   auto read = std::max(member.read, std::min(wanted.read, head));
-  // Advance past the member's own messages that directly follow `read`. Such a
-  // message may have been applied before this receipt, although it was sent
-  // later.
+  // Advance the read position past the member's own messages that directly
+  // follow it. A client may have sent such a message after this read receipt,
+  // and yet the message was applied first.
   for (const auto& own : member.sent_ahead)
     if (own.seq == next_seq(read) && own.count == 1)
       read = own.seq;
@@ -58,8 +59,9 @@ inline bool advance_marks(member_row& member, mark_pair wanted,
   return true;
 }
 
-/// Builds the conversation list row for an initial member. Until a direct
-/// conversation has a message, the row does not name the other user.
+/// Builds the item that a new conversation adds to an initial member's
+/// conversation list. For a direct conversation without messages, the item does
+/// not name the other user.
 [[nodiscard]] inline membership_row
 first_membership(const conversation_row& conv, const user_id& user,
                  unix_ms since_ms, const user_id& adder) {
@@ -72,7 +74,8 @@ first_membership(const conversation_row& conv, const user_id& user,
           .has_channel = conv.has_channel};
 }
 
-/// Builds the conversation list row for users who have just joined `group`.
+/// Builds the item that `group` adds to the conversation list of a user who has
+/// just joined it.
 [[nodiscard]] inline membership_row
 joined_membership(const conversation_row& group, unix_ms now_ms,
                   const user_id& adder) {
@@ -83,8 +86,8 @@ joined_membership(const conversation_row& group, unix_ms now_ms,
           .has_channel = group.has_channel};
 }
 
-/// Builds the conversation list row for users whom `removal` removes from a
-/// group.
+/// Builds the update that takes `group` off a removed member's conversation
+/// list. `removal` is the conversation event that removed the member.
 [[nodiscard]] inline membership_row
 ended_membership(const conv_id& group, const conv_entry& removal) {
   return {.conv = group,

@@ -1,8 +1,9 @@
-// Conversation log entries, as stored and as sent to clients. An entry consists
-// of a common header and a struct for its kind.
+// The entries of a conversation's log (messages, edits, membership changes and
+// so on), as stored and as sent to clients. An entry consists of a common
+// header and a struct for its kind.
 //
-// A new kind needs an unused `wire_id`. New fields must be appended and have a
-// default (support/codec.hpp).
+// A new kind needs an unused `wire_id`, its serialisation tag. New fields must
+// be appended and have a default (support/codec.hpp).
 #pragma once
 
 #include "model/conversations/buttons.hpp"
@@ -33,7 +34,8 @@ struct thread_place {
   std::uint32_t replies = 0;      // includes deleted replies
   bool is_thread_only = false;    // the reply is hidden from the main timeline
   /// The users who have posted or been mentioned in the thread so far. Set only
-  /// in the root message and in thread-only replies.
+  /// in the thread's first message and in replies that are hidden from the main
+  /// timeline.
   std::vector<user_id> participants{};
 
   static constexpr std::tuple added_fields{
@@ -66,14 +68,16 @@ enum class text_mentions : std::uint8_t {
 };
 
 /// The current state of a message. Later edits, reactions, pins and button
-/// clicks update this row in place.
+/// clicks update this stored record in place.
 struct message_entry {
   static constexpr unsigned wire_id = 0;
 
   std::string cid{};  // the client's idempotency key
   std::string body{}; // the client's JSON object, byte for byte
   std::vector<user_id> mentions{};
-  /// Imported messages never count as unread, and do not increment `ordinal`.
+  /// True for a message imported from another system. It never counts as
+  /// unread, so it does not increment the message counter
+  /// `conv_entry::ordinal`.
   bool imported = false;
   std::optional<unix_ms> edited_ms{}; // time of the latest edit
   std::vector<reaction_row> reactions{};
@@ -99,8 +103,9 @@ struct message_entry {
     added_field{&message_entry::hook_creator, 3},
     added_field{&message_entry::buttons, 3}};
 
-  /// Whether the message is still streaming. If so, its text is stored in
-  /// separate rows, and is merged into `body` when the message is read.
+  /// Whether the message is still being streamed, so that its text can grow. If
+  /// so, its text is stored in separate database rows, and is merged into
+  /// `body` when the message is read.
   [[nodiscard]] bool is_open() const noexcept {
     return stream && stream->status == stream_status::open;
   }
@@ -129,8 +134,8 @@ struct edit_entry {
   /// state machine and on reads, but never stored, so that deleting a message
   /// has to erase only one row.
   std::optional<std::string> body{};
-  /// If set, the entry records the end of a streamed message instead of an
-  /// edit.
+  /// If set, this `edit_entry` records the end of a streamed message instead of
+  /// an edit.
   std::optional<stream_state> stream{};
   /// If `mentions` is set, these two fields replace the message's mentions.
   std::optional<std::vector<user_id>> mentions{};
@@ -185,7 +190,8 @@ struct click_entry {
   /// reads. Never stored, because historical counts would reveal an erased
   /// vote.
   std::vector<std::uint32_t> counts{};
-  // Set only if `is_once`. See `button_decision`.
+  // How the user who clicked was authenticated, and the API key involved, if
+  // any. Set only if the click decided an approval (`is_once`).
   std::optional<credential_kind> credential{};
   user_id key{};
   unix_ms edited_ms = 0;
@@ -197,7 +203,8 @@ struct click_entry {
   bool operator==(const click_entry&) const = default;
 };
 
-/// Records new members. When a user joins, `users` contains only `from`.
+/// Records that members were added to a chat group. If a user joined on their
+/// own, `users` contains only that user.
 struct members_added_entry {
   static constexpr unsigned wire_id = 6;
 
@@ -206,12 +213,14 @@ struct members_added_entry {
   bool operator==(const members_added_entry&) const = default;
 };
 
-/// Records removed members. When a user leaves, `users` contains only `from`.
+/// Records that members were removed from a chat group. If a user left on their
+/// own, `users` contains only that user.
 struct members_removed_entry {
   static constexpr unsigned wire_id = 7;
 
   std::vector<user_id> users{}; // sorted
-  /// The number of remaining members. Set only for large groups.
+  /// The number of remaining members. Set only for groups above
+  /// limits::small_group_members_max.
   std::uint32_t remaining = 0;
 
   static constexpr std::tuple added_fields{
@@ -230,7 +239,8 @@ struct roles_entry {
   bool operator==(const roles_entry&) const = default;
 };
 
-/// Records that `user` is timed out until `until_ms`. 0 lifts the timeout.
+/// Records that `user` is timed out (may not post) until `until_ms`. 0 lifts
+/// the timeout.
 struct mute_entry {
   static constexpr unsigned wire_id = 14;
 
@@ -246,7 +256,7 @@ struct settings_entry {
 
   std::string title{};
   bool open = false;
-  std::string data{}; // as in conversation_row
+  std::string data{}; // custom application data, as JSON
   std::uint32_t keep_messages_s = 0;
   std::optional<file_id> avatar{}; // only if it has changed
   std::optional<conv_policy> policy{};
@@ -264,14 +274,16 @@ using entry_content = large_variant<type_list<
   settings_entry, mute_entry, click_entry>>;
 extern template class large_variant<entry_content::types>;
 
-/// Entry kinds that modify the message `target`. History pages omit these
-/// entries and return the updated message instead.
+/// The kinds of conversation entries that modify an earlier message, such as
+/// edits and reactions. Message history omits these entries and returns the
+/// updated message instead.
 template <class Kind>
 concept is_change
   = is_alternative<Kind, type_list<edit_entry, deletion_entry, reaction_entry,
                                    pin_entry, click_entry>>;
 
-/// An entry of a conversation's log.
+/// An entry in a conversation's log, such as a message, an edit or a membership
+/// change.
 struct conv_entry {
   message_seq seq{};
   message_id id{};
@@ -280,17 +292,20 @@ struct conv_entry {
   /// The wall-clock time, if it differs too much from the timestamp in `id`.
   /// Otherwise 0: see `snowflake::display_time`.
   unix_ms ts = 0;
-  /// The number of entries up to and including this one for which `is_counted`
-  /// holds. Used to compute unread counts.
+  /// A running count of the conversation's messages up to and including this
+  /// entry, from which unread counts are computed. `is_counted` defines which
+  /// messages count.
   std::uint64_t ordinal = 0;
-  /// The index of the Raft log entry that added this entry, for `sync`. 0 is
-  /// older than every cursor.
+  /// The Raft log index at which this conversation entry was added. The `sync`
+  /// command compares it with the client's cursor to find new entries. 0 never
+  /// counts as new.
   log_index added_at{};
 
   static constexpr std::tuple added_fields{
     added_field{&conv_entry::added_at, 3}};
 
-  /// Returns null if the entry is of a different kind.
+  /// Returns this conversation entry's content as a `Kind`, or null if it is of
+  /// a different kind.
   template <class Kind>
   [[nodiscard]] const Kind* as() const noexcept {
     return get_if<Kind>(&content);
@@ -305,8 +320,8 @@ struct conv_entry {
     return as<message_entry>() != nullptr || as<tombstone_entry>() != nullptr;
   }
 
-  /// The user against whom blocks are checked: the author, or the creator of
-  /// the incoming webhook that posted the message.
+  /// The user to look up in a recipient's list of blocked users: the author, or
+  /// the creator of the incoming webhook that posted the message.
   [[nodiscard]] authored_seq author() const {
     const auto* message = as<message_entry>();
     if (message == nullptr || message->hook_creator.value().empty())
@@ -314,13 +329,14 @@ struct conv_entry {
     return {message->hook_creator, seq, true};
   }
 
-  /// A streamed message that is not closed yet.
+  /// Whether this is a streamed message whose text can still grow.
   [[nodiscard]] bool is_open() const noexcept {
     const auto* message = as<message_entry>();
     return message != nullptr && message->is_open();
   }
 
-  /// Returns null unless the entry is a poll that has received a vote.
+  /// Returns the poll's buttons if this is a poll message with at least one
+  /// vote, and otherwise null.
   [[nodiscard]] const button_set* poll_with_votes() const noexcept {
     const auto* message = as<message_entry>();
     return message != nullptr && message->buttons
@@ -341,7 +357,8 @@ struct conv_entry {
       content);
   }
 
-  /// Returns null unless the entry is a message in a thread.
+  /// Returns the message's position in its thread, or null if this is not a
+  /// message in a thread.
   [[nodiscard]] const thread_place* thread() const noexcept {
     if (const auto* message = as<message_entry>())
       return message->thread ? &*message->thread : nullptr;
@@ -354,8 +371,9 @@ struct conv_entry {
     return thread() != nullptr && thread()->is_thread_only;
   }
 
-  /// Whether the entry counts towards unread counts: true for messages that are
-  /// neither thread-only nor imported.
+  /// Whether this conversation entry adds to unread counts. Only messages do,
+  /// except imported messages and thread replies that are hidden from the main
+  /// timeline.
   [[nodiscard]] bool is_counted() const noexcept {
     if (is_thread_only())
       return false;

@@ -10,8 +10,9 @@
 
 namespace caucus {
 
-/// Whether events are published to the group's channel. True for all large
-/// groups, except those that have not changed since rc.1.
+/// Whether the chat group's events are published to its own pub/sub channel,
+/// instead of to each member. True for all large groups, except those that have
+/// not changed since rc.1.
 [[nodiscard]] inline bool uses_channel(const conversation_row& conv) noexcept {
   return conv.has_channel
          && conv.member_count > limits::small_group_members_max;
@@ -19,18 +20,23 @@ namespace caucus {
 
 /// Selects which members of a large group receive an event.
 struct group_audience {
-  /// The seq of the group's latest member removal. Lets a relay detect that it
-  /// missed a removal and that its member list is stale.
+  /// The sequence number at which a member was last removed from the chat
+  /// group. Lets a fan-out actor detect that it missed a removal, so that its
+  /// cached member list is stale.
   message_seq last_removal{};
-  /// The seq of the previous removal. Set only if this event is itself the
-  /// latest removal, and lists the removed users.
+  /// The sequence number of the member removal before `last_removal`. Set only
+  /// if the event being delivered is itself the latest removal and lists the
+  /// removed users.
   std::optional<message_seq> earlier_removal{};
-  /// If non-zero, selects only members who may read the entry at this seq.
+  /// If non-zero, the event goes only to members whose visible history includes
+  /// this sequence number.
   message_seq readers_of{};
-  /// If non-zero, selects only members who may not read the entry at this seq.
+  /// If non-zero, the event goes only to members whose visible history starts
+  /// after this sequence number.
   message_seq kept_from{};
 
-  /// Whether a member with this `member_row::first_seq` receives the event.
+  /// Whether a member whose visible history starts at `first_seq` receives the
+  /// event.
   [[nodiscard]] bool includes(message_seq first_seq) const noexcept {
     return (readers_of == message_seq{} || first_seq <= readers_of)
            && (kept_from == message_seq{} || first_seq > kept_from);

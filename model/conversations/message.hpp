@@ -117,23 +117,25 @@ struct member_row {
   member_role role = member_role::member;
   message_seq delivered{};
   message_seq read{};
-  /// The `ordinal` of the entry at `read`. Later messages are unread.
+  /// The conversation's running message count (`conv_entry::ordinal`) at the
+  /// member's read position. Later messages are unread.
   std::uint64_t read_ordinal = 0;
-  /// The older positions shown to other members, if the real positions advanced
-  /// while the member was invisible.
+  /// The older delivery and read positions that other members see, if the real
+  /// positions advanced while the member's presence status was `invisible`.
   std::optional<mark_pair> shown{};
   // The next three fields are private to the member.
   std::optional<notify_rule> notify{}; // if absent, notify on all messages
   std::optional<unread_mark> unread{};
-  /// Mentions of the member after `read`. May be stale in cached copies of the
-  /// row.
+  /// Mentions of the member after their read position. May be stale in cached
+  /// copies of this struct.
   author_list mentioned_by{};
-  /// Entries before this seq are hidden from the member (see `seen_by`). 0 if
-  /// no history is hidden.
+  /// The conversation's history before this sequence number is hidden from the
+  /// member (see `seen_by`). 0 if no history is hidden.
   message_seq first_seq{};
   unix_ms muted_until_ms = 0; // end of the timeout; may be in the past
-  /// The Raft log index of the member's last receipt or preference change.
-  /// `sync` compares this index with its cursor. 0 is older than every cursor.
+  /// The Raft log index of the member's last receipt or preference change. The
+  /// `sync` command compares it with the client's cursor to find changes. 0
+  /// never counts as changed.
   log_index changed_at{};
   /// The member's latest message, excluding imports. 0 if none is known.
   message_seq last_sent{};
@@ -141,16 +143,17 @@ struct member_row {
   /// The Raft log index at which the member's draft was saved to the `draft`
   /// table. 0 if there is no draft.
   log_index drafted_at{};
-  /// The member's own messages after `read`, which do not count as unread.
+  /// The member's own messages after their read position. They do not count as
+  /// unread.
   std::vector<own_messages> sent_ahead{};
-  /// Unread thread replies. May be stale in cached copies of the row.
+  /// Unread thread replies. May be stale in cached copies of this struct.
   std::vector<unread_reply> unread_replies{};
   silenced_seqs silenced{};
   /// True if a device may be showing a push notification. The next read receipt
   /// must then be reported to the user's shard, which clears the notification.
   bool has_notification = false;
-  /// The conversation's latest seq when the member joined. 0 for initial
-  /// members, and for members who joined under rc.1.
+  /// The conversation's latest sequence number when the member joined. 0 for
+  /// initial members, and for members who joined under rc.1.
   message_seq joined_after{};
 
   static constexpr std::tuple added_fields{
@@ -174,9 +177,10 @@ struct conversation_row {
   std::string title{};
   user_id creator{};
   unix_ms created_ms = 0;
-  /// The newest entry's seq.
+  /// The conversation's latest sequence number.
   message_seq head{};
-  /// The newest entry's id. The sequencer never allocates a lower id.
+  /// The id of the newest message or other entry in the conversation. Later
+  /// entries never get a lower id.
   message_id last_id{};
   std::uint32_t member_count = 0;
   /// The number of owners. At least 1, unless the group is empty or is managed
@@ -184,7 +188,8 @@ struct conversation_row {
   std::uint32_t owner_count = 0;
   /// A public group: any user may join, and any member may add users.
   bool open = false;
-  /// The newest entry's `ordinal`, and the seq of the newest message.
+  /// The running message count from which unread counts are computed
+  /// (`conv_entry::ordinal`), and the sequence number of the newest message.
   std::uint64_t ordinal = 0;
   message_seq last_message{};
   /// The number of members who have a push device.
@@ -197,16 +202,17 @@ struct conversation_row {
   /// Custom application data: a JSON object visible to all members, or empty.
   std::string data{};
   /// Non-zero if this id previously belonged to a deleted conversation.
-  /// Sequence numbers then continue after this seq.
+  /// Sequence numbers then continue after this value.
   message_seq start{};
-  /// The oldest readable seq, although rows of earlier entries may still exist.
-  /// Greater than `start`, and at most `head` + 1.
+  /// The oldest sequence number that can still be read, although older messages
+  /// may still be on disk. Greater than `start`, and at most `head` + 1.
   message_seq first_seq{1};
   /// In a direct conversation, true if either user has blocked the other.
   bool blocked = false;
-  /// Allows joining the group while it is `open`, even if its id is guessable.
+  /// If true, users may join the group even though its id is guessable. Has an
+  /// effect only while the `open` flag is also set.
   bool is_public = false;
-  /// Always equal to `open`. Only rc.1 reads it.
+  /// A copy of the `open` flag, kept only because rc.1 reads it.
   bool listed = false;
   /// The message retention period. If 0, only `--keep-messages` applies.
   std::uint32_t keep_messages_s = 0;
@@ -214,25 +220,27 @@ struct conversation_row {
   std::optional<conv_policy> policy{}; // read it with `policy_of`
   // Messages that are still streaming, oldest first.
   std::vector<message_seq> streams{};
-  /// The Raft log index of the last new entry, message expiry or join.
+  /// The Raft log index of the conversation's last change: a new message or
+  /// other event, a message expiry, or a new member.
   log_index changed_at{};
   /// The Raft log index of the last receipt visible to other members. May be
-  /// stale in cached copies of the row.
+  /// stale in cached copies of this struct.
   log_index marked_at{};
   /// The timestamp of `last_message`. 0 if there is no message, or if the
   /// message predates this field.
   unix_ms last_message_ms = 0;
-  /// True if the group is or ever was large. Nodes with connected members then
-  /// subscribe to the group's pub/sub channel.
+  /// True if the group has ever exceeded limits::small_group_members_max. Nodes
+  /// with connected members then subscribe to the group's pub/sub channel.
   bool has_channel = false;
-  /// If `has_channel`: no member has left or been removed after this seq.
+  /// No member has left or been removed after this sequence number. Valid only
+  /// for groups with their own pub/sub channel (`has_channel`).
   message_seq last_removal{};
   /// The latest `@here` and `@everyone` mentions. May be stale in cached copies
-  /// of the row.
+  /// of this struct.
   author_list mentioned_by{};
   std::string topic{};
-  /// The most recent entries that closed a streamed message. May be stale in
-  /// cached copies of the row.
+  /// The sequence numbers at which the most recent streamed messages ended. May
+  /// be stale in cached copies of this struct.
   std::vector<message_seq> closes{};
 
   static constexpr std::tuple added_fields{
@@ -262,19 +270,21 @@ struct membership_row {
   /// The other user in a direct conversation. Empty for groups.
   user_id peer{};
   unix_ms since_ms = 0;
-  /// The seq of the entry that added or removed the user. Updates may arrive
-  /// out of order, and the highest version wins.
+  /// The conversation's sequence number at which the user was added or removed.
+  /// Updates may arrive out of order, and the highest version wins.
   message_seq version{};
-  /// The user is no longer in the conversation.
+  /// True if the user is no longer in the conversation.
   bool gone = false;
-  /// Who added the user, for the quotas in `conversation_counts`. Empty if a
-  /// backend or a direct message added the row, which counts against no quota.
+  /// Who added the user to the conversation, which determines the quota that
+  /// applies (`conversation_counts`). Empty if a backend or a direct message
+  /// added the user, in which case no quota applies.
   user_id adder{};
   /// The Raft log index of the last change, in the user's shard.
   log_index changed_at{};
-  /// Copied from the group's row, but always false if `gone`. Between updates
-  /// with the same `version`, true wins, because joining a large group adds no
-  /// entry and so reuses the previous entry's seq.
+  /// Whether the chat group has its own pub/sub channel. Always false once the
+  /// user has left. Between updates with the same `version`, true wins, because
+  /// joining a large group does not advance the sequence number that serves as
+  /// the version.
   bool has_channel = false;
 
   static constexpr std::tuple added_fields{
@@ -288,10 +298,11 @@ struct membership_row {
 struct conversation_counts {
   std::uint32_t all = 0;
   std::uint32_t groups = 0;
-  /// Added by the user or by one of the user's contacts: at most
-  /// limits::own_conversations_max.
+  /// Conversations that the user created or joined, or was added to by a
+  /// contact. At most limits::own_conversations_max.
   std::uint32_t own = 0;
-  /// Added by any other user: see limits::added_conversations.
+  /// Conversations that a non-contact added the user to. See
+  /// limits::added_conversations.
   std::uint32_t added = 0;
 
   bool operator==(const conversation_counts&) const = default;
@@ -304,18 +315,20 @@ struct user_row {
   unix_ms created_ms = 0;
   /// When the user was last seen online; 0: never.
   unix_ms last_seen_ms = 0;
-  /// The last committed status: `offline` with no connection, `away` with no
-  /// active connection, and otherwise `chosen`. A new shard leader uses this
-  /// value until the nodes have reported their connections.
+  /// The last committed presence status: `offline` if the user has no
+  /// connection, `away` if all connections are inactive, and otherwise the
+  /// status that the user chose. A new shard leader uses this value until the
+  /// nodes have reported their connections.
   presence_status status = presence_status::offline;
   std::uint32_t contacts = 0;
   /// The status to show while the user is connected. Never `offline`.
   presence_status chosen = presence_status::online;
-  /// Custom application data: a JSON object visible only to services and
+  /// Custom application data: a JSON object visible only to API clients and
   /// admins, or empty.
   std::string data{};
   user_role role = user_role::member;
-  /// The user cannot log in. Mirrors `token_rule::disabled`.
+  /// True if the account is disabled, so that the user cannot log in. Mirrors
+  /// `token_rule::disabled`.
   bool disabled = false;
   /// True if a backend created the account and no login method was set up yet.
   bool unclaimed = false;
@@ -324,7 +337,8 @@ struct user_row {
   /// Changes that API keys made to this account. Never sent to clients.
   key_grants grants{};
   conversation_counts conversations{};
-  /// True for an admin who also has all permissions of an operator token.
+  /// True for an operator: an admin who may also administer the cluster itself,
+  /// like the holder of an operator token.
   bool is_operator = false;
   std::optional<password_reset> last_reset{};
   /// The one-line bio in the user's public profile.
@@ -334,15 +348,15 @@ struct user_row {
   std::optional<user_removal> removal{};
   file_id avatar{}; // empty: none
   /// A restricted user has only the `send` permission by default, and is hidden
-  /// from the directory.
+  /// from the user directory.
   bool restricted = false;
   std::optional<right_overrides> rights{};
   std::optional<notification_settings> notifications{};
   /// True if the user is actively using a connection, even with the status
   /// `invisible`. Never sent to clients.
   bool is_active = false;
-  /// Whether 2FA is enabled. Not stored in this row: reads copy it from the
-  /// credentials on request.
+  /// Whether 2FA is enabled. This field is not stored: a query that needs it
+  /// fills it in from the user's credentials.
   bool has_second_factor = false;
 
   static constexpr std::tuple added_fields{
@@ -358,11 +372,11 @@ struct watcher_row {
   static constexpr unsigned wire_id = 1; // variant tag in outbox_row
 
   user_id watcher{};
-  /// Increases with each change by the watcher. Updates may arrive out of
-  /// order, and the highest version wins.
+  /// Increases each time the subscriber changes the subscription. Updates may
+  /// arrive out of order, and the highest version wins.
   std::uint64_t version = 0;
-  /// The watcher has unsubscribed. The row remains as a tombstone, so that
-  /// delayed older updates are ignored.
+  /// True if the presence subscription has ended. The row remains as a
+  /// tombstone, so that delayed older updates are ignored.
   bool gone = false;
 
   bool operator==(const watcher_row&) const = default;
@@ -404,8 +418,8 @@ struct push_device {
   bool clears = false;
   /// Localised notification text for fcm and apns. If empty, English is used.
   std::string notification_body{};
-  /// The session that registered the device, or 0 if the session is not
-  /// tracked.
+  /// The login session that registered the device, or 0 if the server has no
+  /// record of the session.
   std::uint64_t login = 0;
 
   static constexpr std::tuple added_fields{
@@ -429,7 +443,8 @@ struct failed_push {
   bool operator==(const failed_push&) const = default;
 };
 
-/// Outbox task: records in a conversation whether a member has a push device.
+/// A queued cross-shard task that records in a conversation whether a member
+/// has a push device.
 struct push_reach {
   static constexpr unsigned wire_id = 2; // variant tag in outbox_row
 
@@ -440,8 +455,8 @@ struct push_reach {
   bool operator==(const push_reach&) const = default;
 };
 
-/// Outbox task: adds a user to the server's default groups, once the user is
-/// first able to log in.
+/// A queued cross-shard task that adds a user to the server's default groups,
+/// once the user is first able to log in.
 struct newcomer {
   static constexpr unsigned wire_id = 9; // variant tag in outbox_row
   static constexpr version_number added_in = 3;
@@ -453,14 +468,14 @@ struct newcomer {
 struct pushed_row {
   static constexpr version_number added_in = 3;
 
-  message_seq seq{};     // the `cause` of the last alert
+  message_seq seq{};     // the event that triggered the notification
   bool is_shown = false; // the notification has not been cleared
 
   bool operator==(const pushed_row&) const = default;
 };
 
-/// Outbox task: checks whether a read receipt made a push notification
-/// obsolete.
+/// A queued cross-shard task that checks whether a read receipt made a push
+/// notification obsolete.
 struct notification_check {
   static constexpr unsigned wire_id = 20; // variant tag in outbox_row
   static constexpr version_number added_in = 3;
@@ -474,9 +489,9 @@ struct notification_check {
 struct outbox_row {
   std::uint64_t row = 0;
   user_id user{};
-  /// The task to perform. For a `watcher_row`, the outbox row number serves as
-  /// the version. A `push_reach` goes to the shards of the user's
-  /// conversations.
+  /// The task to perform. A presence subscription (`watcher_row`) uses this
+  /// outbox row's number as its version. A push device update (`push_reach`)
+  /// goes to the shards of the user's conversations.
   std::variant<membership_row, watcher_row, push_reach, block_change, newcomer,
                notification_check>
     work{};

@@ -7,7 +7,8 @@
 
 namespace caucus {
 
-/// The values are stored on disk, so never renumber them.
+/// Whether a streamed message is still growing, or how it ended. The values are
+/// stored on disk, so never renumber them.
 enum class stream_status : std::uint8_t {
   open = 0,
   done = 1,
@@ -23,8 +24,8 @@ to_string(stream_status status) noexcept {
 
 struct stream_state {
   stream_status status = stream_status::open;
-  /// The text length in UTF-8 bytes. Stored in the entry only once it is
-  /// closed.
+  /// The text length in UTF-8 bytes. Stored with the message only once the
+  /// stream has ended.
   std::uint32_t length = 0;
 
   bool operator==(const stream_state&) const = default;
@@ -33,15 +34,17 @@ struct stream_state {
 /// The initial text of a streamed message. It is split from the body, whose
 /// `text` field is left empty, so that the state machine need not parse JSON.
 struct stream_start {
-  // The offset in the body between the quotes of the empty `text` value.
+  // Where the streamed text belongs in the message's JSON body: the byte offset
+  // between the quotes of the empty `text` value.
   std::uint32_t text_at = 0;
   std::string text{}; // the `text` value that the client sent
 };
 
-/// The result of one append, or of closing an already closed message.
+/// The result of appending text to a streamed message, or of closing one that
+/// is already closed.
 struct stream_outcome {
   errc error = errc::none;
-  std::string reason{}; // as in apply_result
+  std::string reason{}; // the error message for the client
   stream_state state{};
   std::uint32_t added = 0; // trailing bytes of the append that were new
 

@@ -14,15 +14,15 @@
 
 namespace caucus {
 
-/// Holds one Raft log index per shard, plus one for the user's conversation
-/// list. 0 means that nothing was synced yet. Positions advance only at the end
-/// of a round: a full pass over the conversation list, which may span several
-/// pages.
+/// A client's sync progress: one Raft log index per shard, plus one for the
+/// user's conversation list. 0 means that nothing was synced yet. Positions
+/// advance only at the end of a round: a full pass over the conversation list,
+/// which may span several paginated responses.
 class sync_cursor {
 public:
-  /// Lower slots correspond to shards. The conversation list has its own slot,
-  /// because its position may lag behind that of the conversations in the same
-  /// shard.
+  /// A cursor has one slot per shard, followed by this slot for the user's
+  /// conversation list. The list needs its own slot, because its sync position
+  /// may lag behind that of the conversations in the same shard.
   static constexpr std::size_t list_slot = limits::shard_count;
   static constexpr std::size_t slot_count = list_slot + 1;
 
@@ -37,7 +37,8 @@ public:
   [[nodiscard]] std::string to_text(const user_id& user,
                                     cluster_id cluster) const;
 
-  /// Serialises only the positions, which are the payload of every format.
+  /// Serialises only the Raft log positions, which are the payload of both
+  /// encrypted and unencrypted cursors.
   [[nodiscard]] std::string encode() const;
   /// Returns false and leaves the cursor unchanged if `fields` is malformed.
   [[nodiscard]] bool decode(std::string_view fields);
@@ -45,25 +46,27 @@ public:
   [[nodiscard]] bool empty() const noexcept {
     return !has_positions() && reached_.empty();
   }
-  /// The position that `slot` would have if the round ended now.
+  /// The Raft log position that `slot` would advance to if the current pass
+  /// over the user's conversations ended now.
   [[nodiscard]] log_index furthest(std::size_t slot) const;
 
-  /// Indexed by slot.
+  /// The synced Raft log positions: one per shard, then one for the user's
+  /// conversation list.
   [[nodiscard]] const std::vector<log_index>& positions() const noexcept {
     return positions_;
   }
-  /// False until the first round has ended.
+  /// False until the client has completed one full sync of its conversations.
   [[nodiscard]] bool has_positions() const noexcept {
     return positions_[list_slot] != log_index{};
   }
 
   void begin_round() { reached_.assign(slot_count, std::nullopt); }
-  /// Records that this round read from a replica at the applied index
-  /// `applied`. Each slot keeps its lowest such index. Does nothing outside a
-  /// round.
+  /// Records that the current sync pass read from a replica that had applied
+  /// its Raft log up to `applied`. Each slot keeps the lowest such index. Does
+  /// nothing if no pass is in progress.
   void note_read(std::size_t slot, log_index applied);
-  /// Prevents `slot` from advancing, because this round skipped some of its
-  /// data.
+  /// Keeps the sync position in `slot` from advancing, because the current pass
+  /// over the user's conversations skipped some of its data.
   void hold(std::size_t slot) { note_read(slot, {}); }
   void end_round();
 

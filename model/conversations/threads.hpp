@@ -9,7 +9,8 @@
 
 namespace caucus {
 
-/// A thread-only reply that a thread participant has not read.
+/// A reply that appears only in its thread, and that a participant in the
+/// thread has not read.
 struct unread_reply {
   static constexpr version_number added_in = 3;
 
@@ -20,13 +21,16 @@ struct unread_reply {
   bool operator==(const unread_reply&) const = default;
 };
 
-/// Appends `reply`. If the list is full, evicts the least informative reply.
+/// Appends `reply`. If the list is full, evicts a reply, preferably one whose
+/// thread has a later unread reply.
 void add_unread_reply(std::vector<unread_reply>& replies, unread_reply reply);
 
-/// Adds `user` or moves them to the end. Ignores invalid or empty user ids.
+/// Appends `user` to a thread's participants, or moves an existing participant
+/// to the end. Ignores invalid or empty user ids.
 void add_participant(std::vector<user_id>& participants, const user_id& user);
 
-/// `count` of a member's own messages, the first of which is at `seq`.
+/// Stands for `count` messages that a member sent after their read position.
+/// The first has the sequence number `seq`.
 struct own_messages {
   static constexpr version_number added_in = 3;
 

@@ -11,13 +11,13 @@
 
 namespace caucus {
 
-/// 32 lowercase hex digits: 2 for the shard that stores the file's row, 4 for
-/// the node that receives the upload, and 26 random digits. Never reused.
+/// 32 lowercase hex digits: 2 for the shard that stores the file's metadata, 4
+/// for the node that receives the upload, and 26 random digits. Never reused.
 using file_id = strong_id<std::string, struct file_tag>;
 
 inline constexpr std::size_t file_id_size = 32;
 
-/// Uses the first 13 bytes of `random`.
+/// Builds a file id, using the first 13 bytes of `random`.
 [[nodiscard]] file_id make_file_id(shard_id shard, node_id node,
                                    std::string_view random);
 [[nodiscard]] bool valid_file_id(std::string_view id) noexcept;
@@ -44,8 +44,8 @@ struct file_ref {
   bool operator==(const file_ref&) const = default;
 };
 
-/// A message attachment: a `file_ref` combined with metadata from the
-/// `file_row`.
+/// A message attachment: the metadata that the sender supplied (`file_ref`),
+/// combined with the upload's stored metadata (`file_row`).
 struct attachment {
   file_id id{};
   std::string name{};
@@ -70,8 +70,9 @@ enum class file_state : std::uint8_t {
   stored = 1,   // durably written to the file store
   attached = 2, // to one message, or as one avatar
   released = 3, // awaiting garbage collection
-  /// Garbage-collected while a write to the file store may have been in flight.
-  /// The file is released again later, in case that write recreates the object.
+  /// The file was garbage-collected while a write to the file store may have
+  /// been in flight. It is deleted once more later, in case that write
+  /// recreates the object.
   collected = 4,
   last = collected,
 };
@@ -85,15 +86,16 @@ struct file_row {
   std::uint64_t size = 0; // bytes
   std::string name{};
   std::string type{};
-  /// When a `begun`, `stored` or `collected` file is released for deletion.
+  /// When the file is handed to garbage collection. Applies in the states
+  /// `begun`, `stored` and `collected`.
   unix_ms expires_ms = 0;
   file_state state = file_state::begun;
   std::string sha256{};     // empty until a write to the file store starts
   unix_ms put_until_ms = 0; // deadline of the in-flight write, or 0
-  message_seq seq{};        // the entry that the file is attached to
+  message_seq seq{};        // where in the conversation it is attached
   log_index released_by{};
   std::string cid{};   // optional idempotency key of `file.begin`
-  file_id thumbnail{}; // released together with this file
+  file_id thumbnail{}; // deleted together with this file
 
   static constexpr std::tuple added_fields{
     added_field{&file_row::thumbnail, 3}};

@@ -1,4 +1,5 @@
-// Serialises the list of file stores to and from its setting.
+// Serialises the list of file stores (directories or S3 buckets for uploads),
+// which is saved as a cluster-wide setting.
 #include "model/files/store_layout.hpp"
 
 #include "support/codec.hpp"

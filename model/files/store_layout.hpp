@@ -24,17 +24,19 @@ struct store_row {
   store_access access{};
   node_id node{}; // only for a local store
 
-  /// Whether this is the `files` subdirectory of the data directory of `node`.
+  /// Whether this file store is the `files` subdirectory in one node's data
+  /// directory.
   [[nodiscard]] bool is_local() const { return access.url.empty(); }
 
   bool operator==(const store_row&) const = default;
 };
 
-/// New files are written to the last store. Any earlier stores are directories
-/// whose files are being migrated to it.
+/// The directories or S3 buckets that hold uploads. New files are written to
+/// the last of these stores. Any earlier stores are directories whose files are
+/// being migrated to it.
 using store_layout = std::vector<store_row>;
 
-/// The control group setting that holds the `store_layout`.
+/// The name of the cluster-wide setting that lists the file stores.
 inline constexpr std::string_view setting_files = "files";
 
 /// The result of a node's latest file store health check.
@@ -56,8 +58,8 @@ struct move_files {
   bool takes_over = false; // proceed even if another cluster owns the store
 };
 
-/// Converts to and from the value of `setting_files`. An empty layout is
-/// encoded as an empty string.
+/// Converts the list of file stores to and from its stored form
+/// (`setting_files`). An empty list is encoded as an empty string.
 [[nodiscard]] std::string encode_layout(const store_layout& layout);
 [[nodiscard]] store_layout decode_layout(std::string_view bytes);
 

@@ -20,7 +20,8 @@ enum class part_op : std::uint8_t {
   last = remove,
 };
 
-/// The sender has checked that the upload exists and belongs to `user`.
+/// A request to the node that holds a partial upload. The sender has already
+/// checked that the upload exists and belongs to `user`.
 struct part_call {
   part_op op = part_op::read_offset;
   file_id id{};
@@ -30,8 +31,9 @@ struct part_call {
   std::string bytes{};
 };
 
-/// The offset at which the client must resume. It equals the file size only in
-/// the response to `finish`, because tus clients treat that value as success.
+/// The offset at which the client must resume its upload. It equals the file
+/// size only in the response to `finish`, because clients of the tus upload
+/// protocol treat that value as success.
 struct part_offset {
   std::uint64_t bytes = 0;
 };

@@ -1,4 +1,4 @@
-// Commands for backends. Only services and admins may send them.
+// Commands for backends. Only API clients and admins may send them.
 #pragma once
 
 #include "model/accounts/token_rule.hpp"
@@ -21,7 +21,8 @@ struct user_put {
   std::optional<user_role> role{};
   std::optional<bool> disabled{};
   std::optional<std::string> password_hash{};
-  /// If set, an existing user is updated only if its origin matches.
+  /// A label for the system that created the account, such as an import. If
+  /// set, an existing account is updated only if it has the same label.
   std::string origin{};
   std::optional<bool> is_operator{}; // true also assigns the admin role
   bool by_operator = false;          // INTERNAL: set by the connection actor
@@ -75,8 +76,8 @@ struct user_put {
                              + (data ? data->size() : 0)};
   }
 
-  /// Fields reserved for services, because they would let an admin impersonate
-  /// another user.
+  /// Names a field in this request that only API clients may set, or returns an
+  /// empty string. Such fields would let an admin impersonate another user.
   [[nodiscard]] std::string_view field_for_services() const noexcept {
     if (password_hash)
       return "`password_hash`";
@@ -180,7 +181,8 @@ struct user_reset {
   static constexpr unsigned wire_id = 40;
 
   user_id user;
-  // INTERNAL: set by the connection actor.
+  // Who requested the password reset. The connection actor sets these fields;
+  // clients cannot.
   user_id by{};
   bool by_operator = false;
   token_facts by_token{};
@@ -370,8 +372,8 @@ struct event_list {
             "The cursor is older than the oldest retained event.");
   }
 
-  /// Every shard scans one page of its feed, so the cost is that of sequential
-  /// row reads.
+  /// Every shard scans one page of its event feed, so the rate-limit cost is
+  /// that of reading those events sequentially.
   [[nodiscard]] quota_cost cost() const {
     const auto rows = std::clamp<std::size_t>(limit, limits::feed_page_default,
                                               limits::feed_page_max);

@@ -13,12 +13,14 @@ struct msg_act {
 
   conv_id conv;
   message_seq seq;
-  // See `click_button` for the next three fields.
+  // The clicked button's id, the idempotency key, and the edit timestamp of the
+  // message as the user saw it. See `click_button`.
   std::string action{};
   std::string cid{};
   unix_ms edited_ms = 0;
-  message_id target_id{}; // expected message id; 0 skips the check
-  // INTERNAL: set by the connection actor. See `button_decision`.
+  message_id target_id{}; // if non-zero, the message must have this id
+  // How the user was authenticated, and the API key involved, if any. The
+  // connection actor sets these fields; clients cannot.
   std::optional<credential_kind> credential{};
   user_id key{};
 
@@ -56,7 +58,8 @@ struct msg_act {
                             "the `cid` was used for a different request.");
   }
 
-  /// Requires no permission, so that restricted users can respond to a bot.
+  /// Clicking a button requires no permission, so that even users who may only
+  /// send messages can respond to a bot.
   void named_rights(auto&) const {}
 
   [[nodiscard]] quota_cost cost() const {

@@ -19,7 +19,7 @@ struct conv_create {
   std::string cid{};
   std::string data{};     // custom application data: a JSON object, or empty
   bool is_public = false; // INTERNAL: set by `conv.put`
-  bool restore = false;   // as in conv_put
+  bool restore = false;   // allows a group id from another server
   std::optional<policy_patch> policy{}; // INTERNAL: set by `conv.put`
   std::string topic{};
 
@@ -47,8 +47,8 @@ struct conv_create {
     d.optional("open", open, api::open);
     d.optional("cid", cid, api::retry_cid);
     d.optional("data", data, api::new_data);
-    // In a direct conversation, the other user could neither change nor report
-    // the content of these fields.
+    // Only groups may have these fields. In a direct conversation, the other
+    // user could neither change their content nor report it as abuse.
     d.check(kind == conv_kind::group
               || (title.empty() && topic.empty() && data.empty() && !open),
             "`title`, `topic`, `data` and `open` are valid only for groups");
@@ -105,8 +105,8 @@ struct conv_add {
 
   void named_rights(auto& need) const {
     need.in_conversation(right::invite);
-    // Users who are denied `send` may not add members, because new members see
-    // the group's title, which could carry a message.
+    // Users who are denied the `send` permission may not add members, because
+    // new members see the group's title, which could carry a message.
     need.not_denied(right::send);
   }
 
@@ -161,7 +161,7 @@ struct conv_join {
   static constexpr unsigned wire_id = 34;
 
   conv_id conv;
-  bool is_automatic = false; // INTERNAL: as in `add_people`
+  bool is_automatic = false; // INTERNAL: auto-join of a default group
 
   static constexpr declaration declared{.name = "conv.join",
                                         .where = runs_at::conversation,
@@ -276,9 +276,10 @@ struct conv_update {
     need.not_denied(right::send, open == true, "when setting `open`");
   }
 
-  /// The resulting entry stores the group's title and data even if the command
-  /// omits them. Making a group private costs no bytes, because they were
-  /// charged when it was made public.
+  /// The cost covers the group's title and custom data even if the command
+  /// omits them, because the resulting conversation event stores both. Making a
+  /// group private uses no write quota, because that was charged when the group
+  /// was made public.
   [[nodiscard]] quota_cost cost() const {
     if (!title && !topic && !data && !keep_messages_s && !avatar && !policy
         && open == false)
@@ -305,8 +306,8 @@ struct conv_roles {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  /// The decoder selects this struct over `conv_update` if this field is
-  /// present.
+  /// A `conv.update` request that has a `role` field decodes to this struct
+  /// instead of `conv_update`.
   static constexpr std::string_view chosen_by = "role";
   using answer = struct entry_made;
 

@@ -14,8 +14,9 @@
 
 namespace caucus {
 
-/// The cost charged before a command runs. Work that depends on stored data is
-/// charged afterwards: see `frame::reply::units`.
+/// The rate-limit and write-quota cost that is charged before a command runs.
+/// Work that depends on stored data is charged afterwards: see
+/// `frame::reply::units`.
 struct quota_cost {
   /// Charged against `limits::user_commands_per_second`. One unit is the work
   /// of sending one small message to a small group.
@@ -27,8 +28,8 @@ struct quota_cost {
   std::size_t bytes = 0;
 };
 
-// The amount of work that costs one rate-limit unit. Reading a row takes
-// several lookups, whereas messages and members are scanned sequentially.
+// The amount of work that costs one rate-limit unit. Reading a database row
+// takes several lookups, whereas messages and members are scanned sequentially.
 // Notifying a user takes a connection lookup and often a socket write. Each
 // Raft command costs one unit.
 inline constexpr std::size_t rows_per_unit = 8;
@@ -38,23 +39,25 @@ inline constexpr std::size_t people_per_unit = 200;
 inline constexpr std::size_t bytes_per_unit = 8 * 1024; // written
 inline constexpr std::size_t read_bytes_per_unit = 32 * 1024;
 
-/// The cost of fanning out one event to a conversation. It is capped, because
-/// offline members cause no work, and back-pressure on the group bounds the
-/// work for online members.
+/// The rate-limit cost of fanning out one event to a conversation. It is
+/// capped, because offline members cause no work, and back-pressure on the
+/// group bounds the work for online members.
 [[nodiscard]] constexpr std::size_t
 fan_out_units(std::size_t members) noexcept {
   constexpr std::size_t units_max = 25;
   return std::min(members / people_per_unit, units_max);
 }
 
-/// The estimated size of a row and its key, plus the row for its idempotency
-/// key.
+/// The estimated bytes that one write stores: a database row with its key, plus
+/// a row for the request's idempotency key.
 inline constexpr std::size_t row_bytes = 200;
-/// The estimated size of a member row plus the member's conversation list row.
+/// The estimated bytes stored per member: one database row in the conversation,
+/// and one in the user's conversation list.
 inline constexpr std::size_t member_bytes = 300;
 
-/// The estimated size of an entry without its content. The conversation id is
-/// stored three times: with the entry, with its `cid`, and in the event feed.
+/// The estimated bytes stored for a message or other conversation entry,
+/// without its content. The conversation id is stored three times: with the
+/// entry, with its idempotency key, and in the event feed.
 [[nodiscard]] inline std::size_t entry_bytes(const conv_id& conv) noexcept {
   return row_bytes + 3 * conv.value().size();
 }
@@ -79,12 +82,14 @@ button_bytes(const std::optional<button_set>& buttons) noexcept {
   return bytes;
 }
 
-/// The cost of reading or writing this many bytes of a streamed message's text.
+/// The rate-limit cost of reading or writing this many bytes of a streamed
+/// message's text.
 [[nodiscard]] constexpr std::size_t chunk_units(std::size_t bytes) noexcept {
   return bytes / limits::stream_chunk_bytes / rows_per_unit;
 }
 
-/// The number of search index terms per cost unit, and the size of a rare term.
+/// How many search index terms cost one rate-limit unit, and the bytes that a
+/// rare term adds to the index.
 inline constexpr std::size_t terms_per_unit = 32;
 inline constexpr std::size_t term_bytes = 20;
 
@@ -92,7 +97,8 @@ inline constexpr std::size_t term_bytes = 20;
 /// per word, and one per character in scripts such as Han.
 [[nodiscard]] std::size_t estimate_terms(std::string_view text) noexcept;
 
-/// Adds the cost of indexing `text`. The base cost already covers a short text.
+/// Adds the cost of indexing `text` for search to `total`. A command's base
+/// cost already covers a short text.
 [[nodiscard]] inline quota_cost with_indexing(quota_cost total,
                                               std::string_view text) noexcept {
   const auto units = estimate_terms(text) / terms_per_unit;
@@ -100,7 +106,8 @@ inline constexpr std::size_t term_bytes = 20;
           total.bytes + units * terms_per_unit * term_bytes};
 }
 
-/// The cost of writing the directory index rows for a long group title.
+/// The rate-limit cost of indexing a long group title, so that users can search
+/// for the group.
 [[nodiscard]] inline std::size_t title_units(std::string_view title) noexcept {
   return estimate_terms(title) / rows_per_unit;
 }
@@ -127,8 +134,9 @@ struct reading {
   }
 };
 
-/// The cost of finding and notifying the recipients of a user's presence
-/// change. `hidden` is the number of users excluded by a block.
+/// The rate-limit cost of finding and notifying the recipients of a user's
+/// presence change. `hidden` is the number of users who are skipped because one
+/// user has blocked the other.
 [[nodiscard]] constexpr std::uint32_t
 presence_units(std::size_t conversations, std::size_t hidden = 0) noexcept {
   const auto read = std::min(conversations, 3 * limits::presence_peers_max);

@@ -52,15 +52,19 @@ enum class effect : std::uint8_t {
 enum class overlaps : std::uint8_t {
   never,
   with_reads,
-  /// Messages and typing indicators. `append_message::follows` keeps messages
-  /// in order, and the order of typing indicators does not matter.
+  /// Messages and typing indicators may be in flight together. Each message
+  /// names its predecessor to preserve the order (`append_message::follows`),
+  /// and the order of typing indicators does not matter.
   with_sends,
-  /// Appends to a streamed message, which are ordered by their offsets.
+  /// Appends to a streamed message may be in flight together, because their
+  /// byte offsets define the order.
   with_appends,
-  /// Receipts. They start under the same rule as `with_sends`, but do not block
-  /// later commands, because the leader may delay receipts to batch them.
+  /// Read and delivery receipts may start while messages are in flight, as for
+  /// `with_sends`. They also do not block later commands, because the leader
+  /// may delay receipts to batch them.
   with_later_commands,
-  /// Like `never`, but also waits for in-flight receipts.
+  /// The command waits for all earlier commands, as for `never`, and even for
+  /// in-flight read and delivery receipts.
   not_even_marks,
   last = not_even_marks,
 };
@@ -68,15 +72,17 @@ enum class overlaps : std::uint8_t {
 /// When a command's use of admin or service privileges is audit-logged.
 enum class audited : std::uint8_t {
   always,
-  /// A service's reads and its actions on its own behalf are counted, but not
-  /// logged.
+  /// Always audit-logged, except that an API client's reads, and its actions on
+  /// its own behalf, are only counted.
   unless_service,
-  /// For commands that read no user data and that clients poll automatically.
+  /// Never audit-logged. For commands that read no user data and that clients
+  /// poll automatically.
   never,
   last = never,
 };
 
-/// No field has a default, so the compiler warns if a command leaves one out.
+/// The static metadata of a client command. No field has a default, so the
+/// compiler warns if a command leaves one out.
 struct declaration {
   std::string_view name; // the `op` on the wire
   runs_at where;
@@ -90,9 +96,10 @@ struct declaration {
   audited audit;
 };
 
-/// Every command struct defines `declared`, `answer`, `describe`
-/// (model/contract/visitor.hpp) and `cost()`. Commands that regular users may
-/// send also define `named_rights` (model/rights/needed_rights.cpp).
+/// Every command struct defines its metadata (`declared`), its response type
+/// (`answer`), its JSON schema (`describe`, see model/contract/visitor.hpp) and
+/// `cost()`. Commands that regular users may send also list their required
+/// permissions in `named_rights` (model/rights/needed_rights.cpp).
 template <class Command>
 concept declared_command = requires(const Command& command) {
   Command::declared.where;

@@ -1,4 +1,5 @@
-// Commands, responses and events for user profiles and the directory.
+// Commands, responses and events for user profiles and the searchable directory
+// of users and groups.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -44,9 +45,9 @@ struct profile_set {
                     "when setting a name or a non-empty bio or avatar");
   }
 
-  /// Broadcasting the change is charged afterwards, as `presence_units`. Bytes
-  /// are charged for the event feed row, except when clearing `about`, which
-  /// was charged when it was set.
+  /// Broadcasting the profile change is charged afterwards (`presence_units`).
+  /// The write quota is charged for the record in the event feed, except when
+  /// clearing the bio (`about`), which was charged when it was set.
   [[nodiscard]] quota_cost cost() const {
     return {10, name || !about.value_or("").empty() ? 2 * row_bytes : 0};
   }
@@ -56,8 +57,9 @@ struct profile_get {
   static constexpr unsigned wire_id = 51;
 
   std::vector<user_id> users{};
-  /// INTERNAL: recently used conversations. Without the `find` permission, the
-  /// caller sees only co-members, and these conversations are searched first.
+  /// The connection's recently used conversations, set by the server. Without
+  /// the `find` permission, the caller sees only users who share a conversation
+  /// with them, and these conversations are searched first.
   std::vector<conv_id> recent{};
 
   static constexpr declaration declared{.name = "profile.get",

@@ -55,8 +55,8 @@ struct file_begin {
   }
   static constexpr bool is_compound = true;
 
-  /// Covers all Raft commands in the file's lifecycle, and the copy of its
-  /// metadata in a message. The file content counts against `--file-quota`.
+  /// The cost covers all Raft commands in the file's lifecycle, and the copy of
+  /// its metadata in a message. The file content counts against `--file-quota`.
   [[nodiscard]] quota_cost cost() const {
     return {8, 3 * entry_bytes(conv)
                  + 2 * (name.size() + type.size() + cid.size())};
@@ -186,7 +186,8 @@ using file_ops
 
 // -- responses ----------------------------------------------------------------
 
-/// The upload limits in the `hello` response.
+/// The upload limits that a client receives in the response to its `hello`
+/// handshake.
 struct upload_terms {
   std::uint64_t max_file = 0; // bytes
   std::uint64_t quota = 0;    // bytes; 0: no limit
@@ -213,8 +214,8 @@ struct file_status {
   static constexpr unsigned wire_id = 37;
 
   file_row file{};
-  /// INTERNAL: the minimum server role that the requesting user needs to
-  /// download the file. Absent if no role is sufficient.
+  /// The minimum server role that the requesting user needs to download the
+  /// file. Absent if no role is sufficient. Never sent to clients.
   std::optional<user_role> readable_as{};
 
   void describe(auto& d) const {

@@ -36,8 +36,8 @@ struct mark_event {
   }
 };
 
-/// Sent only to the member's own connections. See `conv_summary` for the
-/// fields.
+/// Announces a change to a member's preferences for a conversation. Sent only
+/// to the member's own connections. See `conv_summary` for the fields.
 struct preferences_event {
   conv_id conv;
   std::optional<notify_rule> notify;

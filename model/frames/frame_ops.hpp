@@ -47,11 +47,12 @@ using op = large_variant<
 /// The lowest cluster version that supports the command and all its set fields.
 [[nodiscard]] version_number version_of(const op& command);
 
-/// The declarations of all commands. `conv.update` has two.
+/// The metadata of all client commands. `conv.update` appears twice, because it
+/// decodes to one of two structs.
 [[nodiscard]] std::span<const declaration> all_declarations() noexcept;
 
-/// Returns the first declaration with this name, or null for an unknown
-/// command.
+/// Returns the metadata of the first client command with this name, or null for
+/// an unknown name.
 [[nodiscard]] const declaration*
 find_declaration(std::string_view name) noexcept;
 
@@ -68,8 +69,8 @@ struct bad_command {
   std::optional<std::uint64_t> rid;
   errc code = errc::bad_request;
   std::string text;
-  /// True if the frame is neither valid JSON nor CBOR, so no command was
-  /// decoded.
+  /// True if the WebSocket message is neither valid JSON nor CBOR, so no
+  /// command was decoded.
   bool whole_frame = false;
 };
 

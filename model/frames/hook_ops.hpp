@@ -48,8 +48,8 @@ struct hook_create {
   }
 };
 
-/// The conversation actor only checks the caller's role. The connection actor
-/// then reads the webhooks.
+/// Lists a chat group's incoming webhooks. The conversation actor only checks
+/// the caller's role. The connection actor then reads the webhooks.
 struct hook_list {
   static constexpr unsigned wire_id = 82;
 

@@ -12,11 +12,11 @@ namespace caucus::frame {
 struct invite_create {
   static constexpr unsigned wire_id = 43;
 
-  conv_id conv{};              // empty for a server invite
+  conv_id conv{};              // empty if the invite is not for a group
   std::uint32_t expires_s = 0; // 0: never
   std::uint32_t max_uses = 0;  // 0: no limit
   /// An optional idempotency key. A retry with the same key returns the same
-  /// link.
+  /// invite link.
   std::string cid{};
 
   static constexpr declaration declared{.name = "invite.create",
@@ -49,8 +49,8 @@ struct invite_create {
     const bool to_server = conv.value().empty();
     need.own(right::invite, to_server, "for a server invite");
     need.in_conversation(right::invite, !to_server, "for a group invite");
-    // Users who are denied `send` may not create group invites, because the
-    // link shows the group's title, which could carry a message.
+    // Users who are denied the `send` permission may not create group invites,
+    // because the link shows the group's title, which could carry a message.
     need.not_denied(right::send, !to_server, "for a group invite");
   }
   static constexpr bool is_compound = true;
@@ -95,7 +95,8 @@ struct invite_revoke {
   static constexpr unsigned wire_id = 45;
 
   std::string id{};
-  // INTERNAL: the invite's group and creator, for the audit log.
+  // The invite's chat group and creator, which the server fills in for the
+  // audit log.
   conv_id conv{};
   user_id user{};
 
@@ -123,7 +124,8 @@ struct invite_revoke {
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
-/// The connection actor looks up the invite's group and forwards the command.
+/// Joins a chat group through an invite link. The connection actor looks up the
+/// group and forwards the command to it.
 struct invite_accept {
   static constexpr unsigned wire_id = 46;
 
@@ -217,7 +219,7 @@ struct invite_page {
 struct invite_accepted {
   static constexpr unsigned wire_id = 24;
 
-  conv_id conv{}; // empty for a server invite
+  conv_id conv{}; // empty if the invite is not for a group
 
   void describe(auto& d) const {
     d.object("InviteAccepted", "The response to `invite.accept`.");

@@ -17,9 +17,9 @@ struct link_preview {
   std::string url{};
   std::string cid{}; // optional idempotency key
 
-  /// Declared as a read that is not tied to the conversation, so that it never
-  /// delays a send. The preview image is stored as an upload, which is still
-  /// rejected when the disk is full.
+  /// `link.preview` is declared as a read outside any conversation, so that a
+  /// slow fetch never delays the user's next message. The preview image is
+  /// stored as an upload, which is still rejected when the disk is full.
   static constexpr declaration declared{.name = "link.preview",
                                         .where = runs_at::all_shards,
                                         .sender = user_role::member,
@@ -47,8 +47,8 @@ struct link_preview {
   void named_rights(auto& need) const { need.own(right::link_preview); }
   static constexpr bool is_compound = true;
 
-  /// Charges for the maximum page and image size up front, so that a client
-  /// cannot avoid the cost by disconnecting.
+  /// Charges the rate limit for the maximum web page and image size up front,
+  /// so that a client cannot avoid the cost by disconnecting.
   [[nodiscard]] quota_cost cost() const {
     const auto upload = file_begin{.conv = conv, .cid = cid}.cost();
     return {upload.units

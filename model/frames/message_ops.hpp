@@ -11,7 +11,8 @@
 
 namespace caucus::frame {
 
-/// Each mention updates the member's row and adds a row to their mention list.
+/// The cost of mentioning `users`. Each mention updates the member's stored
+/// state and adds an item to their mention list.
 [[nodiscard]] inline quota_cost
 mentions_cost(const std::vector<user_id>& users) {
   return {2 * users.size() / rows_per_unit,
@@ -25,12 +26,12 @@ struct msg_send {
   std::string cid;
   std::string body; // a JSON object, byte for byte as the client sent it
   std::vector<user_id> mentions;
-  /// Lets a service post as this user, even a non-member. Defaults to the
+  /// Lets an API client post as this user, even a non-member. Defaults to the
   /// sender.
   user_id from{};
   message_seq reply_to{}; // 0: none
   std::vector<file_ref> files{};
-  std::string hook{}; // INTERNAL: as in `append_message`
+  std::string hook{}; // INTERNAL: the incoming webhook's display name
   std::optional<stream_start> stream{};
   bool is_thread_only = false;
   std::optional<mention_scope> mentions_all{};
@@ -38,7 +39,7 @@ struct msg_send {
   std::optional<button_set> buttons{};
   std::string card_code{};
   std::optional<link_card> card{}; // INTERNAL: from a valid `card_code`
-  message_id reply_to_id{};        // expected message id; 0 skips the check
+  message_id reply_to_id{};        // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&msg_send::card_code, 3},
@@ -156,7 +157,7 @@ struct msg_edit {
   // If set, replaces the message's `mentions` and `mentions_all`.
   std::optional<std::vector<user_id>> mentions{};
   std::optional<mention_scope> mentions_all{};
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&msg_edit::mentions, 3},
@@ -216,7 +217,7 @@ struct msg_delete {
 
   conv_id conv;
   message_seq seq;
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&msg_delete::target_id, 4}};
@@ -256,7 +257,7 @@ struct msg_react {
   std::string text;
   bool on = true;
   std::string cid{};      // optional idempotency key
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&msg_react::target_id, 4}};
@@ -295,7 +296,8 @@ struct msg_react {
                          "unless the reaction is a single emoji");
   }
 
-  /// Removing a reaction still stores the `cid`, even if nothing changes.
+  /// Removing a reaction uses write quota if the request has an idempotency key
+  /// (`cid`), because the key is stored even if nothing changes.
   [[nodiscard]] quota_cost cost() const {
     const bool stores = on || !cid.empty();
     return {1, stores ? entry_bytes(conv) + cid.size() + text.size() : 0};
@@ -308,7 +310,7 @@ struct msg_pin {
   conv_id conv;
   message_seq seq;
   bool on = true;
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{added_field{&msg_pin::target_id, 4}};
 
@@ -347,11 +349,12 @@ struct msg_history {
 
   conv_id conv;
   // `before` and `after` are mutually exclusive. If neither is set, the latest
-  // page is returned.
+  // messages are returned.
   std::optional<message_seq> before;
   std::optional<message_seq> after;
   std::uint32_t limit = 0; // 0: the default
-  /// The read must be served by a replica that has reached at least this seq.
+  /// The latest sequence number that the client has seen. Only a replica that
+  /// has caught up to it may serve the read.
   std::optional<message_seq> seen{};
   bool linearizable = false;
   bool entries = false;
@@ -405,7 +408,7 @@ struct msg_get {
 
   conv_id conv;
   std::vector<message_seq> seqs{};
-  std::optional<message_seq> seen{}; // as in msg_history
+  std::optional<message_seq> seen{}; // the replica must have this seq
 
   static constexpr declaration declared{.name = "msg.get",
                                         .where = runs_at::conversation,
@@ -436,7 +439,7 @@ struct conv_pins {
 
   conv_id conv;
   std::optional<message_seq> before{};
-  std::optional<message_seq> seen{}; // as in msg_history
+  std::optional<message_seq> seen{}; // the replica must have this seq
 
   static constexpr declaration declared{.name = "conv.pins",
                                         .where = runs_at::conversation,

@@ -41,7 +41,8 @@ struct conv_mute {
 
   void named_rights(auto&) const {}
 
-  /// Every change of the timeout adds an entry, so it counts against the quota.
+  /// Every change to a member's timeout is stored in the conversation's log, so
+  /// it counts against the daily write quota.
   [[nodiscard]] quota_cost cost() const {
     return {1, entry_bytes(conv) + user.value().size()};
   }

@@ -32,8 +32,8 @@ struct block_add {
 
   void named_rights(auto&) const {}
 
-  /// Writes to three shards. Costs no bytes, so that blocking works even after
-  /// the daily write quota is exhausted.
+  /// Blocking a user writes to three shards. It is exempt from the daily write
+  /// quota, so that it works even after the quota is exhausted.
   [[nodiscard]] static quota_cost cost() { return {8, 0}; }
 };
 
@@ -60,7 +60,8 @@ struct block_remove {
 
   void named_rights(auto&) const {}
 
-  /// Unblocking leaves a permanent tombstone row in two shards.
+  /// Unblocking counts against the daily write quota, because it leaves a
+  /// permanent tombstone in two shards.
   [[nodiscard]] static quota_cost cost() { return {8, 2 * row_bytes}; }
 };
 

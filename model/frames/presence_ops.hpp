@@ -32,8 +32,8 @@ struct presence_set {
 
   void named_rights(auto&) const {}
 
-  /// The cost of the presence fan-out depends on the user, and is charged
-  /// afterwards: see `presence_units`.
+  /// The rate-limit cost of broadcasting the presence change depends on the
+  /// user, and is charged afterwards: see `presence_units`.
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 
@@ -109,8 +109,9 @@ struct presence_watch {
   }
 
   void named_rights(auto& need) const {
-    // Required even to watch a co-member, because the subscription would
-    // outlast the shared membership.
+    // The `find` permission is required even to watch the presence of a user in
+    // a shared conversation, because the subscription would continue after
+    // either user leaves.
     need.own(right::find, !users.empty(), "with `users`");
   }
 

@@ -7,8 +7,8 @@
 
 namespace caucus::frame {
 
-/// Deleting an account takes three Raft commands per shard: `start_sweep`,
-/// `note_sweep` and `finish_sweep`.
+/// The rate-limit cost of deleting an account, which takes three Raft commands
+/// per shard: `start_sweep`, `note_sweep` and `finish_sweep`.
 inline constexpr std::size_t removal_units
   = 3 * std::size_t{limits::shard_count};
 
@@ -37,7 +37,8 @@ struct user_remove {
     d.error(errc::user_not_found, "The user does not exist.");
   }
 
-  /// `removal_units` are charged in addition, after the command completes.
+  /// The rate-limit cost of deleting the user's data in all shards
+  /// (`removal_units`) is charged separately, after the command completes.
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 

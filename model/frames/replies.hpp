@@ -61,7 +61,7 @@ struct hello_ok {
   /// Seconds until the connection's token expires.
   std::uint32_t token_s = 0;
   client_limits limits{};
-  /// The status that the user chose, on this or another device.
+  /// The presence status that the user chose, on this or another device.
   presence_status status = presence_status::online;
   user_role role{};
   bool is_operator = false;
@@ -114,7 +114,7 @@ struct hello_ok {
     d.optional("cluster_version", cluster_version,
                "The cluster version, which determines the accepted commands "
                "and fields. If omitted, the version is 3 or lower.");
-    // caucus-redis adds this field to the JSON.
+    // Only caucus-redis, the simpler comparison server, sends this field.
     d.optional("commands", std::vector<std::string>{},
                "The commands that this server supports. If omitted, it "
                "supports all commands.");
@@ -167,8 +167,8 @@ struct msg_sent {
   }
 };
 
-/// The response to a command that adds an entry other than a message. `seq` is
-/// 0 if no entry was added.
+/// The response to a command that adds something other than a message to a
+/// conversation's log, such as an edit. `seq` is 0 if nothing was added.
 struct entry_made {
   static constexpr unsigned wire_id = 8;
 
@@ -176,7 +176,7 @@ struct entry_made {
   message_seq seq;
   message_id id;
   unix_ms ts = 0;         // if 0, the timestamp in `id` applies
-  bool has_joins = false; // users joined a large group, which adds no entry
+  bool has_joins = false; // users joined a large group (no system message)
 
   void describe(auto& d) const {
     d.object(
@@ -195,7 +195,8 @@ struct entry_made {
   }
 };
 
-/// The inclusive seq range that a page covers. Empty if `from` is `to` + 1.
+/// The inclusive range of sequence numbers that a page of message history
+/// covers. Empty if `from` is `to` + 1.
 struct seq_range {
   message_seq from{1};
   message_seq to{};
@@ -262,7 +263,7 @@ struct conv_summary {
   std::uint64_t unread = 0;               // the number of messages after `read`
   member_role role = member_role::member; // the caller's role
   std::optional<conv_entry> last;
-  // The caller's own state. See `member_row`.
+  // The requesting user's private state in this conversation. See `member_row`.
   std::optional<notify_rule> notify{};
   message_seq unread_from{}; // if non-zero, `unread` counts from this seq
   author_list mentioned_by{};
@@ -271,8 +272,8 @@ struct conv_summary {
   conv_folder folder{};
   std::string draft{};
   std::vector<unread_reply> unread_replies{};
-  // Set only for push notifications. `last` is then the message to notify
-  // about.
+  // Set only when the summary is read to build a push notification. The `last`
+  // field then holds the message to notify about.
   std::optional<alert> news{};
   message_seq joined_after{};
 
@@ -381,7 +382,8 @@ struct presence_list {
   void describe(auto& d) const {
     d.object("PresenceList",
              "The response to `presence.get` and `presence.watch`.");
-    // Optional because `presence.watch` with `conv` responds with `done`.
+    // The field is optional, because `presence.watch` returns an empty response
+    // when it subscribes to a whole conversation.
     d.optional("presence", &rows, api::list(0, limits::watches_max),
                "The presence of the users requested in `users`.");
   }
@@ -468,7 +470,7 @@ struct sync_row {
   std::vector<conv_entry> messages;
   bool complete = false;
   seq_range range{};
-  std::optional<std::vector<conv_entry>> changed{}; // as in history_page
+  std::optional<std::vector<conv_entry>> changed{}; // changed older messages
   std::vector<conv_entry> unfinished{};
   bool more_unfinished = false; // `unfinished` was truncated
   bool marks_changed = false;
@@ -561,8 +563,9 @@ struct token_made {
   user_id user;
   std::string token;
   unix_ms expires_ms = 0;
-  /// INTERNAL: the user's shard returns only the token epoch. The connection
-  /// actor then signs the token.
+  /// The revocation counter that the new token must carry
+  /// (`token_rule::epoch`). The user's shard returns only this value, and the
+  /// connection actor then signs the token.
   std::uint64_t epoch = 0;
 
   void describe(auto& d) const {
@@ -589,7 +592,7 @@ struct reset_made {
   }
 };
 
-/// A row of the event feed.
+/// One event from the event feed, which backends consume.
 struct feed_event {
   std::string json; // the serialised event, as sent to clients
   std::string cursor;
@@ -657,7 +660,8 @@ struct failure {
   errc code = errc::internal;
   std::string text;
   std::uint32_t retry_after_ms = 0;
-  // Only for the errors `gap` and `closed`.
+  // The state of the streamed message. Set only for the errors `gap` (an append
+  // starts after the end of the text) and `closed`.
   std::optional<stream_state> stream{};
 
   void describe(auto& d) const {

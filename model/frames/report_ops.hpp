@@ -1,4 +1,4 @@
-// Message report commands and their responses.
+// Commands for reporting abusive messages, and their responses.
 #pragma once
 
 #include "model/conversations/entry.hpp"
@@ -9,15 +9,15 @@
 
 namespace caucus::frame {
 
-/// Reports a message, which gives server admins read access to only that
-/// message.
+/// Reports a message as abuse, which gives server admins read access to only
+/// that message.
 struct msg_report {
   static constexpr unsigned wire_id = 47;
 
   conv_id conv{};
   message_seq seq{};
   std::string reason{};
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&msg_report::target_id, 4}};
@@ -100,14 +100,15 @@ struct report_count {
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
-/// Deletes all reports about a message. Also works in direct conversations.
+/// Deletes all abuse reports about a message. Also works in direct
+/// conversations.
 struct report_close {
   static constexpr unsigned wire_id = 49;
 
   conv_id conv{};
   message_seq seq{};
   bool delete_message = false; // only if the message has an open report
-  message_id target_id{};      // expected message id; 0 skips the check
+  message_id target_id{};      // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&report_close::target_id, 4}};

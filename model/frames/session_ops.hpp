@@ -54,8 +54,8 @@ struct hello {
 
   void named_rights(auto&) const {}
 
-  /// The cost of the presence fan-out depends on the user, and is charged
-  /// afterwards: see `presence_units`.
+  /// The rate-limit cost of broadcasting the presence change depends on the
+  /// user, and is charged afterwards: see `presence_units`.
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
@@ -84,7 +84,8 @@ struct session_set {
 
   void named_rights(auto&) const {}
 
-  /// The cost is low because limits::away_delay throttles the presence events.
+  /// The rate-limit cost is low because limits::away_delay throttles the
+  /// presence events.
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
@@ -219,7 +220,8 @@ struct push_register {
   static constexpr unsigned wire_id = 20;
 
   push_device device;
-  // INTERNAL: set by the connection actor. See `register_device::by`.
+  // The caller's token, set by the connection actor. Revoking the token's login
+  // session also removes the push device.
   std::optional<token_facts> by_token{};
 
   static constexpr std::tuple added_fields{
@@ -285,8 +287,9 @@ struct push_register {
 
   void named_rights(auto&) const {}
 
-  /// Rewrites the row that holds all of the user's devices. One more unit is
-  /// charged afterwards for each conversation that must be updated.
+  /// The command rewrites the stored list of all the user's push devices. One
+  /// more rate-limit unit is charged afterwards for each conversation that must
+  /// be updated.
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 

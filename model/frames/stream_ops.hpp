@@ -15,8 +15,8 @@ struct msg_append {
   message_seq seq{};
   std::uint64_t offset = 0; // in bytes of UTF-8
   std::string text{};
-  user_id from{};         // as in msg_send
-  message_id target_id{}; // expected message id; 0 skips the check
+  user_id from{};         // the author, if not the sender
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&msg_append::target_id, 4}};
@@ -58,8 +58,9 @@ struct msg_append {
   }
 
   [[nodiscard]] quota_cost cost() const {
-    // Unlike `with_indexing`, charge bytes for every search term, because many
-    // short appends add up to a long text.
+    // Charge the write quota for every search index term. Unlike an ordinary
+    // message, a short append gets no free allowance, because many appends add
+    // up to a long text.
     const auto terms = estimate_terms(text);
     return {1 + chunk_units(text.size()) + terms / terms_per_unit,
             text.size() + terms * term_bytes};
@@ -76,9 +77,9 @@ struct msg_close {
   conv_id conv{};
   message_seq seq{};
   std::optional<stream_status> status{}; // as in close_message
-  user_id from{};                        // as in msg_send
+  user_id from{};                        // the author, if not the sender
   std::optional<std::uint64_t> length{}; // as in close_message
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&msg_close::length, 3}, added_field{&msg_close::target_id, 4}};
@@ -112,13 +113,13 @@ struct msg_close {
   }
 
   void named_rights(auto& need) const {
-    // Listed only for the reference. The state machine enforces this
-    // permission, because the check depends on the message's author.
+    // This permission is listed here only for the API reference. The state
+    // machine enforces it, because the check depends on the message's author.
     need.in_conversation(right::cancel, false, "for another user's message");
   }
 
-  /// `msg_send` already charged for the closing entry, so a stream can be
-  /// closed even when the quota is exhausted.
+  /// Closing a streamed message uses no write quota, because `msg.send` charged
+  /// for it in advance. Closing thus works even when the quota is exhausted.
   [[nodiscard]] static quota_cost cost() { return {}; }
 
   [[nodiscard]] std::string_view field_for_services() const noexcept {
@@ -133,8 +134,9 @@ struct stream_reply {
   static constexpr unsigned wire_id = 53;
 
   stream_state state{};
-  /// If `gap` or `closed`, the connection actor converts this response to a
-  /// `failure`. Errors sent between actors cannot carry the stream state.
+  /// If set to `gap` or `closed`, the connection actor sends the client an
+  /// error instead of this response. The code travels in a response because
+  /// errors sent between actors cannot carry the streamed message's state.
   errc error = errc::none;
 
   void describe(auto& d) const {

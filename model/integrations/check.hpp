@@ -41,10 +41,12 @@ struct check_verdict {
 /// Attached to the Raft command for a send or edit whose body a moderation
 /// webhook rejected or replaced. The original body never enters the Raft log.
 struct check_mark {
-  /// The `content_hash` of the original content, used to recognise retries.
+  /// A hash of the message as the client sent it, before moderation
+  /// (`content_hash`), used to recognise retries.
   std::uint64_t sent_hash = 0;
-  /// If true, the state machine returns `refused`, unless the `cid` is already
-  /// stored.
+  /// True if the moderation webhook rejected the message. The state machine
+  /// then returns `refused`, unless an earlier attempt with the same
+  /// idempotency key was stored.
   bool is_refused = false;
 };
 

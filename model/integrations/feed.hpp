@@ -20,7 +20,7 @@ enum class feed_kind : std::uint8_t {
   conv_added = 1,
   conv_removed = 2,
   user_changed = 3, // also for a new user
-  conv_joined = 4,  // users joined a large group, which adds no entry
+  conv_joined = 4,  // users joined a large group (no system message)
   last = conv_joined,
 };
 
@@ -28,7 +28,7 @@ constexpr auto added_values(feed_kind) {
   return std::array{added_value{feed_kind::conv_joined, 3}};
 }
 
-/// A row's position in its shard's feed. Packs the Raft log index, the
+/// An event's position in its shard's event feed. Packs the Raft log index, the
 /// command's index in that log entry, and the event's index in that command.
 /// Positions increase, but are not contiguous.
 using feed_position = std::uint64_t;
@@ -43,7 +43,7 @@ position_of(log_index index, std::uint64_t command,
   return index.value() << feed_number_bits | command << feed_event_bits | event;
 }
 
-/// A position after all existing rows, for reading only future events.
+/// A feed position after all existing events, for reading only future events.
 inline constexpr feed_position feed_end
   = std::numeric_limits<feed_position>::max();
 
@@ -55,7 +55,8 @@ struct feed_row {
   message_seq seq{};  // for `feed_kind::entry`
   unix_ms at_ms = 0;
   std::uint32_t log_seconds = 0; // the shard's `log_clock` at that time
-  // Set only for `conv_joined`, which has no entry to reference.
+  // Who added which members. Set only for `conv_joined` events, because joins
+  // to a large group are not stored in the conversation's log.
   user_id from{};
   std::vector<user_id> members{};
 

@@ -10,8 +10,9 @@ namespace caucus {
 
 inline constexpr std::string_view hooks_prefix = "/hooks/";
 
-/// A token is the webhook id followed by 103 secret bits. It is limited to 32
-/// lowercase letters, because some third-party tools validate the token format.
+/// An incoming webhook's token is its id followed by 103 secret bits. It is
+/// limited to 32 lowercase letters, because some third-party tools validate the
+/// token format.
 inline constexpr std::size_t hook_token_size = 32;
 inline constexpr std::size_t hook_id_size = 10;
 
@@ -24,18 +25,19 @@ inline constexpr const char* inactive_hook_text
     "permissions: create a new webhook";
 
 struct hook_row {
-  /// Only the id part of the token is stored. Rows written by 1.0.0-rc.1
-  /// contain the full token and no `secret`.
+  /// The non-secret id prefix of the webhook's token. Webhooks stored by
+  /// 1.0.0-rc.1 have the full token here, and no `secret` field.
   std::string token{};
   conv_id conv{};
   std::string name{}; // unique in its group
   user_id creator{};
   unix_ms created_ms = 0;
-  /// True if the creator acted as a service or a server admin.
+  /// True if the webhook was created with the privileges of an API client or a
+  /// server admin.
   bool privileged = false;
   key_list provenance{};
-  /// When and why a post was last rejected. Stored because the calling tools
-  /// rarely show the HTTP response.
+  /// When and why a request to this incoming webhook was last rejected. Stored
+  /// because the calling tools rarely show the HTTP response.
   unix_ms refused_ms = 0;
   std::string refusal{};
   std::optional<stored_secret> secret{};
@@ -46,25 +48,26 @@ struct hook_row {
 
   [[nodiscard]] std::string id() const { return token.substr(0, hook_id_size); }
 
-  /// Whether the creator still has the group role that the webhook requires.
-  /// `member` is null if the creator is not in the group.
+  /// Whether the incoming webhook's creator still has the required role in the
+  /// chat group. `member` is null if the creator is not in the group.
   [[nodiscard]] bool is_backed_by(const member_row* member) const noexcept;
-  /// Whether the creator's account, which is in another shard, is still enabled
-  /// and has the required server role.
+  /// Whether the account of the incoming webhook's creator, which is in another
+  /// shard, is still enabled and has the required server role.
   [[nodiscard]] bool is_backed_by(const user_row& account) const noexcept;
 };
 
 [[nodiscard]] bool valid_hook_token(std::string_view token) noexcept;
 
-/// The shard of the webhook's group. Accepts a full token or only the webhook
-/// id.
+/// The shard of the chat group that the incoming webhook posts to. Accepts a
+/// full token or only the webhook id.
 [[nodiscard]] shard_id shard_of_hook(std::string_view token) noexcept;
 
 /// The author id for an incoming webhook's messages: `hook~ID`. Users cannot
 /// register such names.
 [[nodiscard]] user_id hook_author(const std::string& id);
 
-/// The inverse of `hook_author`. Empty if `author` is not an incoming webhook.
+/// Extracts the webhook id from an author id of the form `hook~ID`. Empty if
+/// `author` is not an incoming webhook.
 [[nodiscard]] std::string hook_id_in(const user_id& author);
 
 /// The suffix of author ids in imported bot messages, such as `builds~bot`.

@@ -14,7 +14,7 @@
 
 namespace caucus {
 
-/// A webhook definition. One control group setting holds all webhooks, by name.
+/// A webhook definition. One cluster-wide setting holds all webhooks, by name.
 struct webhook {
   std::string name{};
   std::string url{};
@@ -86,7 +86,8 @@ struct webhook_call {
   unix_ms to_ms = 0;
 };
 
-/// All webhooks after the request. Secrets are omitted unless newly generated.
+/// The response to any webhook management request: a list of all webhooks.
+/// Secrets are omitted unless newly generated.
 struct webhook_answer {
   std::vector<webhook_status> webhooks{};
 };

@@ -32,24 +32,25 @@ inline constexpr std::size_t old_secrets_max = 8;
 /// How long a new signing key may take to reach a node before the operator is
 /// warned that the node lacks it.
 inline constexpr auto token_key_spread_time = 5s;
-/// Each I/O thread keeps this many recent revocations, to catch a `hello` whose
-/// token was verified just before being revoked. The oldest are evicted first.
+/// Each I/O thread keeps this many recent token revocations, to catch a new
+/// connection whose token was verified just before being revoked. The oldest
+/// are evicted first.
 inline constexpr std::size_t revocations_kept_max = 1024;
 /// Maximum individually revoked tokens per user. Above this limit, all of the
 /// user's tokens are revoked. Never change this value once data exists, or
 /// replicas will diverge.
 inline constexpr std::size_t ended_tokens_max = 64;
-/// Maximum sessions per user. Above this limit, an old session is revoked,
-/// preferably one with the same user agent and no push device.
+/// Maximum login sessions per user. Above this limit, an old session is
+/// revoked, preferably one with the same user agent and no push device.
 inline constexpr changed_limit logins_max{0, 3, 100};
-/// The token lifetime when a full disk prevents recording the session. The
-/// client then renews the token, which records the session if space is
+/// The token lifetime when a full disk prevents recording a new login session.
+/// The client then renews the token, which records the session if space is
 /// available.
 inline constexpr auto unlisted_token_lifetime = 15min;
-/// A session's `User-Agent` is truncated to this length.
+/// A login session's `User-Agent` is truncated to this length.
 inline constexpr std::size_t login_agent_bytes_max = 200;
-/// Users scanned for expired sessions per step, and the pause after each full
-/// scan of a shard.
+/// How many users one step of the background scan for expired login sessions
+/// reads, and the pause after each full scan of a shard.
 inline constexpr std::size_t login_step_users = 64;
 inline constexpr auto login_expiry_pause = 6h;
 /// The password hashing queue's capacity for unauthenticated clients, and for
@@ -82,16 +83,18 @@ inline constexpr std::size_t wrong_passwords_max = 64 * 1024;
 /// end in zero bits.
 inline constexpr std::uint32_t audit_failures_per_minute = 20;
 inline constexpr std::size_t audit_buckets = 31;
-/// Default and maximum lifetime of an activation link.
+/// Default and maximum lifetime of an activation link, which lets its recipient
+/// claim a specific username or imported account.
 inline constexpr auto activation_default = std::chrono::days{7};
 inline constexpr auto activation_max = std::chrono::days{365};
-/// Lifetime of setup and password reset links. Expired links return
-/// `forbidden`.
+/// Lifetime of password reset links, and of the setup link that creates an
+/// operator account. Expired links return `forbidden`.
 inline constexpr auto access_link_lifetime = 24h;
-/// Maximum size of the code in a setup or reset link. Longer codes are invalid.
+/// Maximum size of the code in an initial setup link or password reset link.
+/// Longer codes are invalid.
 inline constexpr std::size_t access_code_bytes_max = 256;
-/// How long after a password reset the `hello` response still reports the
-/// reset.
+/// How long after a password reset clients are still informed of the reset when
+/// they connect.
 inline constexpr auto reset_notice_time = std::chrono::days{30};
 /// Maximum external JWT issuers, and keys per issuer. More are rejected.
 inline constexpr std::size_t jwt_issuers_max = 16;

@@ -11,8 +11,9 @@ namespace caucus::limits {
 /// from further users wait in their connections, and are admitted in FIFO
 /// order.
 inline constexpr std::size_t admitted_users_max = 128;
-/// A user's admission slot expires after this time, so that stalled requests,
-/// such as those to a hung leader, cannot block other users.
+/// A user with requests in flight stops counting towards `admitted_users_max`
+/// after this time, so that stalled requests, such as those to a hung leader,
+/// cannot block other users.
 inline constexpr std::chrono::seconds admission_lease{1};
 
 } // namespace caucus::limits

@@ -13,17 +13,18 @@ inline constexpr std::size_t keys_max = 100;
 /// `bad_request`. Connections that use a non-expiring key are also closed after
 /// this time.
 inline constexpr std::chrono::days key_life_max{3650};
-/// Maximum `key_grant` records per account. Exceeding the limit returns
-/// `too_large`.
+/// Maximum records of changes that API keys made to one account (`key_grant`).
+/// Exceeding the limit returns `too_large`.
 inline constexpr std::size_t key_grants_max = 64;
-/// One `key_grant` record covers all tokens that an API key issues for a user
-/// within this period, which avoids a Raft write per token.
+/// The server records which API keys have issued tokens for a user. One record
+/// covers all tokens that a key issues within this period, which avoids a Raft
+/// write per token.
 inline constexpr std::chrono::days token_grant_time{7};
-/// Maximum users scanned per page when listing an API key's grants. The page
-/// then ends with a `next` cursor.
+/// Maximum users scanned per response when listing the accounts that an API key
+/// has changed. The response then ends with a `next` cursor.
 inline constexpr std::size_t key_trace_users_max = 2000;
-/// Maximum size of an account's `origin`. Exceeding the limit returns
-/// `bad_request`.
+/// Maximum size of `origin`, the label that records which system, such as an
+/// import, created an account. Exceeding the limit returns `bad_request`.
 inline constexpr std::size_t origin_bytes_max = 64;
 
 /// Maximum Argon2 cost parameters for a password hash passed to `user.put`:
@@ -52,16 +53,16 @@ inline constexpr std::uint64_t import_time_max = std::uint64_t{1} << 42;
 /// Maximum size of an event feed or `sync` cursor. Exceeding the limit returns
 /// `bad_request`.
 inline constexpr std::size_t cursor_bytes_max = 2048;
-/// How long unencrypted `sync` cursors stay valid after `upgrade finish`.
-/// Afterwards they return `cursor_expired`.
+/// How long the unencrypted `sync` cursors of 1.0.0 stay valid after an
+/// operator runs `upgrade finish`. Afterwards they return `cursor_expired`.
 inline constexpr auto plain_cursor_lifetime = std::chrono::hours{24 * 7};
 /// Maximum event types in an `event.list` filter. Exceeding the limit returns
 /// `bad_request`.
 inline constexpr std::size_t event_types_max = 32;
 
 /// Maximum total response size for one `POST /api/v1/commands`. Above this
-/// limit, further pages are replaced with `too_large`. Short responses are
-/// always returned, because they may acknowledge a write.
+/// limit, further long responses are replaced with `too_large`. Short responses
+/// are always returned, because they may acknowledge a write.
 inline constexpr std::size_t answers_bytes_max = 4 * 1024 * 1024;
 inline constexpr std::size_t short_answer_bytes_max = 16 * 1024;
 
@@ -69,22 +70,24 @@ inline constexpr std::size_t short_answer_bytes_max = 16 * 1024;
 
 /// Maximum incoming webhooks per group. Exceeding the limit returns
 /// `too_large`. The state machine reads this value, so changing it requires a
-/// `changed_limit`.
+/// new cluster version (see `changed_limit`).
 inline constexpr std::size_t hooks_per_group_max = 20;
 /// Rate limit and burst size per incoming webhook, on each node. Exceeding the
 /// limit returns HTTP 429.
 inline constexpr std::uint32_t hook_posts_per_minute = 60;
-/// Maximum messages that one post is split into. Any remaining text is replaced
-/// with one more message, which says that the post was truncated.
+/// Maximum chat messages that one incoming webhook post is split into. Any
+/// remaining text is replaced with one more message, which says that the post
+/// was truncated.
 inline constexpr std::size_t hook_messages_max = 8;
-/// Maximum JSON nesting depth of a post, because converting it to a message
-/// takes one pass per level. Exceeding the limit returns HTTP 400.
+/// Maximum JSON nesting depth of an incoming webhook's payload, because
+/// converting it to a message takes one pass per level. Exceeding the limit
+/// returns HTTP 400.
 inline constexpr std::size_t hook_json_depth_max = 16;
-/// Converting this many payload bytes costs the webhook's creator one
-/// rate-limit unit.
+/// Converting this many bytes of an incoming webhook's payload to messages
+/// costs the webhook's creator one rate-limit unit.
 inline constexpr std::size_t hook_bytes_per_unit = 256;
-/// Maximum posts queued for conversion to messages. Above this limit, the
-/// webhook creator with the most queued posts receives HTTP 503.
+/// Maximum incoming webhook posts queued for conversion to messages. Above this
+/// limit, the webhook creator with the most queued posts receives HTTP 503.
 inline constexpr std::size_t hook_posts_waiting_max = 256;
 /// How often a node stores the latest error of an incoming webhook. Further
 /// errors are only logged.

@@ -13,26 +13,27 @@ inline constexpr std::size_t backups_kept_max = 1000;
 
 /// The average chunk size. A full backup uploads only the chunks that changed.
 inline constexpr std::size_t backup_chunk_bytes = 256 * 1024;
-/// A read or chunk ends once it holds this many bytes of rows or Raft log
-/// entries.
+/// Maximum bytes of database rows or Raft log entries that a backup reads at
+/// once, or puts in one chunk. The last item may exceed the limit.
 inline constexpr std::size_t backup_page_bytes = 1024 * 1024;
 /// Uploaded files are split into backup objects of this size.
 inline constexpr std::size_t backup_piece_bytes = 4 * 1024 * 1024;
-/// Maximum size of any backup object. Only list objects can exceed it, which
-/// fails the backup.
+/// Maximum size of any backup object. Only objects that hold lists can exceed
+/// it, which fails the backup.
 inline constexpr std::size_t backup_object_bytes_max = 64 * 1024 * 1024;
 /// Maximum incremental log segments after a shard's full backup. Above this
 /// limit, a new full backup of the shard is taken.
 inline constexpr std::size_t backup_segments_max = 256;
-/// Maximum new files recorded inline in a shard's backup index. Above this
+/// Maximum new uploads recorded inline in a shard's backup index. Above this
 /// limit, they are merged into the shard's separate file list.
 inline constexpr std::size_t backup_new_files_max = 64;
-/// A backup's time budget for copying uploaded files, because it delays purges
-/// and the backup of newer messages. The next backup copies the remaining
-/// files.
+/// A backup's time budget for copying uploaded files, because copying delays
+/// the purging of deleted text and the backup of newer messages. The next
+/// backup copies the remaining files.
 inline constexpr std::chrono::minutes backup_files_time{5};
-/// Each failed file read deducts this much from `backup_files_time`, so that an
-/// unreachable file store does not delay the backup for long.
+/// Each failed file read deducts this much from the backup's time budget for
+/// uploads (`backup_files_time`), so that an unreachable file store does not
+/// delay the backup for long.
 inline constexpr std::chrono::minutes backup_file_failure_time{1};
 /// How much data from earlier backups each backup reads back for verification.
 inline constexpr std::size_t backup_read_back_bytes = 4 * 1024 * 1024;
@@ -43,7 +44,7 @@ inline constexpr std::size_t backup_read_back_objects = 64;
 inline constexpr std::chrono::seconds backup_answer_time{15};
 /// How long a backup waits for a leader change before it is marked incomplete.
 inline constexpr std::chrono::seconds backup_leader_wait{5};
-/// The polling interval during `backup_leader_wait`.
+/// The polling interval while a backup waits for a shard's new leader.
 inline constexpr std::chrono::milliseconds backup_leader_pause{100};
 /// A node releases a backup snapshot that has not been read for this long.
 inline constexpr std::chrono::hours backup_frozen_idle_max{1};

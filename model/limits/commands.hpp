@@ -54,13 +54,15 @@ inline constexpr changed_limit named_members_max{0, 3, 100};
 /// Groups above this size are "large": they have no read receipts and no system
 /// messages for joins.
 inline constexpr std::size_t small_group_members_max = named_members_max.after;
-/// Maximum large groups that a new connection subscribes to. Entries from
-/// further groups arrive only through `sync`. Only a backend can add a user to
-/// this many groups.
+/// Maximum large groups that a new connection subscribes to. Messages in
+/// further groups are not delivered live; the client must fetch them with
+/// `sync`. Only a backend can add a user to this many groups.
 inline constexpr std::size_t subscribed_groups_max = 20'000;
-/// The batch size for a relay's group membership lookups.
+/// How many users a fan-out actor looks up at once when it checks who is a
+/// member of a large chat group.
 inline constexpr std::size_t roster_read_max = 512;
-/// Maximum conversations in the `since` field of `sync`.
+/// Maximum conversations for which a `sync` request may state the client's last
+/// known position (its `since` field).
 inline constexpr std::size_t since_max = 1000;
 
 // -- pagination: a larger `limit` is clamped to these values ------------------
@@ -68,30 +70,34 @@ inline constexpr std::size_t since_max = 1000;
 inline constexpr std::size_t history_page_max = 100;
 inline constexpr std::size_t history_page_default = 50;
 inline constexpr std::size_t list_page_max = 100;
-/// Maximum JSON size of a page. The page ends early at this size, but always
-/// contains at least one row.
+/// Maximum JSON size of one page of a paginated response. The page ends early
+/// at this size, but always contains at least one item.
 inline constexpr std::size_t page_bytes_max = 256 * 1024;
-/// A catch-up page ends early after this many edits, deletions, reactions, pins
-/// and button clicks.
+/// When a client fetches what it has missed, a page of results ends early after
+/// this many edits, deletions, reactions, pins and button clicks.
 inline constexpr std::size_t page_changes_max = 1000;
 inline constexpr std::size_t sync_messages_max = 500;
 inline constexpr std::size_t sync_bytes_max = 512 * 1024;
-/// A `sync` page ends after scanning this many conversations, even if it is
-/// empty. Only a backend can add a user to this many conversations.
+/// One page of a `sync` response ends after scanning this many conversations,
+/// even if it is empty. Only a backend can add a user to this many
+/// conversations.
 inline constexpr std::size_t sync_conversations_max = 10'000;
-/// The batch size for scanning a user's conversation list when few rows are
-/// expected to match. A `sync` page also ends once `gone` reaches this size.
+/// The batch size for scanning a user's conversation list when few
+/// conversations are expected to match. One page of a `sync` response also ends
+/// once it lists this many conversations that the user has left.
 inline constexpr std::size_t sync_step_rows = 500;
-/// The hash table size of a shard's `change_filter`. Collisions between
-/// conversations cause unnecessary reads.
+/// The hash table size of a shard's `change_filter`, which tracks when each
+/// conversation last changed. Collisions between conversations cause
+/// unnecessary reads.
 inline constexpr std::size_t change_filter_slots = 2048;
-/// Maximum messages that `sync` returns for a conversation that is not in
-/// `since`.
+/// Maximum messages that `sync` returns for a conversation for which the client
+/// sent no last known position in `since`.
 inline constexpr std::size_t sync_unknown_messages_max = 50;
-/// Maximum queued page reads per reader. Above this limit, the user with the
-/// most queued reads receives `unavailable`.
+/// Maximum queued paginated queries per database reader actor. Above this
+/// limit, the user with the most queued reads receives `unavailable`.
 inline constexpr std::size_t reads_waiting_max = 4096;
-/// A read that is queued for longer is skipped, and returns `unavailable`.
+/// A database query that is queued for longer than this is skipped, and returns
+/// `unavailable`.
 inline constexpr auto read_wait_max = 5s;
 /// The range of the random retry delay after `unavailable`. The jitter prevents
 /// rejected clients from all retrying at once.

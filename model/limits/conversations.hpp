@@ -16,27 +16,29 @@ using namespace std::chrono_literals;
 /// Maximum commands awaiting a Raft commit. Exceeding the limit returns
 /// `unavailable`.
 inline constexpr std::size_t conversation_pending_max = 4096;
-/// A former member who cannot post in a group may rejoin it only once in this
-/// many hours. Further attempts return `forbidden`.
+/// A user who left a chat group that is read-only for them may rejoin it only
+/// once in this many hours. Further attempts return `forbidden`.
 inline constexpr changed_limit read_only_return_hours{0, 3, 24};
 /// An idle conversation is evicted from memory after this time.
 inline constexpr auto conversation_idle_timeout = 60s;
-/// How long an idempotency key (`cid`) deduplicates retries. Measured by the
-/// shard's log clock, which never runs faster than real time, and runs slower
-/// if there are few writes.
+/// How long an idempotency key (`cid`) deduplicates retries. Measured by a
+/// per-shard clock that only Raft log entries advance (`log_clock`). That clock
+/// never runs faster than real time, and runs slower if there are few writes.
 inline constexpr auto dedupe_age_max = std::chrono::hours{24 * 7};
-/// The age at which an idempotency key may be deleted from disk. Far above
-/// `dedupe_age_max`, so that replicas agree even if they delete it at different
-/// times.
+/// The age at which an idempotency key may be deleted from disk. Far above the
+/// time for which the key is honoured (`dedupe_age_max`), so that replicas
+/// agree even if they delete it at different times.
 inline constexpr auto dedupe_disk_age_max = std::chrono::hours{24 * 30};
-/// The most that one Raft log entry can advance the shard's log clock, so that
-/// a jump in the system clock cannot expire all idempotency keys.
+/// The most that one Raft log entry can advance the shard's deterministic clock
+/// (`log_clock`), so that a jump in the system clock cannot expire all
+/// idempotency keys.
 inline constexpr auto log_step_max = std::chrono::minutes{1};
 
 // -- read and delivery receipts -----------------------------------------------
 
-/// After a conversation proposes receipts to Raft, it batches further receipts
-/// for this long per member beyond the first two, up to `mark_pause_max`.
+/// After a conversation proposes read or delivery receipts to Raft, it pauses
+/// to batch further receipts. The pause is this long for each member beyond the
+/// first two, and at most `mark_pause_max`.
 inline constexpr auto mark_pause_per_member = 5ms;
 inline constexpr auto mark_pause_max = 1500ms;
 /// Maximum receipts per Raft command. A full batch is proposed immediately.
@@ -50,42 +52,49 @@ inline constexpr std::size_t marks_pending_max = conversation_pending_max / 2;
 /// Maximum JSON size of a streamed message's body. An append that would exceed
 /// it returns `too_large`, and the stream stays open.
 inline constexpr std::size_t stream_body_bytes_max = 64 * 1024;
-/// Maximum open streams per conversation, and per author other than a service.
-/// The per-author limit is low enough that 12 authors cannot exhaust the total.
-/// Exceeding either returns `too_large`.
+/// Maximum unfinished streamed messages per conversation, and per author other
+/// than an API client. The per-author limit is low enough that 12 authors
+/// cannot exhaust the total. Exceeding either returns `too_large`.
 inline constexpr std::size_t open_streams_max = 64;
 inline constexpr changed_limit open_streams_per_author_max{8, 3, 5};
-/// The bytes of text per row of an open stream. Part of the storage format:
-/// never change it.
+/// An unfinished streamed message stores its text in database rows of this many
+/// bytes. Part of the storage format: never change it.
 inline constexpr std::size_t stream_chunk_bytes = 512;
-/// Maximum size of the appends batched into one Raft command.
+/// Maximum size of the appends to streamed messages that are batched into one
+/// Raft command.
 inline constexpr std::size_t append_batch_bytes_max = 32 * 1024;
-/// Default and maximum of `--stream-silence`. A stream without an append for
-/// this long is closed as `failed`.
+/// Default and maximum of `--stream-silence`. A streamed message that receives
+/// no text for this long is closed as `failed`.
 inline constexpr std::chrono::seconds stream_silence = 60s;
 inline constexpr std::chrono::seconds stream_silence_max = 1h;
-/// The number of checks for idle streams per `--stream-silence` period.
+/// How many times per idle timeout (`--stream-silence`) streamed messages are
+/// checked for inactivity.
 inline constexpr int silence_checks = 12;
-/// Maximum open streams per shard that are monitored for idleness at once. More
-/// are monitored round-robin, so an idle stream takes longer to close.
+/// Maximum unfinished streamed messages per shard that are monitored for
+/// idleness at once. More are monitored round-robin, so an idle stream takes
+/// longer to close.
 inline constexpr std::size_t watched_streams_max = 1024;
 
 // -- the sequencer and the outbox worker --------------------------------------
 
-/// Maximum message ids that a conversation leases from the sequencer at once.
+/// Maximum message ids that a conversation leases from the id generator
+/// (sequencer) at once.
 inline constexpr std::uint32_t lease_ids_max = 64;
-/// Unused leased ids are discarded after this time, which keeps their
-/// timestamps accurate. Tests that compare the timestamps of two commands pause
-/// for 10 ms between them, so raise those pauses together with this limit.
+/// Unused message ids that a conversation has leased are discarded after this
+/// time, which keeps their timestamps accurate. Tests that compare the
+/// timestamps of two commands pause for 10 ms between them, so raise those
+/// pauses together with this limit.
 inline constexpr auto lease_age_max = 5ms;
 /// How far the persisted high-water mark for message ids is ahead of the clock.
 /// A restarted node waits up to this long, so that new ids are not in the
 /// future.
 inline constexpr auto high_water_mark_lead = 1s;
-/// Maximum outbox rows in flight per shard.
+/// Maximum cross-shard updates that one shard's transactional outbox has in
+/// flight.
 inline constexpr std::size_t outbox_worker_window = 512;
-/// Maximum outbox rows in flight across all shards. Each busy shard is still
-/// guaranteed `outbox_worker_window_min` rows.
+/// Maximum cross-shard updates in flight from the transactional outboxes of all
+/// shards together. Each busy shard is still guaranteed
+/// `outbox_worker_window_min` updates.
 inline constexpr std::size_t outbox_worker_rows_max = 1024;
 inline constexpr std::size_t outbox_worker_window_min = 32;
 inline constexpr auto outbox_worker_retry_min = 50ms;

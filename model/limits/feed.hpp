@@ -9,15 +9,18 @@
 
 namespace caucus::limits {
 
-/// Default and maximum number of events per page.
+/// Default and maximum number of events per page of the event feed.
 inline constexpr std::size_t feed_page_default = 100;
 inline constexpr std::size_t feed_page_max = 500;
-/// Maximum size of a page. A single larger event is still returned.
+/// Maximum size of one page of the event feed. A single larger event is still
+/// returned.
 inline constexpr std::size_t feed_page_bytes_max = 256 * 1024;
-/// Maximum rows that a node scans per page, including rows that a filter skips.
-/// If the resulting page is empty, the router requests the next one.
+/// Maximum events that a node scans for one page of the event feed, including
+/// events that a filter skips. If the page turns out empty, the server
+/// continues with the next page.
 inline constexpr std::size_t feed_rows_max = 2000;
-/// How long the router keeps scanning before it returns an empty page.
+/// How long the server scans the event feed for matching events before it
+/// returns an empty page.
 inline constexpr std::chrono::seconds feed_search_time{3};
 /// Concurrent long-polling feed requests per node; at most 100 per API key.
 /// Webhooks are not counted. Exceeding the limit returns `unavailable`.
@@ -51,7 +54,8 @@ inline constexpr std::size_t webhook_events_max = 100;
 /// common servers; the lowest is 100 kB, in Express. Remaining events go into
 /// the next request, and a single oversized event is truncated.
 inline constexpr std::size_t webhook_bytes_max = 64 * 1024;
-/// How long the request size stays reduced after an HTTP 413 response.
+/// How long requests to a webhook are kept smaller after it responds with HTTP
+/// 413.
 inline constexpr std::chrono::hours webhook_shrink_time{1};
 /// Webhook delivery long-polls the feed for up to `webhook_wait`, and then
 /// pauses for `webhook_poll`. The reported lag is updated after each poll.

@@ -13,22 +13,24 @@ inline constexpr std::chrono::minutes store_call_max{30};
 
 /// The interval between file store health checks.
 inline constexpr std::chrono::seconds store_check_interval{5};
-/// The health check interval during a failure or a migration.
+/// The interval between file store health checks while the store is failing or
+/// files are being migrated.
 inline constexpr std::chrono::milliseconds store_check_retry{500};
-/// How long a request waits for a store's first health check before failing.
+/// How long a request waits for a file store's first health check before
+/// failing.
 inline constexpr std::chrono::seconds store_check_wait{3};
 /// How long an operator's request waits for a file migration to start before
 /// returning `timeout`.
 inline constexpr std::chrono::seconds store_answer_time{90};
-/// The number of files that a migration lists at once, and how long it runs
-/// between health checks.
+/// The number of files that a migration to another file store lists at once,
+/// and how long it runs between health checks.
 inline constexpr std::size_t store_move_batch = 1000;
 inline constexpr std::chrono::seconds store_move_slice{1};
 /// Maximum file stores: the current store plus those still being migrated.
 /// Exceeding the limit returns `conflict`.
 inline constexpr std::size_t stores_max = 4;
-/// Maximum size of a store's URL, access key id and secret. Longer values are
-/// rejected.
+/// Maximum size of a file store's URL, access key id and secret. Longer values
+/// are rejected.
 inline constexpr std::size_t store_url_bytes_max = 1024;
 
 } // namespace caucus::limits

@@ -24,8 +24,8 @@ inline constexpr std::uint64_t avatar_bytes_max = 1 << 20;
 inline constexpr std::uint64_t small_image_pixels_max = 4096 * 4096;
 inline constexpr std::uint64_t image_pixels_max = 52'000'000;
 
-/// Maximum attachments per message, and ids per `file.link`. Exceeding the
-/// limit returns `bad_request`.
+/// Maximum attachments per message, and file ids per `file.link` request.
+/// Exceeding the limit returns `bad_request`.
 inline constexpr std::size_t message_files_max = 10;
 inline constexpr std::size_t file_links_max = 100;
 /// Maximum size of an image's blurred placeholder, and maximum width or height.
@@ -47,7 +47,7 @@ inline constexpr std::chrono::hours upload_lifetime{24};
 /// clock skew between nodes.
 inline constexpr auto put_time_max = 2 * store_call_max;
 
-/// Maximum files released or deleted per garbage collection step.
+/// Maximum files marked for deletion, or deleted, per garbage collection step.
 inline constexpr std::size_t file_step_max = 64;
 /// How often a shard leader checks for expired uploads, and how long garbage
 /// collection pauses after a file store error.

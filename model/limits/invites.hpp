@@ -1,5 +1,5 @@
 // Limits for invite links. The state machine reads most of them, so changing a
-// value requires a `changed_limit`.
+// value requires a new cluster version (see `changed_limit`).
 #pragma once
 
 #include <chrono>
@@ -19,7 +19,7 @@ inline constexpr std::uint32_t invite_uses_max = 1'000'000;
 /// invite in the same shard.
 inline constexpr auto invite_kept = std::chrono::days{90};
 /// Maximum pending registrations per invite. Above this limit, the oldest
-/// reservation is dropped, but still counts as a use.
+/// registration is forgotten, but still counts as a use of the invite.
 inline constexpr std::size_t invite_reservations_max = 128;
 
 } // namespace caucus::limits

@@ -1,4 +1,5 @@
-// Limits for background jobs and purges.
+// Limits for background jobs and for purges, which remove deleted text from
+// disk.
 #pragma once
 
 #include "support/version_marks.hpp"
@@ -9,16 +10,21 @@
 
 namespace caucus::limits {
 
-/// Entries or members deleted per step when deleting a conversation. The state
-/// machine reads this value, so it must be the same on all nodes.
+/// How many conversation entries (messages, edits, etc.) or members one
+/// background step removes from a deleted conversation. The state machine reads
+/// this value, so it must be the same on all nodes.
 inline constexpr std::uint64_t job_step_entries = 1000;
-/// Reactions and votes erased per step after their messages were deleted.
+/// How many reactions and poll votes of deleted messages one background step
+/// erases.
 inline constexpr changed_limit job_step_reactions{0, 3, 256};
-/// Incoming webhooks, and invites, scanned for plaintext secrets per step.
+/// How many incoming webhooks, and how many invites, one background step scans
+/// for secrets that are still stored in plaintext.
 inline constexpr std::size_t secret_step_rows = 32;
-/// The pause between a shard's job steps, so that jobs do not delay clients.
+/// The pause between the steps of a shard's background jobs, so that jobs do
+/// not delay clients.
 inline constexpr std::chrono::milliseconds job_step_pause{50};
-/// How often a node looks for new jobs, and for shards to purge.
+/// How often a node looks for new background jobs, and for shards whose deleted
+/// text is due to be purged from disk.
 inline constexpr std::chrono::seconds job_poll{1};
 /// Poll times are aligned to this interval, to reduce wake-ups on an idle node.
 inline constexpr std::chrono::milliseconds job_poll_rounding{250};
@@ -32,36 +38,39 @@ inline constexpr std::size_t maintenance_commands_per_second = 500;
 inline constexpr std::chrono::days purge_interval_default{1};
 inline constexpr std::chrono::seconds purge_interval_min{10};
 inline constexpr std::chrono::days purge_interval_max{365};
-/// The polling interval while a purge is waiting.
+/// The polling interval while a purge of deleted text waits to proceed.
 inline constexpr std::chrono::milliseconds purge_poll{250};
-/// How long a purge delays Raft log truncation for a connected follower that is
-/// lagging. Afterwards the log is truncated, and the follower needs a snapshot.
+/// How long a purge of deleted text delays Raft log truncation for a connected
+/// follower that is lagging. Afterwards the log is truncated, and the follower
+/// needs a snapshot.
 inline constexpr std::chrono::seconds purge_follower_wait{30};
-/// Bytes of bottom-level SST files compacted per purge step, but at least one
-/// file. Reduced if the disk is nearly full.
+/// Bytes of bottom-level SST files compacted per step when purging deleted
+/// text, but at least one file. Reduced if the disk is nearly full.
 inline constexpr std::uint64_t purge_step_bytes = 256 * 1024 * 1024;
-/// The SST file size, which is also the minimum that a purge rewrites. With
-/// smaller files, `store_files_max` would keep too little of the database open.
+/// The size of RocksDB's SST files, and thus the least data that a purge of
+/// deleted text rewrites. With smaller files, the limit on open files
+/// (`store_files_max`) would cover too little of the database.
 inline constexpr std::uint64_t table_file_bytes = 8 * 1024 * 1024;
-/// Maximum ranges of deleted keys, and of overwritten keys, tracked per shard
-/// for the next purge. Above this limit, adjacent ranges are merged, so the
-/// purge rewrites more data.
+/// Maximum ranges of deleted RocksDB keys, and of overwritten keys, tracked per
+/// shard for the next purge of deleted text. Above this limit, adjacent ranges
+/// are merged, so the purge rewrites more data.
 inline constexpr std::size_t stale_spans_max = 512;
-/// The retry delay after a purge fails on a node.
+/// The retry delay after a purge of deleted text fails on a node.
 inline constexpr std::chrono::seconds purge_retry{30};
-/// How long a manual purge waits for a shard leader, and for all nodes to
-/// finish. On timeout, the response names the shard or node, and the purge
-/// continues in the background.
+/// How long a manually requested purge of deleted text waits for a shard
+/// leader, and for all nodes to finish. On timeout, the response names the
+/// shard or node, and the purge continues in the background.
 inline constexpr std::chrono::seconds purge_leader_wait{30};
 inline constexpr std::chrono::hours purge_time{1};
-/// How long a manual purge waits for pending account deletions. On timeout, it
-/// purges everything else and reports the nodes that are still deleting.
+/// How long a manually requested purge of deleted text waits for pending
+/// account deletions. On timeout, it purges everything else and reports the
+/// nodes that are still deleting.
 inline constexpr std::chrono::minutes purge_removal_wait{10};
-/// A purge reports a node that has failed to check its partial uploads for this
-/// long.
+/// A purge of deleted data is reported as failed on a node that has been unable
+/// to check or delete its partial uploads for this long.
 inline constexpr std::chrono::minutes purge_parts_wait{1};
-/// Maximum pending manual purge requests per node. Exceeding the limit returns
-/// `unavailable`.
+/// Maximum pending operator requests to purge deleted text, per node. Exceeding
+/// the limit returns `unavailable`.
 inline constexpr std::size_t purge_calls_max = 8;
 
 } // namespace caucus::limits

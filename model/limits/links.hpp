@@ -9,30 +9,36 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-/// Maximum items and bytes per outgoing batch.
+/// Maximum items and bytes in one batch sent to another node.
 inline constexpr std::size_t link_batch_items_max = 256;
 inline constexpr std::size_t link_batch_bytes_max = 1024 * 1024;
-/// Maximum size of an incoming batch: a full batch plus one last item, such as
-/// a result page or a Raft message. A larger batch closes the link.
+/// Maximum size of a batch from another node: a full batch plus one last item,
+/// such as a result page or a Raft message. A larger batch closes the
+/// connection.
 inline constexpr std::size_t link_batch_bytes_hard = 8 * 1024 * 1024;
-/// Maximum size of one item. The sender rejects larger items with `too_large`.
-/// The margin to `link_batch_bytes_hard` allows for batches that are relayed
-/// through a third node.
+/// Maximum size of one item sent to another node. The sender rejects larger
+/// items with `too_large`. The margin to the batch size limit
+/// (`link_batch_bytes_hard`) allows for batches that are relayed through a
+/// third node.
 inline constexpr std::size_t link_item_bytes_max = 5 * 1024 * 1024;
-/// With this many unacknowledged batches, only full batches are sent.
+/// While a peer node has yet to acknowledge this many batches, it is sent only
+/// full batches.
 inline constexpr std::size_t link_batches_in_flight_max = 8;
-/// The flow control window, in unacknowledged bytes. When it is full, the link
-/// rejects requests with `unavailable`, drops Raft messages (Raft resends
-/// them), and replaces client events with each conversation's latest seq.
+/// The flow control window between two nodes, in unacknowledged bytes. When it
+/// is full, the sender rejects requests with `unavailable`, drops Raft messages
+/// (Raft resends them), and replaces client events with each conversation's
+/// latest sequence number.
 inline constexpr std::size_t link_credit_bytes = 16 * 1024 * 1024;
-/// At this many unacknowledged bytes, the link is closed and both sides reset,
-/// because responses and state changes must not be dropped individually.
+/// At this many unacknowledged bytes, the connection between two nodes is
+/// closed and both sides reset, because responses and state changes must not be
+/// dropped individually.
 inline constexpr std::size_t link_bytes_hard = 2 * link_credit_bytes;
 /// Responses up to this size are sent even if the flow control window is full.
 /// Larger responses are then replaced with `unavailable`.
 inline constexpr std::size_t link_small_answer_bytes = 4 * 1024;
-/// Maximum conversations whose latest seq is held back by flow control. Above
-/// this limit, the peer's clients must resync.
+/// While flow control blocks events to a peer node, the sender keeps only each
+/// conversation's latest sequence number, for at most this many conversations.
+/// Above this limit, the peer's clients must resync.
 inline constexpr std::size_t link_heads_max = 4096;
 /// Maximum in-flight requests per peer. Exceeding the limit returns
 /// `unavailable`.
@@ -41,7 +47,8 @@ inline constexpr auto link_ping_interval = 500ms;
 /// A peer that sends nothing for this long is considered down.
 inline constexpr auto link_timeout = 3s;
 /// If a peer is unreachable or a shard is leaderless for longer than this,
-/// clients receive `resync` once all shards have a leader.
+/// clients are asked to fetch missed events (`resync`) once all shards have a
+/// leader.
 inline constexpr auto resync_absence = 2 * link_timeout;
 inline constexpr auto link_hello_timeout = 2s;
 /// The TCP connect timeout, needed because a host that is down sends no reset.
@@ -50,14 +57,16 @@ inline constexpr auto link_connect_timeout = 1s;
 /// timeout, because the peer keeps a half-open connection until then.
 inline constexpr auto link_retry_min = 200ms;
 inline constexpr auto link_retry_max = 4s;
-/// After this many missed pings, a link tries to relay through a third node.
+/// After this many missed pings, a node tries to reach its peer through a third
+/// node.
 inline constexpr std::uint32_t link_pings_missed = 3;
-/// The maximum back-off before a relayed link retries a direct connection, and
-/// how long a direct connection must last to reset that back-off.
+/// The maximum back-off before a node that reaches a peer through a third node
+/// retries a direct connection, and how long a direct connection must last to
+/// reset that back-off.
 inline constexpr std::chrono::milliseconds link_distrust_max = 256s;
 inline constexpr std::chrono::milliseconds link_trust_time = 60s;
 /// CAF's heartbeat and timeout, which only clean up dead connections. Failure
-/// detection uses the link's own pings.
+/// detection uses separate pings (`link_ping_interval`).
 inline constexpr auto remoting_heartbeat = 1s;
 inline constexpr auto remoting_timeout = 3s;
 /// Maximum cluster connections in the TLS handshake. Above this limit, the

@@ -29,33 +29,36 @@ inline constexpr std::uint64_t memory_bytes_per_connection = 32 * 1024;
 
 // -- the memory budget for client buffers -------------------------------------
 
-/// The buffer budget, as a percentage of total memory.
+/// The memory budget for client connections' buffers, as a percentage of total
+/// memory.
 inline constexpr std::uint64_t buffer_memory_percent = 25;
-/// The buffer quota per user or IP prefix. 1024 is a placeholder for the size
-/// of the budget, which is known only at run time. Over quota, connections with
-/// unsent output receive only `heads` events and are not read, large commands
-/// return `rate_limited`, and file transfers use small chunks.
+/// The share of client buffer memory that one user or IP prefix may use. 1024
+/// is a placeholder for the total, which is known only at run time. Over quota,
+/// connections with unsent output are not read, and receive only each
+/// conversation's latest sequence number instead of messages. Large commands
+/// then return `rate_limited`, and file transfers use small chunks.
 inline constexpr fair_share buffer_share{1024, 4};
-/// A lower quota for starting a paginated read, which keeps buffer space free
-/// for messages. Over quota, the read waits up to `page_memory_wait_max` and
-/// then returns `rate_limited`. The SDKs would reconnect after 3 s without a
-/// response.
+/// A stricter per-caller buffer quota for starting a paginated read, which
+/// keeps buffer space free for messages. Over quota, the read waits up to
+/// `page_memory_wait_max` and then returns `rate_limited`. The wait is short
+/// because the SDKs reconnect after 3 s without a response.
 inline constexpr fair_share page_buffer_share{1024, 8};
 inline constexpr std::chrono::seconds page_memory_wait_max{2};
-/// When socket buffers exceed this percentage of the budget, the node closes
-/// the connections of the largest consumers.
+/// When socket buffers exceed this percentage of their memory budget, the node
+/// closes the connections of the largest consumers.
 inline constexpr std::size_t buffer_eviction_percent = 90;
-/// Smaller buffers count as part of a connection's fixed overhead. Ordinary
-/// chat traffic is therefore never throttled, and updates no cross-thread
-/// counters.
+/// Buffers below this size count as a connection's fixed overhead, not against
+/// the buffer memory budget. Ordinary chat traffic is therefore never
+/// throttled, and updates no cross-thread counters.
 inline constexpr std::size_t buffer_unit_bytes = 4096;
 /// A socket's buffer usage is remeasured after this much traffic.
 inline constexpr std::size_t unmeasured_input_bytes_max = 512;
 inline constexpr std::size_t unmeasured_output_bytes_max = 16 * 1024;
 /// How often the node checks connections that hold or await buffer space.
 inline constexpr std::chrono::milliseconds buffer_sweep_interval{100};
-/// After a socket has been paused for this many checks, the node drops it if
-/// the client has closed it. A shorter pause must not lose input that was sent
+/// Once reading from a socket has been paused for this many
+/// `buffer_sweep_interval` periods, the node drops the socket if the client has
+/// closed it. The delay keeps a brief pause from losing input that was sent
 /// before the close.
 inline constexpr std::uint8_t sweeps_before_close_poll = 5;
 

@@ -8,8 +8,8 @@ namespace caucus::limits {
 /// Maximum mentions per message after parsing its text. Further @names remain
 /// plain text.
 inline constexpr changed_limit text_mentions_max{0, 3, 50};
-/// Once a conversation tracks this many `@here` and `@everyone` mentions, a new
-/// one evicts a `@here` first.
+/// Maximum `@here` and `@everyone` mentions that a conversation tracks. At the
+/// limit, `@here` mentions are evicted first.
 inline constexpr changed_limit listed_wide_mentions_max{0, 3, 4};
 /// When an unread mention is deleted, this many mentions are searched for an
 /// earlier one by the same author. Older ones appear only in `mention.list`.

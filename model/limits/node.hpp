@@ -98,8 +98,8 @@ inline constexpr std::size_t activity_buckets_max = 32;
 /// Default and maximum lifetime of an operator token.
 inline constexpr std::chrono::minutes admin_token_default{10};
 inline constexpr std::chrono::minutes admin_token_max{24 * 60};
-/// An admin request to the controller returns `timeout` after this time, and
-/// its outcome is then unknown.
+/// An admin request to the cluster controller returns `timeout` after this
+/// time, and its outcome is then unknown.
 inline constexpr auto admin_timeout = command_timeout;
 /// The polling interval of `caucus admin` while it waits for an operation.
 inline constexpr std::chrono::seconds admin_poll{1};
@@ -110,7 +110,8 @@ inline constexpr std::chrono::seconds diagnosis_step_time{5};
 /// Afterwards a follower is reported as lagging, and a leader's shard as
 /// stalled. Two such waits must fit in the 9 s limit of `caucus admin status`.
 inline constexpr std::chrono::seconds replica_lag_max{3};
-/// The maximum polling interval during `replica_lag_max`.
+/// The maximum polling interval while a status check waits for a replica to
+/// catch up (`replica_lag_max`).
 inline constexpr std::chrono::milliseconds replica_lag_poll{250};
 /// How often a node collects the status of all replicas: for /metrics, and more
 /// frequently while catching up after start-up.

@@ -16,7 +16,8 @@ inline constexpr std::size_t failure_cause_bytes_max = 300;
 /// A warning about a push service or moderation webhook expires this long after
 /// the last failure, because the node may never call that service again.
 inline constexpr std::chrono::minutes failure_lifetime{15};
-/// How often a node checks whether a warning still applies.
+/// How often a node checks whether a warning about a failing external service
+/// still applies.
 inline constexpr std::chrono::seconds failure_recheck{5};
 /// How long `push.test` waits for push services before returning `refused`.
 inline constexpr std::chrono::seconds push_test_timeout{5};

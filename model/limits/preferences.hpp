@@ -17,16 +17,18 @@ inline constexpr std::size_t blocks_max = 1000;
 /// blocked that user. Further blockers receive the events, but their own
 /// presence is always hidden from the blocked user.
 inline constexpr std::size_t skipped_blockers_max = 1000;
-/// Maximum authors in an `author_list`. The oldest is evicted first.
+/// Maximum authors whose latest message or mention is tracked in one
+/// `author_list`. The oldest is evicted first.
 inline constexpr std::size_t listed_authors_max = 4;
 /// Maximum participants per thread. The least recently active is evicted first.
 inline constexpr std::size_t participants_max = 100;
 /// Maximum unread thread replies tracked per member. Eviction prefers a reply
 /// whose thread has a later unread reply.
 inline constexpr std::size_t unread_replies_max = 50;
-/// Maximum seqs tracked for a member's own messages after the read position.
-/// Older ones are merged into a count, so if the read position then falls among
-/// them, the remainder count as unread.
+/// A member's own messages after their read position do not count as unread. At
+/// most this many are tracked individually, and older ones are merged into a
+/// count. If the read position then lands among the merged messages, those
+/// after it count as unread.
 inline constexpr std::size_t sent_ahead_max = 16;
 
 } // namespace caucus::limits

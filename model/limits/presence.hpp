@@ -17,31 +17,34 @@ inline constexpr auto presence_linger = 1s;
 /// changes.
 inline constexpr auto away_delay = 5s;
 /// Maximum users notified of one user's presence change, not counting
-/// `presence.watch` subscribers. Further users are not notified. Subscribers of
-/// at least this many of the user's groups are also notified.
+/// `presence.watch` subscribers. Further users are not notified. Clients that
+/// watch a whole group are notified too, for at least this many of the user's
+/// groups.
 inline constexpr std::size_t presence_peers_max = 2000;
 /// Presence changes in a group are batched into one event per interval.
 inline constexpr auto presence_batch_time = 1s;
 /// Maximum members per `presence.batch` event. The rest go into the next event.
 inline constexpr std::size_t presence_batch_max = 500;
-/// Rate limits on presence events and rows, summed over a group's subscribers
-/// on one I/O thread. At the limit, batches become smaller and then less
-/// frequent, which delays updates.
+/// Rate limits on `presence.batch` events and on the user statuses in them,
+/// summed over a chat group's subscribers on one I/O thread. At the limit,
+/// batches become smaller and then less frequent, which delays updates.
 inline constexpr std::size_t presence_batches_per_second = 1000;
 inline constexpr std::size_t presence_rows_per_second = 50'000;
 /// How long a new shard leader waits for all nodes to report their connections.
 inline constexpr auto presence_recovery = 5s;
-/// A new leader republishes the presence changes from this final span of the
-/// Raft log, unless they are older than `presence_repeat_age_max`.
+/// After a failover, the new shard leader republishes the presence changes made
+/// within this time before the end of the Raft log, unless they are older than
+/// `presence_repeat_age_max`.
 inline constexpr auto presence_repeat_span = 5s;
 inline constexpr auto presence_repeat_age_max = 30s;
-/// Maximum users that a new leader marks offline per `shard_tick`, at one Raft
-/// command each. The same limit applies to republishing presence.
+/// Maximum users that a new shard leader marks offline per `shard_tick`, at one
+/// Raft command each. The same limit applies to republishing presence.
 inline constexpr std::size_t presence_gone_per_tick = 100;
 /// The page size for reading which users were online under the previous leader.
 inline constexpr std::size_t online_page_max = 1000;
 
-/// Clients show a typing indicator for this long after the last `on` event.
+/// Clients show a typing indicator for this long after the last event that
+/// reports the user as typing.
 inline constexpr auto typing_lease = 7s;
 /// A large group forwards one typing-started event per interval, and drops the
 /// rest.

@@ -21,8 +21,8 @@ inline constexpr std::size_t push_secret_bytes_min = 16;
 /// An outbound request fails if the raw response, including headers and
 /// framing, exceeds twice the body limit plus this allowance.
 inline constexpr std::size_t answer_framing_bytes_max = 256 << 10;
-/// Maximum size of a device's `notification_body`. Exceeding the limit returns
-/// `bad_request`.
+/// Maximum size of the localised notification text that a push device registers
+/// (`notification_body`). Exceeding the limit returns `bad_request`.
 inline constexpr std::size_t push_body_bytes_max = 200;
 /// The delay before a message's push recipients are determined, so that
 /// consecutive messages are combined into one notification.
@@ -36,14 +36,15 @@ inline constexpr std::chrono::milliseconds push_rest_max = 100s;
 inline constexpr auto push_page_pause = 50ms;
 /// The longest time that the push worker sleeps.
 inline constexpr auto push_recheck = 5s;
-/// How often paused notifications are rechecked, in case the wall clock jumps.
+/// How often notifications deferred by quiet hours or "Do not disturb" are
+/// rechecked, in case the wall clock jumps.
 inline constexpr auto push_pause_recheck = 60s;
 /// Messages sent before a user's first device was registered trigger no push.
 /// This margin allows for clock skew.
 inline constexpr auto push_backdate = 60s;
-/// Maximum entries, such as messages from blocked users, skipped when searching
-/// for an unread message to push. Beyond that, the search finds only mentions
-/// and thread replies.
+/// Maximum conversation entries, such as messages from blocked users, skipped
+/// when searching for an unread message to push. Beyond that, the search finds
+/// only mentions and thread replies.
 inline constexpr std::size_t alert_search_max = 256;
 /// Maximum recently closed streamed messages that a conversation tracks for
 /// pushes. The oldest is evicted first.
@@ -62,7 +63,7 @@ inline constexpr std::size_t push_waiting_max = push_jobs_max / 2;
 /// queued.
 inline constexpr std::size_t push_requests_max = 64;
 /// Maximum queued and in-flight push requests, sized so that 12 users cannot
-/// exhaust it. Further pushes stay on disk.
+/// exhaust the limit. Further pushes stay on disk.
 inline constexpr std::size_t push_backlog_max = 512;
 /// Maximum push requests per user, whose devices may all be unreachable. A
 /// single push to many devices may exceed this. Pushes for the user's other

@@ -16,12 +16,13 @@ inline constexpr std::chrono::milliseconds removal_grace{500};
 /// Maximum deleted users handled in one scan of a shard. Further users wait for
 /// the next scan.
 inline constexpr std::size_t sweep_people_max = 100;
-/// Maximum rows read and commands produced per step of an account deletion
-/// scan.
+/// Maximum database rows read and Raft commands produced per step of an account
+/// deletion scan.
 inline constexpr std::size_t sweep_step_rows = 500;
 inline constexpr std::size_t sweep_step_commands = 16;
-/// Maximum message bytes per read. Every `sweep_row_bytes` count as one more
-/// row towards `sweep_step_rows`.
+/// Maximum bytes of messages that an account deletion scan reads at once. Every
+/// `sweep_row_bytes` count as one more database row towards the limit per step
+/// (`sweep_step_rows`).
 inline constexpr std::size_t sweep_read_bytes = 256 * 1024;
 inline constexpr std::size_t sweep_row_bytes = 1024;
 

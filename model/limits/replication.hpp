@@ -16,20 +16,21 @@ inline constexpr auto shard_tick = 1s;
 /// Maximum commands and bytes per Raft log entry.
 inline constexpr std::size_t batch_commands_max = 256;
 inline constexpr std::size_t batch_bytes_max = 256 * 1024;
-/// Maximum commands waiting to be batched. Exceeding the limit returns
-/// `unavailable`.
+/// Maximum commands waiting to be batched into a shard's Raft log. Exceeding
+/// the limit returns `unavailable`.
 inline constexpr std::size_t shard_pending_max = 16 * 1024;
 /// Raft log entries and bytes retained after a snapshot, for lagging followers.
 /// A follower that needs older entries receives a snapshot.
 inline constexpr std::uint64_t log_trailing_entries = 16 * 1024;
 inline constexpr std::uint64_t log_trailing_bytes = 64 * 1024 * 1024;
-/// Entries retained when there are no followers. A short log speeds up the
-/// start of a single node.
+/// Raft log entries retained when there are no followers. A short log speeds up
+/// the start of a single node.
 inline constexpr std::uint64_t log_trailing_entries_alone = 1024;
 /// How long additional log entries are retained for a follower that is catching
 /// up.
 inline constexpr auto log_keep_time = 10min;
-/// A follower whose log has not grown for this long is not catching up.
+/// A follower whose Raft log has not grown for this long no longer counts as
+/// catching up, so no extra entries are retained for it.
 inline constexpr auto log_keep_timeout = 30s;
 /// A replica takes a snapshot after this many Raft log entries, or after this
 /// many bytes.
@@ -38,25 +39,29 @@ inline constexpr std::uint64_t snapshot_every_bytes = 32 * 1024 * 1024;
 /// Maximum bytes per Raft log read, during recovery and for follower catch-up.
 inline constexpr std::size_t log_read_bytes_max = 4 * 1024 * 1024;
 inline constexpr std::size_t follower_read_bytes_max = 1024 * 1024;
-/// The size of the LRU cache of log reads for followers.
+/// The size of the LRU cache for Raft log ranges that were read from disk for
+/// lagging followers.
 inline constexpr std::size_t follower_reads_max = 4;
-/// Cached log reads are evicted when no follower has used them for this long.
+/// Cached Raft log ranges are evicted when no follower has used them for this
+/// long.
 inline constexpr auto follower_reads_idle = 5s;
-/// Bytes of applied entries that stay in memory for followers.
+/// Bytes of applied Raft log entries that stay in memory for followers.
 inline constexpr std::size_t log_window_bytes_max = 512 * 1024;
-/// A replica checks its log at least this often, even if it is idle.
+/// A replica checks its Raft log at least this often, even if it is idle.
 inline constexpr auto replica_tick_max = 5s;
 /// The sizes of the state machine's LRU caches of decoded rows.
 inline constexpr std::size_t apply_conversations_max = 32 * 1024;
 inline constexpr std::size_t apply_members_max = 64 * 1024;
 /// After a failover, the new leader scans this many entries at the end of the
-/// Raft log, and sends clients the latest seq of each affected conversation.
-/// With more than `takeover_heads_max` conversations, all clients resync.
+/// Raft log, and sends clients the latest sequence number of each affected
+/// conversation. With more than `takeover_heads_max` conversations, all clients
+/// resync.
 inline constexpr std::uint64_t takeover_entries = 128;
 inline constexpr std::size_t takeover_heads_max = 1000;
-/// The failover scan continues until it spans this much time, up to
-/// `takeover_entries_max`, because the previous leader may have held events
-/// back for a subscriber lookup.
+/// After a failover, the new leader scans backwards through the Raft log for
+/// events that clients may have missed. The scan covers this much time, up to
+/// `takeover_entries_max` entries, because the previous leader may have held
+/// events back while looking up their subscribers.
 inline constexpr auto takeover_time = 1s;
 inline constexpr std::uint64_t takeover_entries_max = 4096;
 
@@ -64,7 +69,8 @@ inline constexpr std::uint64_t takeover_entries_max = 4096;
 
 /// The target size of a snapshot chunk. The last row may exceed it.
 inline constexpr std::size_t snapshot_chunk_bytes = 1024 * 1024;
-/// Larger chunks are rejected. The margin fits the largest possible last row.
+/// Larger snapshot chunks are rejected. The margin above the target size fits
+/// the largest possible database row.
 inline constexpr std::size_t snapshot_chunk_bytes_max = 4 * 1024 * 1024;
 /// The bandwidth limit for fetching snapshots, so that clients are not delayed.
 inline constexpr std::size_t snapshot_bytes_per_second = 32 * 1024 * 1024;
@@ -72,7 +78,7 @@ inline constexpr std::size_t snapshot_bytes_per_second = 32 * 1024 * 1024;
 /// later.
 inline constexpr std::size_t snapshot_frozen_max = 8;
 /// An open snapshot pins deleted rows on disk, so it is released when it has
-/// been neither offered nor read for `snapshot_idle_max`. After
+/// been neither offered to a follower nor read for `snapshot_idle_max`. After
 /// `snapshot_age_max`, only reads keep it open.
 inline constexpr auto snapshot_idle_max = 30s;
 inline constexpr auto snapshot_age_max = std::chrono::minutes{10};
@@ -80,9 +86,10 @@ inline constexpr auto snapshot_age_max = std::chrono::minutes{10};
 /// snapshot transfer is aborted.
 inline constexpr auto snapshot_chunk_timeout = 5s;
 inline constexpr auto snapshot_stall_max = 30s;
-/// The delay before retrying a chunk request.
+/// The delay before retrying a request for a snapshot chunk.
 inline constexpr auto snapshot_retry = 500ms;
-/// How often a node checks for expired snapshots and obsolete tables.
+/// How often a node releases unused Raft snapshots, and deletes the data that
+/// an installed snapshot has replaced.
 inline constexpr auto snapshot_tick = 1s;
 
 // -- Raft (docs/internals/raft_engine.md) -------------------------------------
@@ -97,23 +104,26 @@ inline constexpr auto raft_early_election = 40ms;
 inline constexpr auto raft_tick = 10ms;
 /// A leader resends a snapshot if it receives no response for this long.
 inline constexpr auto raft_install_timeout = 2s;
-/// The minimum delay between a Raft server's last step and its next timer.
+/// The minimum delay before a Raft server's next timer fires. It prevents a
+/// busy loop when C-Raft's deadline stays in the past.
 inline constexpr auto raft_timer_min = 5ms;
-/// Maximum uncommitted entries. Further proposals are rejected.
+/// Maximum uncommitted Raft log entries. Further proposals are rejected.
 inline constexpr std::uint64_t raft_uncommitted_max = 64;
-/// Maximum unacknowledged entries in flight per follower.
+/// Maximum unacknowledged Raft log entries in flight per follower.
 inline constexpr unsigned raft_inflight_entries_max = 64;
 /// Maximum bytes of entries per Raft message. The rest follow in later
 /// messages.
 inline constexpr std::size_t raft_message_bytes_max = 1024 * 1024;
-/// A standby that lags by more entries cannot be promoted to voter.
+/// A non-voting replica that lags by more Raft log entries than this cannot be
+/// promoted to voter.
 inline constexpr std::uint64_t raft_promotion_lag_max = 64;
 
 /// The number of process starts recorded in the data directory, to detect a
 /// disk rollback. A rollback may go undetected if the node restarts more often
 /// than this before it contacts a peer that saw the newer state.
 inline constexpr std::size_t disk_runs_max = 64;
-/// How often a node persists changes to its peers' disk sync positions.
+/// How often a node saves how far its peers have synced their disks. These
+/// positions serve to detect a peer whose disk was rolled back.
 inline constexpr auto disk_report_interval = 100ms;
 
 } // namespace caucus::limits

@@ -12,12 +12,13 @@ inline constexpr std::chrono::seconds keep_messages_min{10};
 inline constexpr std::chrono::seconds keep_messages_max{
   std::chrono::days{36'500}};
 
-/// Maximum conversations scanned and expired entries found per retention step.
+/// Maximum conversations scanned, and expired messages or other conversation
+/// entries found, in one step of the background retention scan.
 inline constexpr std::size_t retention_step_conversations = 100;
 inline constexpr std::uint64_t retention_step_entries = 500;
-/// The pause after scanning a shard is proportional to the number of
-/// conversations scanned on this node. Retention therefore adds the same small
-/// load to an idle node of any size.
+/// The pause after scanning a shard for expired messages is proportional to the
+/// number of conversations scanned on this node. Retention therefore adds the
+/// same small load to an idle node of any size.
 inline constexpr std::chrono::milliseconds retention_pause_min{2000};
 inline constexpr std::chrono::milliseconds retention_pause_each{10};
 
@@ -25,16 +26,18 @@ inline constexpr std::chrono::milliseconds retention_pause_each{10};
 /// this long counting what would be deleted. On timeout, the count is reported
 /// as a lower bound.
 inline constexpr std::chrono::seconds expired_count_time{3};
-/// Expired entries are counted exactly up to this many per conversation, and
-/// estimated by sampling above that.
+/// When an operator previews a shorter retention period, the conversation
+/// entries that would expire are counted exactly up to this many per
+/// conversation, and estimated by sampling above that.
 inline constexpr std::uint64_t expired_count_exact = 500;
 
-/// Retention ignores a larger forward jump of the wall clock until the jump has
-/// persisted for `clock_jump_wait`.
+/// Message retention ignores a forward jump of the wall clock that is larger
+/// than this, until the jump has persisted for `clock_jump_wait`.
 inline constexpr std::chrono::minutes clock_jump_max{1};
 inline constexpr std::chrono::hours clock_jump_wait{24};
-/// How often a node persists its retention clock. After a restart, any advance
-/// beyond `clock_stop_max` from the stored time is treated as a clock jump.
+/// How often a node persists the clock that it uses to expire messages. After a
+/// restart, any advance beyond `clock_stop_max` from the stored time is treated
+/// as a clock jump.
 inline constexpr std::chrono::minutes clock_store_interval{5};
 inline constexpr std::chrono::minutes clock_stop_max{10};
 

@@ -21,38 +21,41 @@ inline constexpr std::size_t search_conversations_max = 12'000;
 inline constexpr std::size_t search_terms_max = 4;
 inline constexpr std::size_t search_term_bytes_max = 24;
 
-/// A node's work budget per result page, in rate-limit units, counted from the
-/// cursor position. The page then ends, even if it is empty.
+/// The most work that a node does for one page of search results, in rate-limit
+/// units, not counting the seek to the pagination cursor. The page then ends,
+/// even if it is empty.
 inline constexpr std::uint32_t search_page_units = 4000;
-/// The work budget including seeking to the cursor position. Above this limit,
-/// the result is flagged `incomplete`.
+/// The most work for one page of search results, in rate-limit units, including
+/// the seek to the pagination cursor. Above this limit, the result is flagged
+/// `incomplete`.
 inline constexpr std::uint32_t search_units_max = 20'000;
-/// Maximum index pages read per lookup in one block of messages. Above this
-/// limit, the result is flagged `incomplete`.
+/// Maximum SQLite pages that one search index lookup reads for one range of a
+/// conversation's messages. Above this limit, the result is flagged
+/// `incomplete`.
 inline constexpr std::size_t search_lookup_pages_max = 4000;
 
 /// How long changes are batched before indexing, unless a search needs them.
 inline constexpr std::chrono::milliseconds index_interval{5000};
-/// The size of one index transaction, in short messages. A search may have to
-/// wait for one transaction.
+/// One search index transaction indexes the equivalent of this many short
+/// messages. A search may have to wait for one transaction.
 inline constexpr std::size_t index_step_messages = 1000;
-/// The largest backlog, in short messages, that a search indexes before it
-/// runs. Above this limit, the result is flagged `incomplete`.
+/// A search first indexes pending changes, up to the equivalent of this many
+/// short messages. Above this limit, the result is flagged `incomplete`.
 inline constexpr std::size_t search_catch_up_messages = 5000;
 /// Maximum changed conversations tracked per shard for indexing. Above this
 /// limit, the indexer rescans all of the shard's conversations.
 inline constexpr std::size_t changed_conversations_max = 4096;
 /// Indexing rounds skipped after two consecutive failures.
 inline constexpr unsigned index_retry_rounds = 12;
-/// The target number of messages per index partition, which is the unit that a
-/// purge rebuilds. New blocks then go to another partition, but existing blocks
-/// keep growing.
+/// The target number of messages per search index partition. Purging deleted
+/// text rebuilds whole partitions. A full partition accepts no new ranges of
+/// messages, but the ranges already in it keep growing.
 inline constexpr std::int64_t index_part_messages = 8192;
-/// Maximum prepared statements per index; each partition in use needs up to
-/// two. Above this limit, the index is reopened, which frees its partitions'
-/// memory.
+/// Maximum prepared SQLite statements per search index; each index partition in
+/// use needs up to two. Above this limit, the index is reopened, which frees
+/// its partitions' memory.
 inline constexpr std::size_t index_statements_max = 128;
-/// The page cache size of each open index.
+/// The size of SQLite's page cache for each open search index.
 inline constexpr std::size_t index_cache_kib = 256;
 
 } // namespace caucus::limits

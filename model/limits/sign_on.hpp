@@ -11,8 +11,9 @@ using namespace std::chrono_literals;
 /// Maximum concurrent SSO logins per node. Exceeding the limit returns
 /// `unavailable`.
 inline constexpr std::size_t sign_ons_max = 256;
-/// Maximum directory pages searched for an existing account on a user's first
-/// SSO login. Above this limit, the user needs an activation link.
+/// Maximum pages of user search results that are checked for an existing
+/// account on a user's first SSO login. Above this limit, the user needs an
+/// activation link to claim the account.
 inline constexpr std::size_t sign_on_search_pages_max = 100;
 /// A request to the identity provider fails with `unavailable` after this time.
 inline constexpr auto oidc_timeout = 5s;
@@ -28,8 +29,8 @@ inline constexpr auto oidc_keys_age_max = 10min;
 /// Minimum interval between fetches of the provider's endpoints and keys. A
 /// login that needs an earlier refresh waits.
 inline constexpr auto oidc_fetch_pause = 1s;
-/// Maximum size of `code`, `state` and `redirect_uri`. Exceeding the limit
-/// returns `bad_request`.
+/// Maximum size of the OAuth parameters `code`, `state` and `redirect_uri`.
+/// Exceeding the limit returns `bad_request`.
 inline constexpr std::size_t oidc_field_bytes_max = 4096;
 
 } // namespace caucus::limits

@@ -21,13 +21,14 @@ inline constexpr std::size_t reserved_transfers = 512;
 /// after writing it. An upload may exceed the size by one socket read.
 inline constexpr std::size_t upload_piece_bytes = 192 * 1024;
 inline constexpr std::size_t download_piece_bytes = 512 * 1024;
-/// The chunk size while the client's IP prefix exceeds its buffer quota.
+/// The chunk size for uploads and downloads while the client's IP prefix
+/// exceeds its buffer quota.
 inline constexpr std::size_t throttled_piece_bytes = 32 * 1024;
 /// Maximum unsent response bytes in the kernel's socket buffer. Further writes
 /// wait.
 inline constexpr int transfer_unsent_bytes_max = 128 * 1024;
-/// After this time, the next data received flushes an upload chunk, however
-/// small. A slow client therefore loses little if its connection drops.
+/// A partly filled upload chunk of this age is flushed as soon as more data
+/// arrives. A slow client therefore loses little if its connection drops.
 inline constexpr auto upload_piece_time = 1s;
 /// How long a request waits for the file store before the socket is closed. The
 /// node still finishes storing the file.
@@ -52,7 +53,8 @@ inline constexpr fair_share part_share{4096, 63};
 /// A partial upload that receives no data for this long is deleted, and must
 /// restart at offset 0.
 inline constexpr auto part_idle_max = 24h;
-/// How often a node checks its partial uploads for deleted file rows.
+/// How often a node looks for partial uploads on its disk whose file has since
+/// been deleted.
 inline constexpr auto part_check_interval = 10s;
 
 } // namespace caucus::limits

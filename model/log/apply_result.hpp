@@ -21,18 +21,20 @@ struct no_result {
 struct written_rows {
   static constexpr unsigned wire_id = 1;
 
-  /// Omitted for receipts and ordinary messages, to avoid a copy on the hot
-  /// path. The entry itself provides the conversation's latest seq and id.
+  /// The conversation's new state. Omitted for receipts and ordinary messages,
+  /// to avoid a copy on the hot path. A new message itself provides the
+  /// conversation's latest sequence number and id.
   std::optional<conversation_row> row{};
-  /// New or changed members, sorted by id. Contains all members if a large
-  /// group has become small.
+  /// New or changed members, sorted by id. Contains all members if the group
+  /// has just shrunk to limits::small_group_members_max or fewer.
   std::vector<member_row> members{};
   std::vector<user_id> removed{}; // sorted by id
 
   bool operator==(const written_rows&) const = default;
 };
 
-/// The entry that the command added, from which the client event is built.
+/// The message or other conversation entry that the Raft command added. The
+/// event for clients is built from it.
 struct entry_result {
   static constexpr unsigned wire_id = 2;
 
@@ -42,14 +44,15 @@ struct entry_result {
   bool operator==(const entry_result&) const = default;
 };
 
-/// The command was a retry with a known `cid`. Identifies the original
-/// command's entry; `seq` is 0 if the original changed nothing.
+/// The result of a retried command whose idempotency key is already stored.
+/// Identifies the message or other conversation entry that the original command
+/// added; `seq` is 0 if it changed nothing.
 struct duplicate_result {
   static constexpr unsigned wire_id = 3;
 
   message_seq seq{};
   message_id id{};
-  unix_ms ts = 0; // as in conv_entry
+  unix_ms ts = 0; // if 0, the timestamp in `id` applies
 
   bool operator==(const duplicate_result&) const = default;
 };
@@ -72,7 +75,7 @@ struct kept_result {
   bool operator==(const kept_result&) const = default;
 };
 
-/// The user did not exist before.
+/// The result of a Raft command that created a user who did not exist before.
 struct new_user_result {
   static constexpr unsigned wire_id = 6;
 
@@ -82,7 +85,7 @@ struct new_user_result {
 struct grant_result {
   static constexpr unsigned wire_id = 7;
 
-  std::uint64_t epoch = 0; // the user's token epoch
+  std::uint64_t epoch = 0; // the user's token revocation counter
 
   bool operator==(const grant_result&) const = default;
 };
@@ -100,7 +103,7 @@ struct login_result {
 struct block_result {
   static constexpr unsigned wire_id = 16;
 
-  std::uint64_t version = 0; // for `note_block`
+  std::uint64_t version = 0; // orders the copies in other shards
 
   bool operator==(const block_result&) const = default;
 };
@@ -165,17 +168,21 @@ extern template class large_variant<result_content::types>;
 /// The result of applying one command. It is the same on every replica.
 struct apply_result {
   errc error = errc::none;
-  /// Whether the command changed any state. False for a duplicate.
+  /// Whether the command changed any state. False for a retry of a command that
+  /// was already applied.
   bool fresh = false;
-  /// The number of new rows for the outbox worker or the push worker.
+  /// How many background tasks the command queued: cross-shard updates in the
+  /// transactional outbox, or push notifications.
   std::uint32_t outbox_rows = 0;
-  // The command added a feed event that is not delivered to any client.
+  // True if the command added an event to the backends' event feed, but
+  // produced no event for connected clients.
   bool feed_only = false;
   /// The error message for the client. If empty, the default for `error` is
   /// used.
   std::string reason{};
   /// Additional rate-limit cost that cannot be computed in advance, in
-  /// `quota_cost` units: large rows, and later outbox and push work.
+  /// `quota_cost` units. It covers large database rows, and the cross-shard
+  /// updates and push notifications that follow.
   std::uint32_t units = 0;
   result_content content{};
 

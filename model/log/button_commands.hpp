@@ -7,9 +7,9 @@
 
 namespace caucus {
 
-/// Decides an approval, or sets a member's vote in a poll. Result:
-/// `entry_result` with a `click_entry`, unless the vote is unchanged, or
-/// `duplicate_result` for a known `cid`.
+/// Applies a button click, which decides an approval request or sets a member's
+/// vote in a poll. Returns `entry_result` with a `click_entry`, unless the vote
+/// is unchanged. A repeated idempotency key (`cid`) returns `duplicate_result`.
 struct click_button {
   static constexpr unsigned wire_id = 180;
   static constexpr version_number added_in = 3;
@@ -18,14 +18,16 @@ struct click_button {
   user_id from{};
   message_seq target{};
   std::string action{}; // an empty string retracts the vote
-  // The edit timestamp of the message version that `from` saw; 0 if unedited.
+  // The edit timestamp of the message version that the clicking user saw; 0 if
+  // unedited.
   unix_ms edited_ms = 0;
   std::string cid{}; // empty during account deletion, or on a full disk
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
-  message_id target_id{}; // expected message id; 0 skips the check
-  // As in `button_decision`.
+  message_id target_id{}; // if non-zero, the message must have this id
+  // How the user who clicked was authenticated, and the API key involved, if
+  // any.
   std::optional<credential_kind> credential{};
   user_id key{};
 

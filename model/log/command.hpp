@@ -4,8 +4,6 @@
 //
 // Commands are stored on disk. New fields must be appended and have a default.
 // Never remove, reorder or repurpose a field (support/codec.hpp).
-//
-// In the comments below, `fresh` refers to `apply_result::fresh`.
 #pragma once
 
 #include "model/cluster/cluster.hpp"
@@ -34,7 +32,7 @@
 namespace caucus {
 
 /// Creates an account in the user's shard. Fails with `user_exists` if the
-/// account exists and the command cannot claim it.
+/// account exists, unless the user may take it over (see `claims`).
 struct create_user {
   static constexpr unsigned wire_id = 0;
 
@@ -45,11 +43,11 @@ struct create_user {
   std::uint64_t issuer = 0; // the user's token issuer; see token_rule
   user_role role = user_role::member;
   /// True if an identity provider or an activation link has verified the user,
-  /// who may then take over an existing unclaimed account.
+  /// who may then take over an existing account that has no login method yet.
   bool claims = false;
   unix_ms invited_ms = 0; // creation time of the activation link, or 0
-  /// True if the user registers through the setup link, and so becomes an
-  /// operator. Mutually exclusive with `claims`.
+  /// True if the user registers through the server's initial setup link, and so
+  /// becomes an operator. Mutually exclusive with `claims`.
   bool uses_setup = false;
   key_list provenance{};   // the API keys behind the invite that was used
   bool restricted = false; // only for a new account
@@ -57,10 +55,9 @@ struct create_user {
 
 /// Creates a user, or updates the fields that are set, in the user's shard.
 /// Disabling the user, or changing or removing the password, revokes all tokens
-/// and push devices. Result: `new_user_result` if the user is new. `fresh` is
-/// false if nothing changes. Errors:
-/// - `conflict`: the role would change to or from `service`, or the user has a
-///   different `origin`.
+/// and push devices. Result: `new_user_result` if the user is new. Errors:
+/// - `conflict`: the role would change to or from `service`, or another system
+///   created the account (its `origin` label differs).
 /// - `forbidden`: the user belongs to an API key, or has an external token
 ///   issuer and so cannot have a password.
 struct put_user {
@@ -73,24 +70,27 @@ struct put_user {
   std::optional<bool> disabled{};
   unix_ms now_ms = 0;
   std::optional<std::string> password_hash{}; // empty: no password
-  /// If set, `password_hash` applies only to a new user, or to an unclaimed
-  /// account with the role `member`.
+  /// A label for the system that created the account, such as an import. If
+  /// set, `password_hash` applies only to a new user, or to a regular user's
+  /// account that has no login method yet.
   std::string origin{};
   key_list provenance{};
   std::optional<bool> is_operator{};
-  /// Required to make a user an operator, or to change an operator's access.
+  /// True if an operator sent the command. Only then may it make a user an
+  /// operator, or change an operator's access.
   bool by_operator = false;
   std::optional<bool> restricted{};
   std::optional<right_patch> rights{};
-  /// If true, a new non-service user without an `origin` is restricted by
-  /// default.
+  /// True if an API client sent the command. A new user is then restricted to
+  /// sending messages by default, unless the user is itself an API client or
+  /// has an `origin` label, as imported accounts do.
   bool by_service = false;
 };
 
 /// Updates the last-seen time in the user's shard. An earlier time is ignored,
 /// unless the stored time is more than a minute later, which indicates a wrong
-/// clock. Any `status` other than `offline` or `away` selects the user's chosen
-/// status.
+/// clock. Any `status` other than `offline` or `away` is replaced with the
+/// presence status that the user chose.
 struct set_last_seen {
   static constexpr unsigned wire_id = 1;
 
@@ -104,7 +104,8 @@ struct set_last_seen {
 };
 
 /// Updates the user's conversation list, in the user's shard. Proposed by the
-/// outbox worker. Result: `kept_result` if the stored row is at least as new.
+/// worker that delivers cross-shard updates. Result: `kept_result` if the
+/// stored row is at least as new.
 struct put_membership {
   static constexpr unsigned wire_id = 2;
 
@@ -112,13 +113,13 @@ struct put_membership {
   membership_row membership{};
 };
 
-/// Creates a conversation in its shard, and writes one outbox row per member.
-/// If it already exists, `fresh` is false and the other fields are ignored.
+/// Creates a conversation in its shard, and queues an update of each member's
+/// conversation list. If the conversation exists, nothing changes and the other
+/// fields are ignored.
 ///
 /// A direct conversation starts with only its creator. The other user joins
-/// with the first message, or by also creating it, in which case `fresh` is
-/// true. Result: `written_rows`, whose `row` is set only for a new
-/// conversation.
+/// with the first message, or by also creating it, which counts as a change.
+/// Returns `written_rows`, whose `row` is set only for a new conversation.
 struct create_conversation {
   static constexpr unsigned wire_id = 3;
 
@@ -126,8 +127,8 @@ struct create_conversation {
   conv_kind kind = conv_kind::group;
   user_id creator{};
   std::string title{};
-  /// Sorted and unique, including the creator. For a direct conversation, only
-  /// the creator.
+  /// The initial members, sorted and unique, including the creator. For a
+  /// direct conversation, only the creator.
   std::vector<user_id> members{};
   unix_ms now_ms = 0;
   bool open = false;
@@ -135,7 +136,7 @@ struct create_conversation {
   /// True if a backend creates the group. The group then has no owner, and
   /// `creator` is a member only if listed in `members`.
   bool privileged = false;
-  user_id adder{}; // as in membership_row
+  user_id adder{}; // who adds the members, for quotas
   bool is_public = false;
   std::optional<policy_patch> policy{};
   std::string topic{};
@@ -144,19 +145,21 @@ struct create_conversation {
     added_field{&create_conversation::topic, 3}};
 };
 
-/// Identifies a message that has no `seq` yet.
+/// Identifies a message by its sender and idempotency key, before it has a
+/// sequence number.
 struct message_key {
   user_id from{};
   std::string cid{};
 };
 
-/// Stores a message in the conversation's shard and assigns its `seq`. The
-/// sender's read and delivery positions never skip over another entry. The
-/// first direct message makes both users members.
+/// Stores a message in the conversation's shard and assigns its sequence
+/// number. The sender's read and delivery positions advance only if that skips
+/// no other event in the conversation. The first direct message makes both
+/// users members.
 ///
-/// Result: `entry_result`. A known `cid` gives `duplicate_result` or
-/// `conflict`. Fails with `conv_not_found` if the conversation does not exist
-/// or the sender is not a member.
+/// Result: `entry_result`. A repeated idempotency key (`cid`) gives
+/// `duplicate_result` or `conflict`. Fails with `conv_not_found` if the
+/// conversation does not exist or the sender is not a member.
 struct append_message {
   static constexpr unsigned wire_id = 4;
 
@@ -172,12 +175,13 @@ struct append_message {
   /// message is stored, this command fails with `unavailable`, which preserves
   /// message order across retries.
   std::optional<message_key> follows{};
-  /// The message replied to, which may be deleted, or 0. Any other seq fails
-  /// with `message_not_found`.
+  /// The sequence number of the message replied to, or 0 if this is not a
+  /// reply. That message may be deleted, but a number that belongs to no
+  /// message fails with `message_not_found`.
   message_seq reply_to{};
   std::vector<file_ref> files{};
   std::optional<check_mark> checked{};
-  /// The display name of the incoming webhook, if `from` is a `hook_author`.
+  /// The display name of the incoming webhook that posts the message, if any.
   std::string hook{};
   std::optional<stream_start> stream{};
   bool is_thread_only = false; // only with `reply_to`
@@ -185,9 +189,10 @@ struct append_message {
   text_mentions from_text{};
   std::optional<button_set> buttons{};
   /// The link preview. It is dropped if the text lacks its URL. Its image is
-  /// dropped unless it is an unattached upload by `from`.
+  /// dropped unless it is an upload by the sender that is not attached to
+  /// anything yet.
   std::optional<link_card> card{};
-  message_id reply_to_id{}; // expected message id; 0 skips the check
+  message_id reply_to_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&append_message::card, 3},
@@ -198,8 +203,8 @@ struct append_message {
     added_field{&append_message::reply_to_id, 4}};
 };
 
-/// Applies a read or delivery receipt: see `advance_marks`. Result:
-/// `written_rows` with this member, if anything changed.
+/// Applies a read or delivery receipt: see `advance_marks`. Returns the
+/// member's new state in `written_rows`, if anything changed.
 struct advance_mark {
   static constexpr unsigned wire_id = 5;
 
@@ -207,8 +212,8 @@ struct advance_mark {
   user_id user{};
   message_seq delivered{};
   message_seq read{};
-  /// True if the user is invisible. Other members keep seeing the old
-  /// positions.
+  /// True if the user's presence status is `invisible`. Other members then keep
+  /// seeing the old read and delivery positions.
   bool hidden = false;
   bool clears_unread = false; // removes the member's `unread_mark`
 };
@@ -222,7 +227,8 @@ struct advance_mark_batch {
   std::vector<advance_mark> marks{};
 };
 
-/// Deletes completed outbox rows. Valid in any shard.
+/// Deletes completed cross-shard tasks from the shard's transactional outbox.
+/// Valid in any shard.
 struct finish_outbox {
   static constexpr unsigned wire_id = 6;
 
@@ -241,8 +247,8 @@ struct finish_outbox {
 
 /// Replaces a message's body on behalf of its author. Fails with
 /// `message_not_found` if the message was deleted. For edits and reactions, a
-/// known `cid` changes nothing and gives `duplicate_result`, or `conflict` if
-/// it was used for a different request.
+/// repeated idempotency key (`cid`) changes nothing and gives
+/// `duplicate_result`, or `conflict` if it was used for a different request.
 struct edit_message {
   static constexpr unsigned wire_id = 12;
 
@@ -259,7 +265,7 @@ struct edit_message {
   std::optional<std::vector<user_id>> mentions{};
   std::optional<mention_scope> mentions_all{};
   text_mentions from_text{};
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&edit_message::from_text, 3},
@@ -278,7 +284,7 @@ struct delete_message {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&delete_message::target_id, 4}};
@@ -297,7 +303,7 @@ struct react_message {
   std::string cid{}; // optional idempotency key
   unix_ms ts = 0;
   bool privileged = false;
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&react_message::target_id, 4}};
@@ -315,7 +321,7 @@ struct pin_message {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&pin_message::target_id, 4}};
@@ -333,12 +339,12 @@ struct add_people {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
-  /// The code of the invite that `from` uses to join, if any.
+  /// The code of the invite link through which the sender joins, if any.
   std::string invite{};
   std::optional<user_rights> rights{}; // the permissions of `from`
-  /// True for the automatic join of a default group. The user is not added if
-  /// they were previously a member or timed out there, or would become the
-  /// owner.
+  /// True if a new user is being added automatically to one of the server's
+  /// default groups. The user is not added if they were previously a member or
+  /// timed out there, or would become the owner.
   bool is_automatic = false;
 
   static constexpr std::tuple added_fields{
@@ -346,8 +352,8 @@ struct add_people {
     added_field{&add_people::is_automatic, 3}};
 };
 
-/// The user whose quota for adding others to groups is charged. Empty for
-/// services and admins.
+/// The user whose quota for adding others to groups is charged. Empty for API
+/// clients and admins.
 [[nodiscard]] inline user_id adder_of(const add_people& command) {
   return command.privileged ? user_id{} : command.from;
 }
@@ -402,25 +408,25 @@ struct update_conversation {
     added_field{&update_conversation::topic, 3}};
 };
 
-/// Deletes a conversation's entries before `first_seq`. The proposer has
-/// verified that they have expired, and includes at most
-/// limits::retention_step_entries.
+/// Deletes a conversation's messages and other entries before `first_seq`. The
+/// proposer has verified that they have expired, and includes at most
+/// limits::retention_step_entries of them.
 struct expire_entries {
   static constexpr unsigned wire_id = 79;
 
   conv_id conv{};
   message_seq first_seq{};
   unix_ms now_ms = 0;
-  /// True if the group's own retention period caused the expiry. Reports are
-  /// then kept, so that group admins cannot use retention to close them.
+  /// True if the group's own retention period caused the expiry. Abuse reports
+  /// are then kept, so that group admins cannot use retention to close them.
   bool keeps_reports = false;
 };
 
 /// Deletes a conversation and its messages, and removes it from its members'
-/// lists. Entries become unreadable immediately; if there are many, a
-/// background job deletes them. The deletion consumes a `seq`, after which
-/// numbering continues if the id is reused. Fails with `conv_not_found`, or
-/// with `forbidden` unless `privileged`.
+/// lists. Messages become unreadable immediately; if there are many, a
+/// background job deletes them. The deletion consumes a sequence number, after
+/// which numbering continues if the id is reused. Fails with `conv_not_found`,
+/// or with `forbidden` unless the sender is an API client or server admin.
 struct delete_conversation {
   static constexpr unsigned wire_id = 29;
 
@@ -431,8 +437,9 @@ struct delete_conversation {
 };
 
 /// Stores imported messages in order, each with a new `id` and its original
-/// `ts`. Skips messages with a known `cid`. Result: `import_result`. Fails with
-/// `forbidden` unless `privileged`.
+/// timestamp. Skips messages whose idempotency key (`cid`) is already stored.
+/// Result: `import_result`. Fails with `forbidden` unless the sender is an API
+/// client or server admin.
 struct import_messages {
   static constexpr unsigned wire_id = 31;
 
@@ -443,10 +450,10 @@ struct import_messages {
 
 // -- contacts -----------------------------------------------------------------
 
-/// Adds a contact in the user's shard, and writes an outbox row for the
-/// contact's shard. The proposer must check that `contact` exists. `fresh` is
-/// false if nothing changes. Fails with `user_not_found` if `user` does not
-/// exist, or with `too_large` at the contact limit.
+/// Adds a contact in the user's shard, and queues an update for the contact's
+/// shard. The proposer must check that `contact` exists. Fails with
+/// `user_not_found` if `user` does not exist, or with `too_large` at the
+/// contact limit.
 struct add_contact {
   static constexpr unsigned wire_id = 17;
 
@@ -462,8 +469,9 @@ struct remove_contact {
   user_id contact{};
 };
 
-/// Records a presence subscriber in the shard of `user`. Proposed by the outbox
-/// worker. `fresh` is false if the stored row is at least as new.
+/// Records a presence subscriber in the shard of `user`. Proposed by the worker
+/// that delivers cross-shard updates. Changes nothing if the stored row is at
+/// least as new.
 struct note_watcher {
   static constexpr unsigned wire_id = 18;
 
@@ -474,8 +482,8 @@ struct note_watcher {
 // -- tokens and passwords -----------------------------------------------------
 
 /// Revokes a token in the user's shard, and keeps its `hash` until
-/// `expires_ms`. If the revocation list is full, this acts as `end_all_tokens`.
-/// Fails with `user_not_found` for an unknown user.
+/// `expires_ms`. If the revocation list is full, all of the user's tokens are
+/// revoked instead. Fails with `user_not_found` for an unknown user.
 struct end_token {
   static constexpr unsigned wire_id = 19;
 
@@ -495,9 +503,9 @@ struct end_all_tokens {
 };
 
 /// Changes the password and revokes all existing tokens, in the user's shard.
-/// `epoch` is the token epoch in which the change was authorised. Fails with
-/// `conflict` if the epoch has changed, or with `forbidden` if the user belongs
-/// to an external token issuer.
+/// `epoch` is the value that the user's token revocation counter had when the
+/// change was authorised. Fails with `conflict` if the counter has changed, or
+/// with `forbidden` if the user belongs to an external token issuer.
 struct set_password {
   static constexpr unsigned wire_id = 20;
 
@@ -508,8 +516,8 @@ struct set_password {
 };
 
 /// Authorises a backend to issue tokens for the user, and marks the account as
-/// claimed, in the user's shard. Result: `grant_result`. Fails with `forbidden`
-/// if the user is disabled or uses a different login method.
+/// having a login method, in the user's shard. Result: `grant_result`. Fails
+/// with `forbidden` if the user is disabled or uses a different login method.
 struct grant_tokens {
   static constexpr unsigned wire_id = 32;
 
@@ -520,19 +528,20 @@ struct grant_tokens {
 
 // -- SSO: an `identity` identifies one user at one identity provider ----------
 
-/// Performs an SSO login, in the user's shard. `fresh` is true if the account
-/// was created or its role changed. Fails with `user_exists` if the account
-/// belongs to a different user, or with `forbidden` if it is disabled.
+/// Performs an SSO login, in the user's shard. The result reports a change if
+/// the account was created or its role changed. Fails with `user_exists` if the
+/// account belongs to a different user, or with `forbidden` if it is disabled.
 struct sign_on {
   static constexpr unsigned wire_id = 65;
 
   user_id user{};
   std::string identity{};
   std::string name{}; // only for a new account
-  /// If set, updates the role of an account already linked to the identity.
+  /// If set, updates the role of an account already linked to this SSO
+  /// identity.
   std::optional<user_role> role{};
   bool creates = false; // create the account if it does not exist
-  bool claims = false;  // as in `create_user`
+  bool claims = false;  // may take over an account without a login method
   unix_ms now_ms = 0;
   bool restricted = false; // only for a new account
   key_list provenance{};   // the API keys behind the invite that was used
@@ -580,9 +589,9 @@ struct reserve_names {
   return shard_of(user_id{identity});
 }
 
-/// Like `end_all_tokens`, but requested by another user. Fails with `forbidden`
-/// if the target belongs to an API key, or is an operator while the sender is
-/// not.
+/// Revokes all of a user's tokens at the request of another user. Fails with
+/// `forbidden` if the target belongs to an API key, or is an operator while the
+/// sender is not.
 struct log_out_user {
   static constexpr unsigned wire_id = 45;
 
@@ -601,9 +610,9 @@ struct start_reset {
   unix_ms now_ms = 0;
 };
 
-/// Consumes a reset link: sets the password and revokes all tokens. `fresh` is
-/// false for a retry. Fails with `forbidden` if the link is no longer current,
-/// or its creator is no longer permitted to create it.
+/// Consumes a password reset link: sets the password and revokes all tokens. A
+/// retry changes nothing. Fails with `forbidden` if the link is no longer
+/// current, or its creator is no longer permitted to create it.
 struct finish_reset {
   static constexpr unsigned wire_id = 47;
 
@@ -615,8 +624,9 @@ struct finish_reset {
 
 // -- revoking a stolen API key ------------------------------------------------
 
-/// Makes the shard reject, with `forbidden`, all later commands whose
-/// `provenance` includes an API key with this name created up to `until_ms`.
+/// Blocks a stolen API key. The shard then rejects, with `forbidden`, all
+/// commands whose sender's access derives from a key with this name that was
+/// created up to `until_ms`.
 struct fence_key {
   static constexpr unsigned wire_id = 33;
 
@@ -625,7 +635,7 @@ struct fence_key {
 };
 
 /// Revokes all access that API keys with this name granted to the account, in
-/// the user's shard. `fresh` is false if nothing changes.
+/// the user's shard.
 struct revoke_grants {
   static constexpr unsigned wire_id = 34;
 
@@ -636,10 +646,10 @@ struct revoke_grants {
 
 // -- push notifications: devices and pending pushes ---------------------------
 
-/// Registers a push device in the user's shard. The user's first device also
-/// writes an outbox row. `fresh` is false if nothing changes. Fails with
-/// `user_not_found`, with `too_large` at the device limit, or with `forbidden`
-/// if the token `by` was revoked.
+/// Registers a push device in the user's shard. The user's first device is also
+/// announced to the shards of their conversations. Fails with `user_not_found`,
+/// with `too_large` at the device limit, or with `forbidden` if the caller's
+/// token (`by`) was revoked.
 struct register_device {
   static constexpr unsigned wire_id = 21;
 
@@ -647,27 +657,29 @@ struct register_device {
   push_device device{};
   key_list provenance{};
   unix_ms now_ms = 0;
-  /// The user's token. If set, the device is removed when that token's session
-  /// is revoked.
+  /// The user's token. If set, the device is removed when that token's login
+  /// session is revoked.
   std::optional<token_facts> by{};
 
   static constexpr std::tuple added_fields{
     added_field{&register_device::by, 3}};
 };
 
-/// Removes a push device. Removing the user's last device writes an outbox row.
+/// Removes a push device. If it was the user's last device, the shards of the
+/// user's conversations are notified.
 struct unregister_device {
   static constexpr unsigned wire_id = 41;
 
   user_id user{};
   std::string device{};
-  /// If set, the device is removed only if it still has this target.
+  /// If set, the device is removed only if it still has this endpoint URL or
+  /// device token.
   std::optional<std::string> target{};
 };
 
 /// Records in the conversation's shard whether a member has a push device.
-/// Proposed by the outbox worker. `fresh` is false if the update is stale or
-/// the user is not a member.
+/// Proposed by the worker that delivers cross-shard updates. Changes nothing if
+/// the update is stale or the user is not a member.
 struct note_reach {
   static constexpr unsigned wire_id = 22;
 
@@ -677,9 +689,9 @@ struct note_reach {
   bool on = false;
 };
 
-/// Schedules a push notification check for a user who may have missed entries
-/// up to `seq`, which is 0 if there are no new entries. `fresh` is false if the
-/// user has no device.
+/// Queues a task that checks whether the user needs a push notification for a
+/// conversation's messages up to `seq`. `seq` is 0 if nothing is new. Changes
+/// nothing if the user has no push device.
 struct queue_push {
   static constexpr unsigned wire_id = 23;
 
@@ -693,8 +705,8 @@ struct queue_push {
 };
 
 /// Records that pushes for messages up to `seq` were queued in the members'
-/// shards. Deletes the conversation's pending row, unless it has a newer
-/// message.
+/// shards. Takes the conversation off the list of those awaiting pushes, unless
+/// it has a newer message.
 struct finish_unpushed {
   static constexpr unsigned wire_id = 42;
 
@@ -702,8 +714,8 @@ struct finish_unpushed {
   message_seq seq{};
 };
 
-/// Completes the user's push for messages up to `seq`. Deletes the pending push
-/// row, unless the row has changed in the meantime.
+/// Completes the user's push notification for messages up to `seq`. Deletes the
+/// queued push task, unless it was queued again in the meantime.
 struct finish_push {
   static constexpr unsigned wire_id = 24;
 
@@ -712,7 +724,8 @@ struct finish_push {
   message_seq seq{};
   std::vector<failed_push> given_up{}; // at most one for each device
   std::uint64_t round = 0;             // the expected `push_row::round`
-  /// If non-zero, all of the user's conversations are rechecked at this time.
+  /// If non-zero, the user's notifications are paused until this time, when all
+  /// of their conversations are checked again for messages to push.
   unix_ms paused_until_ms = 0;
   std::optional<pushed_row> pushed{};
 
@@ -722,7 +735,8 @@ struct finish_push {
     added_field{&finish_push::pushed, 3}};
 };
 
-/// Sets the member's `has_notification`.
+/// Records that a member's device may be showing a push notification for the
+/// conversation (`member_row::has_notification`).
 struct note_notification {
   static constexpr unsigned wire_id = 142;
   static constexpr version_number added_in = 3;
@@ -733,9 +747,9 @@ struct note_notification {
 
 // -- daily write quota --------------------------------------------------------
 
-/// Adds `bytes` to the user's usage for `day` (days since 1970, UTC), in the
-/// user's shard. Usage resets each day. Returns `quota_exceeded` once the total
-/// reaches `limit`, but still counts the bytes.
+/// Adds `bytes` to the user's write quota usage for `day` (days since 1970,
+/// UTC), in the user's shard. Usage resets each day. Returns `quota_exceeded`
+/// once the total reaches `limit`, but still counts the bytes.
 struct count_bytes {
   static constexpr unsigned wire_id = 25;
 
@@ -758,8 +772,8 @@ struct stop_feed {
   static constexpr unsigned wire_id = 43;
 };
 
-/// Sets the user's chosen presence status, in the user's shard. `fresh` is
-/// false if nothing changes. Fails with `user_not_found` for an unknown user.
+/// Sets the user's chosen presence status, in the user's shard. Fails with
+/// `user_not_found` for an unknown user.
 struct choose_status {
   static constexpr unsigned wire_id = 26;
 
@@ -770,14 +784,14 @@ struct choose_status {
 
 // -- background jobs (model/log/job.hpp) --------------------------------------
 
-/// Runs one step of the shard's oldest job. `fresh` is false if there is no
-/// job.
+/// Runs one step of the shard's oldest background job. Changes nothing if there
+/// is no job.
 struct advance_job {
   static constexpr unsigned wire_id = 35;
 };
 
 /// Starts purging deleted text from disk, including text that the shard's
-/// queued jobs will delete. `fresh` is false if no new purge is needed. Result:
+/// queued jobs will delete. Changes nothing if no new purge is needed. Result:
 /// `purge_result`.
 struct start_purge {
   static constexpr unsigned wire_id = 36;
@@ -789,9 +803,10 @@ struct start_purge {
 // The control group accepts only these commands, and data shards reject them.
 
 /// Assigns a number to a joining node: `wanted` if set, otherwise the lowest
-/// unused number, otherwise that of the node dropped earliest by `forget_node`.
-/// Also readmits a dropped node. Result: `admission_result`. Fails with
-/// `node_taken` if `wanted` was already used, or no number is left.
+/// unused number, otherwise that of the node that was dropped longest ago for
+/// being unreachable (`forget_node`). Also readmits a dropped node. Result:
+/// `admission_result`. Fails with `node_taken` if `wanted` was already used, or
+/// no number is left.
 struct admit_node {
   static constexpr unsigned wire_id = 7;
 
@@ -807,9 +822,9 @@ struct admit_node {
   static constexpr std::tuple added_fields{added_field{&admit_node::zone, 3}};
 };
 
-/// Drops a node from the cluster map until it rejoins. Fails with
-/// `node_not_found`, or with `unavailable` if the map has changed since
-/// `map_version`.
+/// Drops a node from the cluster map (the list of nodes and shard placement)
+/// until it rejoins. Fails with `node_not_found`, or with `unavailable` if the
+/// map has changed since `map_version`.
 struct forget_node {
   static constexpr unsigned wire_id = 141;
   static constexpr version_number added_in = 3;
@@ -818,7 +833,8 @@ struct forget_node {
   std::uint64_t map_version = 0;
 };
 
-/// Fails with `node_not_found` if the node is unknown or permanently removed.
+/// Sets a node's lifecycle state, such as `draining`. Fails with
+/// `node_not_found` if the node is unknown or permanently removed.
 struct set_node_state {
   static constexpr unsigned wire_id = 8;
 
@@ -849,9 +865,9 @@ struct place_shards {
   std::vector<placement_row> rows{};
 };
 
-/// Writes a setting; an empty value deletes it. Fails with `conflict` if
-/// `before` does not match or the cluster id would change, or with `too_large`
-/// at the API key limit.
+/// Writes a setting; an empty value deletes it. Fails with `conflict` if the
+/// current value differs from `before` or the cluster id would change, or with
+/// `too_large` at the API key limit.
 struct set_setting {
   static constexpr unsigned wire_id = 11;
 
@@ -863,7 +879,7 @@ struct set_setting {
 };
 
 /// Raises the cluster version. The first such command also records the shard
-/// count. `fresh` is false if the version is already reached. Errors:
+/// count. Changes nothing if the version is already reached. Errors:
 /// - `conflict`: the shard count differs.
 /// - `unavailable`: the cluster map has changed since `map_version`, and so may
 ///   contain a node whose version was not checked.
@@ -888,7 +904,8 @@ struct set_profile {
   std::optional<file_id> avatar{}; // an empty id removes the avatar
 };
 
-/// Starts a `directory_job`, unless the shard has its index already.
+/// Starts the background job that indexes users and groups for search, unless
+/// the shard already has that index.
 struct start_directory {
   static constexpr unsigned wire_id = 58;
 };
@@ -941,7 +958,8 @@ extern template class large_variant<command::types>;
 
 /// Encodes one command, without the batch header.
 [[nodiscard]] std::string encode_command(const command& command);
-/// Also sets `needed` to the lowest cluster version that supports the command.
+/// Encodes one command, and sets `needed` to the lowest cluster version that
+/// supports the command.
 [[nodiscard]] std::string encode_command(const command& command,
                                          version_number& needed);
 

@@ -12,8 +12,9 @@ namespace caucus {
 // -- in the file's shard ------------------------------------------------------
 // An unknown or released file gives `message_not_found`.
 
-/// Creates a file row, unless an unreleased file has the same owner, `conv` and
-/// `cid`. Result: `file_result`. Errors:
+/// Registers a new upload, unless a file that is not marked for deletion has
+/// the same owner, conversation and idempotency key. Result: `file_result`.
+/// Errors:
 /// - `conflict`: the existing file has a different size, name or type.
 /// - `conv_not_found` or `forbidden`: the owner may not write in `conv`.
 struct begin_file {
@@ -24,8 +25,9 @@ struct begin_file {
   std::optional<user_rights> rights{};
 };
 
-/// Must be committed before each write to the file store, so that no object is
-/// orphaned. Fails with `conflict` if an earlier write had a different hash.
+/// Records that a write to the file store is about to start. It must be
+/// committed before each write, so that no object is orphaned. Fails with
+/// `conflict` if an earlier write had a different hash.
 struct start_storing {
   static constexpr unsigned wire_id = 71;
 
@@ -42,31 +44,35 @@ struct finish_storing {
   unix_ms now_ms = 0;
 };
 
-/// Releases a file owned by `from` for deletion. For an attached file, fails
-/// with `conflict` if `from` could delete the message or avatar instead, if
-/// `from` lacks the `delete` permission, or if the message is reported.
+/// Marks one of the sender's files for deletion. For a file attached to a
+/// message or used as an avatar, fails with `conflict` if the sender could
+/// delete the message or avatar instead, if the sender lacks the `delete`
+/// permission, or if the message has an abuse report.
 struct cancel_file {
   static constexpr unsigned wire_id = 73;
 
   file_id id{};
   user_id from{};
   unix_ms now_ms = 0;
-  // If absent, an attached file is never released.
+  // The sender's permissions. If absent, a file that is attached to a message
+  // or used as an avatar is never deleted.
   std::optional<user_rights> rights{};
 
   static constexpr std::tuple added_fields{
     added_field{&cancel_file::rights, 3}};
 };
 
-/// Releases up to limits::file_step_max files that expired before `now_ms`.
+/// Marks up to limits::file_step_max uploads for deletion, if they expired
+/// before `now_ms`.
 struct expire_files {
   static constexpr unsigned wire_id = 74;
 
   unix_ms now_ms = 0;
 };
 
-/// Records that garbage collection has deleted the object and refunded the
-/// owner's quota. Does nothing if the file was released again in the meantime.
+/// Records that garbage collection has deleted the file's content and refunded
+/// the owner's quota. Does nothing if the file was marked for deletion again in
+/// the meantime.
 struct forget_file {
   static constexpr unsigned wire_id = 75;
 

@@ -9,11 +9,12 @@ namespace {
 template <class T, class... Commands>
 concept one_of = (std::is_same_v<T, Commands> || ...);
 
-/// A client must not be able to fill the remaining space. A command that adds a
-/// row is therefore allowed only if it undoes something, which cannot be
-/// repeated.
+/// Returns true for Raft commands that are allowed on a nearly full disk. A
+/// client must not be able to fill the remaining space. A command that adds a
+/// database row is therefore allowed only if it undoes something, which cannot
+/// be repeated.
 struct full_disk_rules {
-  // These commands add data.
+  // These commands add data, so they are rejected on a full disk.
   bool operator()(
     const one_of<create_conversation, create_invite, reserve_invite,
                  report_message, append_message, import_messages, edit_message,
@@ -22,12 +23,14 @@ struct full_disk_rules {
     return false;
   }
 
-  /// With `seq` 0, the command comes from the outbox, which must not stall.
+  /// Allowed on a full disk only if `seq` is 0. The command then comes from the
+  /// queue of cross-shard updates (outbox), which must not stall.
   bool operator()(const queue_push& command) const {
     return command.seq == message_seq{};
   }
 
-  // These commands delete rows or overwrite a small row.
+  // Allowed on a full disk: these commands only delete data or overwrite a
+  // small database row.
   bool operator()(
     const one_of<delete_conversation, revoke_invite, settle_invite,
                  hide_invite_code, hide_hook_token, close_reports,
@@ -40,7 +43,8 @@ struct full_disk_rules {
     return true;
   }
 
-  // These commands overwrite or delete a file's row.
+  // Allowed on a full disk: these commands only overwrite or delete a file's
+  // metadata.
   bool
   operator()(const one_of<start_storing, finish_storing, cancel_file,
                           expire_files, forget_file, refund_file> auto&) const {
@@ -53,28 +57,31 @@ struct full_disk_rules {
   bool operator()(const note_hook_refusal&) const { return true; }
   bool operator()(const revoke_hook&) const { return true; }
 
-  // Account deletion writes a bounded amount, because it cannot be repeated.
+  // Allowed on a full disk: account deletion writes a bounded amount, because
+  // it cannot be repeated.
   bool operator()(const one_of<remove_user, start_sweep, blank_reaction,
                                note_sweep, finish_sweep> auto&) const {
     return true;
   }
 
-  // These commands recover a compromised account, and add no rows.
+  // Allowed on a full disk: these commands recover a compromised account, and
+  // add no database rows.
   bool operator()(
     const one_of<log_out_user, start_reset, finish_reset> auto&) const {
     return true;
   }
 
-  // The control group is tiny, and operators need it to revoke API keys and to
-  // add nodes with more disk space.
+  // Allowed on a full disk: cluster metadata is tiny, and operators must change
+  // it to revoke API keys and to add nodes with more disk space.
   bool operator()(
     const one_of<admit_node, set_node_state, set_node_address, place_shards,
                  set_setting, raise_version, forget_node> auto&) const {
     return true;
   }
 
-  // Replacing a revoked API key requires a user for the new key. Only operators
-  // can create keys.
+  // On a full disk, regular users cannot be created. Other roles can, because
+  // replacing a revoked API key requires an account for the new key, and only
+  // operators can create keys.
   bool operator()(const create_user& command) const {
     return command.role != user_role::member;
   }
@@ -82,13 +89,15 @@ struct full_disk_rules {
   bool operator()(const rehash_password&) const { return true; }
   bool operator()(const reserve_names&) const { return false; }
 
-  // The 2FA commands overwrite a small row, and logins may need the first two.
+  // Allowed on a full disk: the 2FA commands only overwrite a small database
+  // row, and logins may need the first two.
   bool operator()(const one_of<try_code, set_second_factor,
                                remove_second_factor> auto&) const {
     return true;
   }
 
-  // Existing users can still log in. Each user's session list is bounded.
+  // Allowed on a full disk, so that existing users can still log in. Each
+  // user's list of login sessions is bounded.
   bool
   operator()(const one_of<record_login, end_login, expire_logins> auto&) const {
     return true;
@@ -98,19 +107,21 @@ struct full_disk_rules {
     return command.user.value().empty();
   }
 
-  // Closing a stream only moves its text, and happens once per message.
+  // Closing a streamed message is allowed on a full disk, because it only moves
+  // the text, and happens once per message.
   bool operator()(const close_message&) const { return true; }
   bool operator()(const append_texts&) const { return false; }
 
-  // Receipts would fill the Raft log even if clients only read.
+  // Read and delivery receipts are rejected on a full disk. Otherwise clients
+  // that only read would still fill the Raft log.
   bool operator()(const advance_mark&) const { return false; }
   bool operator()(const advance_mark_batch&) const { return false; }
   bool operator()(const set_unread&) const { return false; }
   bool operator()(const mark_replies&) const { return false; }
   bool operator()(const set_notify&) const { return true; }
 
-  // Unblocking is rejected, so limits::blocks_max bounds the number of new
-  // rows.
+  // On a full disk, users can block others but not unblock them, so
+  // limits::blocks_max bounds the number of new database rows.
   bool operator()(const one_of<set_block, note_block> auto& command) const {
     return command.on;
   }
@@ -119,7 +130,7 @@ struct full_disk_rules {
     return !command.on;
   }
   bool operator()(const react_message& command) const {
-    return !command.on && command.cid.empty(); // each `cid` adds a row
+    return !command.on && command.cid.empty(); // a `cid` would be stored
   }
   bool operator()(const click_button& command) const {
     return command.action.empty() && command.cid.empty();
@@ -150,8 +161,9 @@ struct full_disk_rules {
            && command.data.value_or("").empty() && command.open != true;
   }
   bool operator()(const put_user& command) const {
-    // A backend that syncs its users sends roles along with profiles, so a role
-    // counts as a demotion only if no profile fields are set.
+    // Demoting a user is allowed on a full disk. A backend that syncs its users
+    // sends roles along with profiles, so a role counts as a demotion only if
+    // no profile fields are set.
     const bool has_profile = command.name || command.data;
     const bool takes_rights
       = command.restricted == true

@@ -18,8 +18,8 @@ struct create_hook {
   std::optional<user_rights> rights{};
 };
 
-/// Deletes the webhook if it belongs to the group. `from` must be a group
-/// admin.
+/// Deletes an incoming webhook if it belongs to this chat group. The sender
+/// must be an admin of the group.
 struct revoke_hook {
   static constexpr unsigned wire_id = 101;
 
@@ -27,7 +27,8 @@ struct revoke_hook {
   std::string hook_id{};
   user_id from{};
   bool privileged = false;
-  // Used to check whether `from` is timed out. 0 skips the check.
+  // The current time, to check whether a moderator has timed out the sender. 0
+  // skips the check.
   unix_ms now_ms = 0;
 
   static constexpr std::tuple added_fields{
@@ -44,7 +45,8 @@ struct note_hook_refusal {
   unix_ms now_ms = 0;
 };
 
-/// Replaces a plaintext token stored by 1.0.0-rc.1 with a `stored_secret`.
+/// Replaces an incoming webhook's plaintext token, as stored by 1.0.0-rc.1,
+/// with its hashed and encrypted form.
 struct hide_hook_token {
   static constexpr unsigned wire_id = 125;
   static constexpr version_number added_in = 3;

@@ -22,15 +22,16 @@ struct create_invite {
   std::optional<user_rights> rights{};
 };
 
-/// Fails with `forbidden` unless `from` is the invite's creator or a group
-/// admin.
+/// Revokes an invite link. Fails with `forbidden` unless the sender is the
+/// invite's creator or a group admin.
 struct revoke_invite {
   static constexpr unsigned wire_id = 51;
 
   std::string invite_id{};
   user_id from{};
   bool privileged = false;
-  // Used to check whether `from` is timed out. 0 skips the check.
+  // The current time, to check whether a moderator has timed out the sender. 0
+  // skips the check.
   unix_ms now_ms = 0;
 
   static constexpr std::tuple added_fields{
@@ -48,7 +49,8 @@ struct reserve_invite {
   unix_ms now_ms = 0;
 };
 
-/// Ends a reservation. If the account was not created, the use is refunded.
+/// Ends the reservation that a pending registration holds on an invite. If the
+/// account was not created, the reserved use becomes available again.
 struct settle_invite {
   static constexpr unsigned wire_id = 53;
 
@@ -57,7 +59,8 @@ struct settle_invite {
   bool was_created = false;
 };
 
-/// Replaces a plaintext code stored by 1.0.0-rc.1 with a `stored_secret`.
+/// Replaces a plaintext invite code, as stored by 1.0.0-rc.1, with its hashed
+/// and encrypted form.
 struct hide_invite_code {
   static constexpr unsigned wire_id = 126;
   static constexpr version_number added_in = 3;

@@ -18,8 +18,8 @@ namespace caucus {
 
 // -- job kinds: each has a `step` function in storage/apply/apply_jobs.cpp ----
 
-/// Deletes the entries of a deleted conversation: `job_row::total` entries,
-/// starting after the seq `after`.
+/// Deletes the messages and other entries of a deleted conversation:
+/// `job_row::total` of them, starting after the sequence number `after`.
 struct delete_entries_job {
   static constexpr unsigned wire_id = 0;
   static constexpr std::string_view name = "conv.delete";
@@ -39,8 +39,9 @@ struct purge_job {
   bool operator==(const purge_job&) const = default;
 };
 
-/// Adds directory index terms that start inside a word, which rc.1 did not
-/// index. `job_row::done` counts the completed `listed_ranges`.
+/// Extends the search index of users and groups with terms that start inside a
+/// word, which rc.1 did not index. Progress (`job_row::done`) counts the
+/// completed key ranges in `listed_ranges`.
 struct directory_job {
   static constexpr unsigned wire_id = 4;
   static constexpr std::string_view name = "directory";
@@ -50,17 +51,19 @@ struct directory_job {
   bool operator==(const directory_job&) const = default;
 };
 
-/// Releases a deleted conversation's files, or a deleted user's avatar and
-/// unattached uploads. `job_row::total` grows as more files are found.
+/// Marks files for garbage collection: those of a deleted conversation, or a
+/// deleted user's avatar and unattached uploads. `job_row::total` grows as more
+/// files are found.
 struct release_files_job {
   static constexpr unsigned wire_id = 7;
   static constexpr std::string_view name = "files.release";
 
   std::string holder{}; // the conversation id or user id
-  // Files at or after this seq belong to a new conversation with the same id.
+  // Files attached at or after this sequence number are kept, because they
+  // belong to a new conversation that reuses the id.
   message_seq end{};
-  // A purge that starts after this Raft log index waits for the files'
-  // deletion.
+  // A purge of deleted data that starts after this Raft log index waits until
+  // these files are deleted.
   log_index cause{};
 
   bool operator==(const release_files_job&) const = default;
@@ -110,8 +113,8 @@ struct job_row {
   bool operator==(const job_row&) const = default;
 };
 
-/// A shard's job queue and purge state. Jobs are numbered from 1, and run in
-/// order.
+/// A shard's queue of background jobs, and its progress in purging deleted text
+/// from disk. Jobs are numbered from 1, and run in order.
 struct job_queue {
   std::uint64_t finished = 0; // the last job that has ended
   std::uint64_t last = 0;     // the newest job
@@ -120,7 +123,7 @@ struct job_queue {
   log_index removed{};
   /// Replicas must purge all text that was deleted up to this Raft log index.
   log_index purge_through{};
-  /// The time of the first deletion after `purge_through`.
+  /// The time of the earliest deletion that no purge covers yet.
   unix_ms removed_ms = 0;
 
   [[nodiscard]] std::uint64_t size() const noexcept { return last - finished; }
@@ -128,13 +131,14 @@ struct job_queue {
     return last_purge > finished;
   }
 
-  /// Whether the leader should start a purge. Purges start at multiples of half
-  /// the `interval`, so that a node purges all its shards together, restarts
-  /// cause no delay, and half the interval remains for the purge itself.
+  /// Whether the leader should start purging deleted text from disk. Purges
+  /// start at multiples of half the `interval`, so that a node purges all its
+  /// shards together, restarts cause no delay, and half the interval remains
+  /// for the purge itself.
   ///
   /// `started_ms` is when this leader last started a purge, or 0. Without it,
-  /// every deletion timestamped by a lagging clock, such as the retention
-  /// clock, would trigger a purge.
+  /// every deletion timestamped by a lagging clock, such as the one that
+  /// expires messages, would trigger a purge.
   [[nodiscard]] bool needs_purge(unix_ms now,
                                  std::chrono::milliseconds interval,
                                  unix_ms started_ms = 0) const {

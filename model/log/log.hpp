@@ -40,11 +40,13 @@ struct hard_state {
   bool operator==(const hard_state&) const = default;
 };
 
-/// The state up to `index` is in the data tables; older entries may be gone.
+/// Describes a Raft snapshot. The database contains the state up to `index`, so
+/// older Raft log entries may have been deleted.
 struct snapshot_meta {
   log_index index{};
   log_term term{};
-  /// The encoded configuration in force at `index`, and the index of its entry.
+  /// The encoded Raft membership in force at `index`, and the index of the log
+  /// entry that set it.
   std::string configuration{};
   log_index configuration_index{};
 
@@ -56,20 +58,23 @@ struct snapshot_meta {
 struct log_write {
   shard_id shard{};
   std::optional<hard_state> state{};
-  /// Deletes the entries from this index onwards, before the append.
+  /// Deletes the Raft log entries from this index onwards, before `entries` are
+  /// appended.
   std::optional<log_index> truncate_from{};
   std::vector<log_entry> entries{};
   std::optional<snapshot_meta> snapshot{};
-  /// Entries up to and including this index may be deleted.
+  /// Raft log entries up to and including this index may be deleted.
   std::optional<log_index> compact_to{};
-  /// Runs first: deletes all of the shard's data, including its tables. Allowed
-  /// only while the applier has no work for the shard.
+  /// Deletes all of the shard's data, including its tables, before the rest of
+  /// this batch is written. Allowed only while none of the shard's Raft log
+  /// entries are waiting to be applied.
   bool drop = false;
   /// Runs before the other writes: creates an empty replica, which must not
   /// already exist.
   std::optional<replica_id> create{};
-  /// Runs last: replaces the shard's tables with this snapshot's staged tables,
-  /// makes it the current snapshot, and empties the log.
+  /// Installs this downloaded snapshot after the rest of the batch is written:
+  /// it replaces the shard's tables, becomes the current snapshot, and empties
+  /// the Raft log.
   std::optional<snapshot_meta> install{};
 };
 
@@ -78,8 +83,8 @@ struct shard_log {
   replica_id replica{}; // 0: this shard was never started on this node
   hard_state state{};
   std::optional<snapshot_meta> snapshot{};
-  /// Contiguous, in index order. Payloads are loaded only for `change` entries;
-  /// all other payloads are empty, but not null.
+  /// The Raft log entries, contiguous and in index order. Payloads are loaded
+  /// only for membership changes; all other payloads are empty, but not null.
   std::vector<log_entry> entries{};
   log_index applied{};
 };

@@ -1,5 +1,5 @@
-// Raft commands for a user's session list, applied in the user's shard. All
-// fail with `user_not_found` for an unknown user.
+// Raft commands for a user's list of login sessions, applied in the user's
+// shard. All fail with `user_not_found` for an unknown user.
 #pragma once
 
 #include "model/accounts/logins.hpp"
@@ -11,9 +11,9 @@
 
 namespace caucus {
 
-/// Adds or renews a session. If the list is full, another session is revoked.
-/// Result: `login_result`. Fails with `bad_token` if the token epoch has
-/// changed or `by` was revoked.
+/// Adds or renews a login session. If the user's session list is full, another
+/// session is revoked. Result: `login_result`. Fails with `bad_token` if all of
+/// the user's tokens, or the token being renewed, were revoked in the meantime.
 struct record_login {
   static constexpr unsigned wire_id = 197;
   static constexpr version_number added_in = 3;
@@ -21,11 +21,11 @@ struct record_login {
   user_id user{};
   login_info login{};
   std::uint64_t epoch = 0;
-  // The token being renewed. Absent for a new session.
+  // The token being renewed. Absent for a new login session.
   std::optional<token_facts> by{};
 };
 
-/// Revokes a session's tokens and removes its push devices.
+/// Revokes a login session's tokens and removes its push devices.
 struct end_login {
   static constexpr unsigned wire_id = 198;
   static constexpr version_number added_in = 3;
@@ -36,9 +36,9 @@ struct end_login {
   bool others = false; // instead revokes all sessions except `id`
 };
 
-/// Clears the IP addresses and user agents of expired sessions. The sessions
-/// themselves are kept, because `now_ms` may be wrong, and deleting a session
-/// would permanently invalidate its token.
+/// Clears the IP addresses and user agents of expired login sessions. The
+/// sessions themselves are kept, because `now_ms` may be wrong, and deleting a
+/// session would permanently invalidate its token.
 struct expire_logins {
   static constexpr unsigned wire_id = 199;
   static constexpr version_number added_in = 3;

@@ -8,8 +8,9 @@
 
 namespace caucus {
 
-/// Blocks or unblocks a user, in the shard of `user`. A change writes an outbox
-/// row. Result: `block_result`. Fails with `too_large` at the block limit.
+/// Blocks or unblocks a user, in the shard of `user`. A change is queued for
+/// propagation to other shards. Result: `block_result`. Fails with `too_large`
+/// at the block limit.
 struct set_block {
   static constexpr unsigned wire_id = 60;
 
@@ -18,8 +19,9 @@ struct set_block {
   bool on = false;
 };
 
-/// Copies a block to the shard of `blocked`, or to the shard of the two users'
-/// direct conversation. `fresh` is false if the stored copy is at least as new.
+/// Records that one user has blocked or unblocked another, in the blocked
+/// user's shard or in the shard of the two users' direct conversation. Changes
+/// nothing if the stored copy is at least as new.
 struct note_block {
   static constexpr unsigned wire_id = 61;
 
@@ -39,8 +41,8 @@ struct set_notifications {
 };
 
 /// Sets a member's notification level. After `until_ms`, the last permanent
-/// level applies again. Result: `written_rows` with this member, if anything
-/// changed.
+/// level applies again. Returns the member's new state in `written_rows`, if
+/// anything changed.
 struct set_notify {
   static constexpr unsigned wire_id = 62;
 
@@ -50,8 +52,8 @@ struct set_notify {
   unix_ms until_ms = 0;
 };
 
-/// Moves a conversation to one of the member's folders. Result: `written_rows`
-/// with this member, if anything changed.
+/// Moves a conversation to one of the member's folders. Returns the member's
+/// new state in `written_rows`, if anything changed.
 struct set_folder {
   static constexpr unsigned wire_id = 158;
   static constexpr version_number added_in = 3;
@@ -61,8 +63,8 @@ struct set_folder {
   conv_folder folder = conv_folder::main;
 };
 
-/// Saves a member's draft. Result: `written_rows` with this member, if anything
-/// changed.
+/// Saves a member's draft. Returns the member's new state in `written_rows`, if
+/// anything changed.
 struct set_draft {
   static constexpr unsigned wire_id = 159;
   static constexpr version_number added_in = 3;
@@ -73,9 +75,10 @@ struct set_draft {
   unix_ms now_ms = 0;
 };
 
-/// Marks messages as unread, starting at `seq` or at the first unread entry,
-/// whichever is earlier. Result: `written_rows` with this member, if anything
-/// changed. Fails with `message_not_found` if the entry does not exist.
+/// Marks messages as unread, starting at `seq` or at the first unread event in
+/// the conversation, whichever is earlier. Returns the member's new state in
+/// `written_rows`, if anything changed. Fails with `message_not_found` if `seq`
+/// does not exist.
 struct set_unread {
   static constexpr unsigned wire_id = 63;
 
@@ -84,8 +87,8 @@ struct set_unread {
   message_seq seq{};
 };
 
-/// Marks a member's thread replies as read, up to `seq`. Result: `written_rows`
-/// with this member, if anything changed.
+/// Marks a member's thread replies as read, up to `seq`. Returns the member's
+/// new state in `written_rows`, if anything changed.
 struct mark_replies {
   static constexpr unsigned wire_id = 154;
   static constexpr version_number added_in = 3;

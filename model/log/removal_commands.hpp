@@ -9,25 +9,26 @@
 namespace caucus {
 
 /// Clears and disables the account, and starts deleting the user's data in this
-/// shard. `fresh` is false for an already deleted user, unless the mode changes
-/// from `keep` to `erase`. Fails with `user_not_found`, or with `forbidden` if
-/// the user is an operator or belongs to an API key.
+/// shard. Changes nothing for an already deleted user, unless their messages
+/// were kept and are now to be erased. Fails with `user_not_found`, or with
+/// `forbidden` if the user is an operator or belongs to an API key.
 struct remove_user {
   static constexpr unsigned wire_id = 82;
 
   user_id user{};
   removal_mode mode = removal_mode::keep;
   unix_ms now_ms = 0;
-  /// Set by `restore --erasures`. The command is then never rejected, and all
-  /// shards repeat the deletion.
+  /// True if the account deletion is being replayed after a restore from backup
+  /// (`restore --erasures`). The command is then never rejected, and all shards
+  /// repeat the deletion.
   bool is_replay = false;
-  /// True if users delete their own account. Reports about them then stay open,
-  /// so that they cannot destroy evidence.
+  /// True if users delete their own account. Abuse reports about them then stay
+  /// open, so that they cannot destroy evidence.
   bool by_self = false;
 };
 
-/// Schedules a scan of this shard for the user's data, and immediately deletes
-/// the rows that can be found without scanning.
+/// Schedules a scan of this shard for a deleted user's data, and immediately
+/// deletes the rows that can be found without scanning.
 struct start_sweep {
   static constexpr unsigned wire_id = 83;
 
@@ -35,15 +36,15 @@ struct start_sweep {
   removal_mode mode = removal_mode::keep;
   std::string identity{}; // the user's SSO identity, if any
   unix_ms now_ms = 0;
-  bool by_self = false; // as in `remove_user`
+  bool by_self = false; // the user deleted their own account
 };
 
 /// The placeholder for an erased reaction. Clients may assume that reactions
 /// are never empty.
 inline constexpr const char* blank_reaction_text = "-";
 
-/// Erases the text of the `reaction_entry`, or the action of the `click_entry`,
-/// at `seq`.
+/// Erases which reaction a user added, or which button they clicked, from the
+/// conversation event at `seq`.
 struct blank_reaction {
   static constexpr unsigned wire_id = 84;
 
@@ -53,8 +54,8 @@ struct blank_reaction {
 };
 
 /// Records in the user's shard that `shard` has finished deleting the user's
-/// data. Like `finish_sweep`, does nothing if `mode` has changed in the
-/// meantime.
+/// data. Like `finish_sweep`, does nothing if the choice to keep or erase the
+/// user's messages (`mode`) has changed in the meantime.
 struct note_sweep {
   static constexpr unsigned wire_id = 85;
 
@@ -64,7 +65,8 @@ struct note_sweep {
   unix_ms now_ms = 0;
 };
 
-/// Deletes the row that `start_sweep` has written.
+/// Ends this shard's scan for a deleted user's data, by deleting the task that
+/// `start_sweep` stored.
 struct finish_sweep {
   static constexpr unsigned wire_id = 86;
 

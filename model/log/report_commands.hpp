@@ -1,4 +1,4 @@
-// Raft commands for message reports, applied in the conversation's shard. See
+// Raft commands for abuse reports, applied in the conversation's shard. See
 // command.hpp for the compatibility rules.
 #pragma once
 
@@ -7,9 +7,9 @@
 
 namespace caucus {
 
-/// Stores a report. `fresh` is false if `from` has already reported the
-/// message. Fails with `too_large` if `from` has too many open reports. Other
-/// errors are as for `edit_message`.
+/// Stores an abuse report about a message, unless the sender has already
+/// reported it. Fails with `too_large` if the sender has too many open reports.
+/// Other errors are as for `edit_message`.
 struct report_message {
   static constexpr unsigned wire_id = 54;
 
@@ -19,14 +19,14 @@ struct report_message {
   std::string reason{};
   unix_ms now_ms = 0;
   bool privileged = false;
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&report_message::target_id, 4}};
 };
 
-/// Closes all reports about a message. Never fails, so that admins cannot probe
-/// for direct conversations.
+/// Closes all abuse reports about a message. Never fails, so that admins cannot
+/// use errors to discover which direct conversations exist.
 struct close_reports {
   static constexpr unsigned wire_id = 55;
 

@@ -17,19 +17,20 @@ struct try_code {
   static constexpr version_number added_in = 3;
 
   user_id user{};
-  std::string secret{};        // as in `second_factor_row`
+  std::string secret{};        // the encrypted TOTP secret
   std::uint64_t step = 0;      // the TOTP time step that matched, or 0
   std::string recovery_hash{}; // set instead of `step` for a recovery code
-  // False if the first factor was the password instead of a reset link.
+  // True if the user's first factor was a password reset link, and false if it
+  // was the password.
   bool with_reset_link = false;
   std::uint64_t attempt = 0; // random, and never 0
   unix_ms now_ms = 0;
 };
 
 /// Enables or disables 2FA, or regenerates the recovery codes, on behalf of the
-/// account owner. Enabling requires `step`, and revokes all tokens. Fails with
-/// `conflict` if the token epoch or secret has changed since the owner
-/// authenticated.
+/// account owner. Enabling requires a confirmed one-time code (`step`), and
+/// revokes all tokens. Fails with `conflict` if all tokens were revoked, or the
+/// TOTP secret has changed, since the owner authenticated.
 struct set_second_factor {
   static constexpr unsigned wire_id = 191;
   static constexpr version_number added_in = 3;
@@ -44,8 +45,8 @@ struct set_second_factor {
   unix_ms now_ms = 0;
 };
 
-/// Disables 2FA on behalf of an operator, and revokes all tokens. `fresh` is
-/// false if 2FA was not enabled.
+/// Disables 2FA on behalf of an operator, and revokes all tokens. Changes
+/// nothing if 2FA was not enabled.
 struct remove_second_factor {
   static constexpr unsigned wire_id = 192;
   static constexpr version_number added_in = 3;

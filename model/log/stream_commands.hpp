@@ -12,14 +12,14 @@ struct text_append {
   std::uint64_t offset = 0; // in bytes of UTF-8
   std::string text{};       // complete characters, or empty for a keep-alive
   bool privileged = false;
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&text_append::target_id, 4}};
 };
 
-/// Appends text to open streamed messages, without consuming a `seq`. Result:
-/// `stream_result`, with one outcome per append.
+/// Appends text to open streamed messages, without consuming a sequence number.
+/// Result: `stream_result`, with one outcome per append.
 struct append_texts {
   static constexpr unsigned wire_id = 96;
 
@@ -36,7 +36,8 @@ struct close_message {
   conv_id conv{};
   user_id from{};
   message_seq target{};
-  /// Defaults to `done` for the author, and to `cancelled` for other users.
+  /// How the streamed message ended. Defaults to `done` if its author closes
+  /// it, and otherwise to `cancelled`.
   std::optional<stream_status> status{};
   message_id id{};
   unix_ms ts = 0;
@@ -44,7 +45,7 @@ struct close_message {
   bool may_cancel = true; // `from` has the `cancel` permission
   /// If set, the stream is closed only if its text has exactly this many bytes.
   std::optional<std::uint64_t> length{};
-  message_id target_id{}; // expected message id; 0 skips the check
+  message_id target_id{}; // if non-zero, the message must have this id
 
   static constexpr std::tuple added_fields{
     added_field{&close_message::length, 3},

@@ -29,8 +29,8 @@ enum class attention : std::uint8_t {
          || (level == notify_level::mentions && reason == attention::mention);
 }
 
-/// Returns why `entry` notifies `user`, or `none`. The caller must filter out
-/// messages from blocked users.
+/// Returns why the message `entry` notifies `user`, or `none`. The caller must
+/// filter out messages from blocked users.
 [[nodiscard]] inline attention
 attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
   const auto* message = entry.as<message_entry>();
@@ -83,14 +83,16 @@ attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
 
 /// The latest unread message in a conversation that qualifies for a push.
 struct alert {
-  /// The entry that triggered the alert: the message itself, the end of its
-  /// stream, or an edit that added a mention.
+  /// The sequence number of the conversation event that triggered the
+  /// notification: the message itself, the end of its stream, or an edit that
+  /// added a mention.
   message_seq cause{};
   attention reason = attention::none;
-  bool has_notification = false; // as in member_row
+  bool has_notification = false; // a device may be showing a notification
 };
 
-/// The data from the user's shard that is needed to find an `alert`.
+/// The data from the user's shard that is needed to find the message to send a
+/// push notification about.
 struct alert_filter {
   unix_ms now_ms = 0;
   unix_ms since_ms = 0;           // older entries do not count

@@ -33,7 +33,8 @@ struct notification_settings {
   bool operator==(const notification_settings&) const = default;
 };
 
-/// "Do not disturb" lasts until the user selects another status.
+/// The end time of a notification pause that never expires. "Do not disturb"
+/// uses it, because it lasts until the user selects another status.
 inline constexpr unix_ms paused_for_ever = std::numeric_limits<unix_ms>::max();
 
 /// The time until which the user's notifications are deferred, or 0 if they are

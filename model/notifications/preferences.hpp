@@ -1,4 +1,5 @@
-// User preferences: blocks, notification levels, folders and unread markers.
+// User preferences: blocked users, notification levels, folders and unread
+// markers.
 //
 // These structs are stored on disk, so new fields must be appended and have a
 // default (support/codec.hpp).
@@ -71,8 +72,8 @@ to_string(conv_folder folder) noexcept {
   return "unknown";
 }
 
-/// The seqs up to which messages and mentions were muted by the member's
-/// previous notification levels.
+/// The sequence numbers up to which messages and mentions were muted by the
+/// member's previous notification levels.
 struct silenced_seqs {
   message_seq messages{};
   message_seq mentions{};
@@ -88,7 +89,7 @@ struct unread_mark {
   bool operator==(const unread_mark&) const = default;
 };
 
-/// A message's seq and author.
+/// A message's sequence number and author.
 struct authored_seq {
   user_id from{};
   message_seq seq{};
@@ -131,7 +132,8 @@ inline void drop_up_to(author_list& authors, message_seq seq) {
   std::erase_if(authors, [seq](const auto& known) { return known.seq <= seq; });
 }
 
-/// Outbox task: propagates a block or unblock to other shards.
+/// A queued task that notifies other shards that a user was blocked or
+/// unblocked.
 struct block_change {
   static constexpr unsigned wire_id = 5; // variant tag in outbox_row
 

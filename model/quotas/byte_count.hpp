@@ -34,7 +34,8 @@ public:
                      : static_cast<std::uint32_t>((wait - 1) / 1'000'000 + 1);
   }
 
-  /// Whether this object can be deleted without losing a relevant count.
+  /// Whether this counter can be discarded: its unreported bytes are
+  /// negligible, and the user is not currently over quota.
   [[nodiscard]] bool may_forget(time now) const noexcept {
     return untold_.load(std::memory_order_relaxed)
              <= limits::bytes_forgotten_max

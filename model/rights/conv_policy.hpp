@@ -5,7 +5,8 @@
 
 namespace caucus {
 
-/// Which members the conversation is read-only for. Services can always write.
+/// Which members the conversation is read-only for. API clients can always
+/// write.
 enum class read_only_mode : std::uint8_t {
   off = 0,
   members = 1, // admins and owners can still write

@@ -40,12 +40,13 @@ namespace caucus {
 }
 
 /// Restricts `conv` to the history that `member` may see. Every read on behalf
-/// of a member must use the result, in which hidden entries look like expired
+/// of a member must use the result, in which hidden messages look like expired
 /// ones.
 [[nodiscard]] inline conversation_row seen_by(conversation_row conv,
                                               const member_row& member) {
   conv.first_seq = std::max(conv.first_seq, member.first_seq);
-  // The member may have joined after `conv` was read.
+  // Keep the latest sequence number (`head`) consistent with `first_seq`,
+  // because the member may have joined after `conv` was read from storage.
   conv.head = std::max(conv.head, previous_seq(conv.first_seq));
   std::erase_if(conv.pins, [&](auto seq) { return seq < conv.first_seq; });
   return conv;

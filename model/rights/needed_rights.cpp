@@ -5,8 +5,9 @@ namespace caucus {
 
 namespace {
 
-/// The visitor passed to a command's `named_rights`. The last parameter of its
-/// methods describes the condition for the API reference.
+/// Collects the permissions that a command lists in its `named_rights` method.
+/// The last parameter of its methods describes the condition for the API
+/// reference.
 ///
 /// If `named_rights` is empty, only roles are checked. Such a command must not
 /// reveal whether an unrelated user exists, unless the sender has the `find`
@@ -36,7 +37,7 @@ needed_rights rights_needed_by(const frame::op& op, const user_id& sender) {
   right_collector need{sender};
   visit(
     [&need]<class Command>(const Command& command) {
-      // Admins and services have all permissions.
+      // Admins and API clients have all permissions.
       if constexpr (Command::declared.sender == user_role::member)
         command.named_rights(need);
     },

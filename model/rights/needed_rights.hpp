@@ -11,8 +11,8 @@ struct needed_rights {
   /// connection actor. Server defaults and conversation overrides are ignored,
   /// because they are not sanctions against this user.
   right_set not_denied{};
-  /// Checked by the conversation actor, or by the state machine for commands
-  /// that bypass that actor.
+  /// Permissions required in the conversation. Checked by the conversation
+  /// actor, or by the state machine for commands that bypass that actor.
   right_set in_conversation{};
   /// A view of the command's new message body, if any. A body with fields other
   /// than `text` requires the `custom` permission.

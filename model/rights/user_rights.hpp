@@ -7,7 +7,7 @@
 namespace caucus {
 
 /// A user's permissions. They are sent along with each command, because the
-/// conversation's shard cannot read the user's row. An empty optional means
+/// conversation's shard cannot read the user's account. An empty optional means
 /// that the user has all permissions by default.
 struct user_rights {
   right_set withheld{}; // denied by default, but an override can grant them
@@ -16,14 +16,16 @@ struct user_rights {
   bool operator==(const user_rights&) const = default;
 };
 
-/// `denied` is the `--deny` setting. Admins and services have all permissions.
+/// Computes a user's permissions. `denied` holds those that the `--deny`
+/// setting withholds by default. Admins and API clients have all permissions.
 [[nodiscard]] std::optional<user_rights> rights_of_user(const user_row& user,
                                                         right_set denied);
 
 /// The user's permissions without any conversation's overrides.
 [[nodiscard]] right_set own_rights(const std::optional<user_rights>& user);
 
-/// The user's permissions in `conv`. A `privileged` service or admin has all.
+/// The user's permissions in `conv`. An API client or server admin
+/// (`privileged`) has all permissions.
 [[nodiscard]] right_set rights_in(const conversation_row& conv,
                                   const std::optional<user_rights>& user,
                                   bool privileged);

@@ -22,7 +22,7 @@ struct server_settings {
     = std::chrono::days{limits::feed_days_default};
   std::chrono::seconds purge_interval = limits::purge_interval_default;
   std::chrono::seconds stream_silence = limits::stream_silence;
-  std::chrono::seconds replace_after // 0 pauses self-healing
+  std::chrono::seconds replace_after // 0 pauses re-replication
     = limits::replace_after_default;
   bool has_search = true;
   link_preview_mode link_previews = link_preview_mode::people;

@@ -1,4 +1,4 @@
-// The server's settings, as the control group stores them
+// The server's settings, as the Raft group for cluster metadata stores them
 // (docs/internals/decisions/0080-settings-and-options.md).
 #pragma once
 
@@ -21,24 +21,27 @@ struct setting_row {
   bool operator==(const setting_row&) const = default;
 };
 
-/// A setting without a row has its default.
+/// The stored settings. A setting that is not in the list has its default
+/// value.
 using setting_rows = std::vector<setting_row>;
 
 struct stored_settings {
   static constexpr version_number added_in = 3;
 
   setting_rows rows{};
-  /// Settings for which the nodes of an rc.1 cluster had conflicting options.
+  /// Settings for which the nodes of an rc.1 cluster had conflicting
+  /// command-line options.
   std::vector<std::string> undecided{};
-  /// True if the cluster has ever had several nodes. Node options that were
-  /// ignored then must stay ignored after it shrinks to one node or is
-  /// restored.
+  /// True if the cluster has ever had several nodes. A node's command-line
+  /// options that were ignored at that time must stay ignored after the cluster
+  /// shrinks to one node or is restored.
   bool is_clustered = false;
 
   bool operator==(const stored_settings&) const = default;
 };
 
-/// The control group setting that holds the `stored_settings`.
+/// The name under which the cluster metadata stores all server settings
+/// (`stored_settings`).
 inline constexpr std::string_view setting_server = "server";
 
 } // namespace caucus

@@ -21,7 +21,8 @@ std::string encode_base64(std::string_view bytes, int variant) {
 }
 
 std::optional<std::string> decode_base64(std::string_view text, int variant) {
-  // libsodium 1.0.18 accepts bytes above 127 as the last Base64 digit.
+  // Reject non-ASCII bytes here, because libsodium 1.0.18 accepts bytes above
+  // 127 as the last Base64 digit.
   if (std::ranges::any_of(text, [](unsigned char byte) { return byte > 127; }))
     return std::nullopt;
   std::string bytes(text.size(), '\0');

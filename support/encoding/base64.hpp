@@ -19,7 +19,7 @@ namespace caucus {
 /// Returns nullopt unless `text` is canonical padded Base64.
 [[nodiscard]] std::optional<std::string> from_base64(std::string_view text);
 
-/// Uses lowercase digits.
+/// Encodes `bytes` as lowercase hex digits.
 [[nodiscard]] std::string to_hex(std::string_view bytes);
 
 } // namespace caucus

@@ -68,7 +68,7 @@ private:
   };
 
   /// A CBOR value with no JSON equivalent. Once it has been parsed, its output
-  /// is replaced with `instead`.
+  /// is replaced with the placeholder in the `instead` field.
   struct refusal {
     std::size_t start;
     std::size_t level; // nesting depth
@@ -381,8 +381,9 @@ private:
     // one, stop at -2^63.
     if (whole && *whole > 0 && *whole <= std::uint64_t{1} << 63)
       return append_head(out_, negative, *whole - 1);
-    // Out of range, strtod returns infinity or 0, as JSON.parse does. Its
-    // decimal point depends on the locale, so the node keeps the locale "C".
+    // For a number that is out of range, strtod returns infinity or 0, as
+    // JSON.parse does. Its decimal point depends on the locale, so the node
+    // keeps the locale "C".
     const auto real = std::strtod(std::string{raw}.c_str(), nullptr);
     out_.push_back('\xFB');
     append_big_endian(out_, std::bit_cast<std::uint64_t>(real), 8);
@@ -412,7 +413,7 @@ void append_cbor_array(std::string& cbor, std::uint64_t count) {
 }
 
 shared_bytes cbor_frames::of(const shared_bytes& json) {
-  // Skip the cache if the frame is not shared with another socket.
+  // Skip the cache if no other socket will send the same JSON.
   if (json.use_count() == 1)
     return std::make_shared<const std::string>(json_to_cbor(*json));
   if (copies_.size() == copies_max)

@@ -13,8 +13,9 @@
 
 namespace caucus {
 
-/// Whether a client's frame is CBOR. The first byte decides: no UTF-8 text, and
-/// so no JSON, can start with the first byte of a CBOR map or array.
+/// Whether a client's WebSocket message is CBOR. The first byte decides: no
+/// UTF-8 text, and so no JSON, can start with the first byte of a CBOR map or
+/// array.
 [[nodiscard]] inline bool is_cbor_frame(std::string_view frame) noexcept {
   return !frame.empty() && (static_cast<unsigned char>(frame[0]) >> 6) == 2;
 }
@@ -40,14 +41,15 @@ namespace caucus {
 /// Appends a CBOR array header. The caller must then append `count` values.
 void append_cbor_array(std::string& cbor, std::uint64_t count);
 
-/// Caches the CBOR encoding of an I/O thread's recent frames, so that a frame
-/// sent to many sockets is converted only once.
+/// Caches the CBOR encoding of an I/O thread's recent outgoing events, so that
+/// an event sent to many sockets is converted only once.
 class cbor_frames {
 public:
-  /// Returns the CBOR encoding of `json`, and caches it if the frame is shared.
+  /// Returns the CBOR encoding of `json`, and caches it if other sockets share
+  /// the same JSON.
   [[nodiscard]] shared_bytes of(const shared_bytes& json);
 
-  /// The number of cached frames, at most `copies_max`.
+  /// The number of cached CBOR encodings, at most `copies_max`.
   [[nodiscard]] std::size_t size() const noexcept { return copies_.size(); }
 
   static constexpr std::size_t copies_max = 128;

@@ -145,7 +145,8 @@ private:
     return at_ != start;
   }
 
-  /// Without an exponent, only a very long number is beyond a double's range.
+  /// Whether the number certainly fits in a double. Without an exponent, only a
+  /// very long number is beyond a double's range.
   static bool is_safe(std::string_view number) noexcept {
     constexpr std::size_t digits_max = 300;
     return number.size() <= digits_max

@@ -29,7 +29,8 @@ struct json_value {
   std::string_view raw;
 };
 
-/// An error that invalidates one command, but not the rest of its frame.
+/// An error that invalidates one command, but not the other commands in the
+/// same WebSocket message.
 struct json_flaw {
   std::size_t at = 0; // byte offset in the JSON
   std::string_view why;
@@ -45,7 +46,8 @@ using json_flaws = std::vector<json_flaw>; // sorted by `at`
                                                std::size_t depth_max,
                                                json_flaws& flaws);
 
-/// Like the overload above, but treats the first flaw as an error.
+/// Like the overload above, but also returns an error for excessive nesting or
+/// an out-of-range number.
 [[nodiscard]] std::string_view find_json_error(std::string_view text,
                                                std::size_t depth_max);
 

@@ -8,7 +8,8 @@
 
 namespace caucus {
 
-/// Uses uppercase hex digits, which S3 signatures require.
+/// Percent-encodes `text` with uppercase hex digits, which S3 signatures
+/// require.
 [[nodiscard]] inline std::string url_encoded(std::string_view text) {
   constexpr const char* digits = "0123456789ABCDEF";
   std::string out;

@@ -20,7 +20,7 @@ struct utf8_piece {
   char32_t point = 0; // U+FFFD if invalid
 };
 
-/// `text` must not be empty.
+/// Decodes the first code point of `text`, which must not be empty.
 [[nodiscard]] utf8_piece first_piece(std::string_view text) noexcept;
 
 /// Appends a code point, which must not be a surrogate.
