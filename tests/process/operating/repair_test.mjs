@@ -185,7 +185,8 @@ test("a setup link is invalidated if only its reservation has survived", async t
 
 test("a node that has lost its identity is still recognised as a single node", () =>
   withMessages(async (node, ann, conv) => {
-    damage(node, 16384, 0);
+    // Destroy the node's first writes, up to Ann's account, which the test needs afterwards.
+    damage(node, readFileSync(walOf(node)).indexOf("$argon2"), 0);
     await repair(node);
     assert.equal((await history(node, ann, conv)).filter(one => one.body).length, count);
   }));
