@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-namespace silence_watch_test {
+namespace stream_timeouts_test {
 
 using namespace caucus;
 
@@ -34,4 +34,4 @@ TEST_CASE("a stream times out one full interval after its last append") {
   CHECK(silent_at(5300).at(0).author == ann);
 }
 
-} // namespace silence_watch_test
+} // namespace stream_timeouts_test

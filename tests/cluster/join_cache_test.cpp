@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-namespace join_memory_test {
+namespace join_cache_test {
 
 using namespace caucus;
 using caucus::cluster::join_cache;
@@ -60,4 +60,4 @@ TEST_CASE("any number of refusals uses limited memory") {
   CHECK(memory.find(1, {})); // a node that has joined is remembered
 }
 
-} // namespace join_memory_test
+} // namespace join_cache_test

@@ -6,7 +6,7 @@
 #include <map>
 #include <random>
 
-namespace term_trail_test {
+namespace term_index_test {
 
 using namespace caucus;
 using namespace caucus::replication;
@@ -88,4 +88,4 @@ TEST_CASE("after any operations, the trail agrees with a map") {
   }
 }
 
-} // namespace term_trail_test
+} // namespace term_index_test
