@@ -15,8 +15,8 @@ requires std::same_as<const Row, const button>
 void describe(auto& d, Row& row) {
   d.object("Action", "A button attached to a message.");
   d.required("id", row.id, api::text(1, limits::action_id_bytes_max),
-             "Identifies the button. Click entries retain this id even after "
-             "the message is deleted.");
+             "Identifies the button. Stored click events keep this id even "
+             "after the message is deleted.");
   d.required("label", row.label,
              api::line(1, limits::action_label_characters_max));
 }
@@ -25,26 +25,27 @@ void describe(auto& d, Row& row) {
 /// decided approval message and in the `message.acted` event.
 void describe_click_record(auto& d, auto& click) {
   d.optional("credential", click.credential, api::credential);
-  d.optional("key", click.key,
-             "The API key or service that sent the deciding click, or that "
-             "issued the token used for the click.");
   d.optional(
-    "edited", click.edited_ms, api::sent_time,
-    "The message's `edited` timestamp at the time of the deciding click.");
+    "key", click.key,
+    "The API key or service through which the approval was decided: it either "
+    "sent the button click or issued the token used for it.");
+  d.optional("edited", click.edited_ms, api::sent_time,
+             "The message's `edited` timestamp when a button click decided the "
+             "approval.");
 }
 
 template <class Row>
 requires std::same_as<const Row, const button_decision>
 void describe(auto& d, Row& row) {
-  d.object("Decision", "The first click on an approval (a message with "
-                       "`once`), which decides the outcome.");
+  d.object("Decision", "The outcome of an approval request (a message with "
+                       "`once`), decided by the first button click.");
   d.required("by", row.by);
   d.required("action", row.action, api::clicked_action);
   d.required("ts", row.at_ms, api::sent_time);
   describe_click_record(d, row);
   d.optional("body", row.body, api::stored_body,
-             "The message body at the time of the decision. Present only if "
-             "the message was edited afterwards.");
+             "The message body when a button click decided the approval. "
+             "Present only if the message was edited afterwards.");
 }
 
 /// The button fields that the message's author sets.
@@ -52,9 +53,9 @@ void describe_buttons(auto& d, auto& buttons) {
   d.optional("actions", buttons.actions, api::list(1, limits::actions_max),
              "Buttons that users can click with `msg.act`. Without `once`, the "
              "buttons form a poll.");
-  d.optional(
-    "once", buttons.is_once,
-    "If true, the message is an approval: only the first click succeeds.");
+  d.optional("once", buttons.is_once,
+             "If true, the message is an approval request: only the first "
+             "button click succeeds.");
   d.optional("for", buttons.allowed, api::list(1, limits::action_users_max),
              "The users who may click a button. Defaults to all members.");
 }

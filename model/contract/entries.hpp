@@ -62,9 +62,10 @@ void describe(auto& d, const conv_entry& entry) {
   d.optional("pinned", message.pinned);
   d.include(button_set{});
   d.optional("reply_to", thread.reply_to);
-  d.optional("reply_to_user", message.reply_to_user,
-             "The author of the `reply_to` message. The reply counts as a "
-             "mention of that user. Omitted if the author is `from`.");
+  d.optional(
+    "reply_to_user", message.reply_to_user,
+    "The author of the `reply_to` message. The reply counts as a mention of "
+    "that user. Omitted if the sender replied to their own message.");
   d.optional("thread", thread.root, "The seq of the thread's root message.");
   d.optional("reply_number", thread.reply_number, api::number(1));
   d.optional("thread_only", thread.is_thread_only,
@@ -138,8 +139,8 @@ void describe_entry(auto& d, entry_header header, const click_entry& click) {
 void describe_entry(auto& d, entry_header header,
                     const members_added_entry& added) {
   d.event("conv.member_added", "Members were added to a group.",
-          "If `members` contains only `from`, that user joined the group. Not "
-          "emitted in groups of more than 100 members.");
+          "If `members` contains only `from`, that user joined the group on "
+          "their own. Not emitted in groups of more than 100 members.");
   d.include(header);
   d.required("members", added.users, api::list(1));
 }
@@ -167,8 +168,8 @@ void describe_entry(auto& d, entry_header header, const mute_entry& mute) {
 /// for changes to a chat group's settings.
 void describe_conv_updated(auto& d, entry_header header) {
   d.event("conv.updated", "A group's settings or member roles changed.",
-          "The event contains either `members` and `role`, or all of the "
-          "group's settings.");
+          "A role change contains `members` and `role`. A settings change "
+          "contains all of the group's settings.");
   d.include(header);
 }
 

@@ -124,8 +124,8 @@ void describe(auto& d, const authored_seq& mention) {
   d.required("seq", mention.seq);
   d.required("from", mention.from);
   d.optional("target", mention.target,
-             "The seq of the edited message, if `seq` refers to an edit that "
-             "added the mention.");
+             "The seq of the edited message. Present if an edit added the "
+             "mention, in which case `seq` identifies that edit.");
 }
 
 void describe(auto& d, const unread_reply& reply) {
@@ -135,8 +135,8 @@ void describe(auto& d, const unread_reply& reply) {
   d.required("seq", reply.message.seq);
   d.required("from", reply.message.from);
   d.optional("target", reply.message.target,
-             "The seq of the edited reply, if `seq` refers to an edit that "
-             "added the mention.");
+             "The seq of the edited reply. Present if an edit added the "
+             "mention, in which case `seq` identifies that edit.");
   d.optional("mention", reply.is_mention,
              "True if the reply mentions the caller.");
 }
@@ -170,7 +170,8 @@ void describe(auto& d, const user_row& row) {
   d.optional("avatar", row.avatar, api::avatar);
   d.required("role", row.role, api::server_role);
   d.optional("operator", row.is_operator,
-             "True if the user is an operator as well as an admin.");
+             "True if the user is an operator: an admin who can also manage "
+             "API keys, webhooks and the cluster.");
   d.required("disabled", row.disabled, "If true, the user cannot log in.");
   d.required("claimed", !row.unclaimed,
              "True once a login method has been set up for the account.");

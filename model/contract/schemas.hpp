@@ -22,9 +22,9 @@ inline constexpr auto user
 inline constexpr auto conv
   = opaque(1, limits::conv_bytes_max)
       .named("ConvId", "A conversation id. Clients must treat it as opaque.");
-inline constexpr auto seq
-  = number(1).named("Seq", "A sequence number: the position of an entry, such "
-                           "as a message or an edit, in its conversation.");
+inline constexpr auto seq = number(1).named(
+  "Seq", "A sequence number: the position of a message or other stored event, "
+         "such as an edit, in its conversation.");
 inline constexpr auto id
   = by_type.matching("^[1-9][0-9]{0,19}$")
       .named("Id", "A 64-bit id as a decimal string. Within a conversation, "
@@ -53,8 +53,8 @@ inline constexpr auto until
   = number(snowflake::epoch_ms, limits::import_time_max)
       .refused_with(sent_time.refusal);
 inline constexpr auto mute_end = until.or_zero().named(
-  "MuteEnd", "When the member's timeout ends, in Unix milliseconds. 0 lifts "
-             "the timeout immediately.");
+  "MuteEnd", "When a timed-out (muted) member may write again, in Unix "
+             "milliseconds. 0 lifts the timeout immediately.");
 inline constexpr auto last_seen = number(0).named(
   "LastSeen", "When the user was last online, in Unix milliseconds. 0 if the "
               "user has never been online.");
@@ -134,12 +134,12 @@ inline constexpr auto reaction
                          "visible characters are rejected.");
 inline constexpr auto clicked_action
   = text(0, limits::action_id_bytes_max)
-      .named("ActionId",
-             "The `id` of a button. An empty string retracts the vote.");
+      .named("ActionId", "The `id` of a button. An empty string retracts the "
+                         "caller's vote in a poll.");
 inline constexpr auto credential = by_type.named(
   "CredentialKind",
-  "How the deciding click was authenticated: a password or SSO `login`, a "
-  "`token` from a backend or an external issuer, or an API `key`.");
+  "How the user who decided the approval was authenticated: a password or SSO "
+  "`login`, a `token` from a backend or an external issuer, or an API `key`.");
 inline constexpr auto vote_counts = number(0).list(1, limits::actions_max);
 inline constexpr auto closed_status
   = all_but({stream_status::open})
@@ -248,9 +248,9 @@ inline constexpr auto token_reason
   = one_of({errc::password_reset, errc::removal_pending, errc::account_removed,
             errc::login_too_old, errc::muted, errc::bad_new_otp})
       .named("TokenReason",
-             "A machine-readable refinement of the error code. `login_too_old` "
-             "and `muted` refine `forbidden`, `bad_new_otp` refines `bad_otp`, "
-             "and the others refine `bad_token`. Ignore unknown values.");
+             "A machine-readable error subcode. `login_too_old` and `muted` "
+             "accompany `forbidden`, `bad_new_otp` accompanies `bad_otp`, and "
+             "the others accompany `bad_token`. Ignore unknown values.");
 inline constexpr auto error_code
   = all_but({errc::none, errc::not_leader, errc::node_taken, errc::node_removed,
              errc::overloaded, errc::incompatible, errc::password_reset,

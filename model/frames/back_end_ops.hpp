@@ -56,8 +56,9 @@ struct user_put {
     d.optional("restricted", restricted, api::restricted);
     d.optional("rights", rights);
     d.optional("operator", is_operator,
-               "Whether the user is an operator. True also assigns the `admin` "
-               "role. Only operators may set this field.");
+               "Whether the user is an operator, who can manage API keys, "
+               "webhooks and the cluster. True also assigns the `admin` role. "
+               "Only operators may set this field.");
     d.optional("password_hash", password_hash,
                api::text(0, limits::hash_bytes_max),
                "An Argon2id hash such as `$argon2id$v=19$m=65536,t=2,p=1$...`. "
@@ -275,8 +276,9 @@ struct conv_put {
     d.optional("members", members, api::members);
     d.optional("data", data, api::new_data);
     d.optional("public", is_public,
-               "If true, any user can find and join the group while `open` is "
-               "set. Applies only when the group is created.");
+               "If true, the group is listed in the group directory, and any "
+               "user can join it, as long as `open` is also true. Applies only "
+               "when the group is created.");
     d.optional("restore", restore,
                "Allows creating a group with a `g:...` id, to restore an "
                "export. Only services may set this field.");

@@ -53,9 +53,10 @@ struct msg_act {
                "The `edited` timestamp of the message version that the caller "
                "saw. Omit it if that version was unedited.");
     d.error(errc::message_not_found, "The message does not exist.");
-    d.error(errc::conflict, "The approval was already decided, the message has "
-                            "since been edited, its stream is not `done`, or "
-                            "the `cid` was used for a different request.");
+    d.error(errc::conflict,
+            "The approval was already decided, the message has since been "
+            "edited, it is a streamed message whose status is not `done`, or "
+            "the `cid` was used for a different request.");
   }
 
   /// Clicking a button requires no permission, so that even users who may only

@@ -54,8 +54,8 @@ struct conv_create {
             "`title`, `topic`, `data` and `open` are valid only for groups");
     d.error(errc::user_not_found, "A user in `members` does not exist.");
     d.error(errc::too_many_members, "The group would exceed the member limit.");
-    d.error(errc::too_large,
-            "A user in `members` has reached the conversation limit.");
+    d.error(errc::too_large, "A user in `members` already belongs to the "
+                             "maximum number of conversations.");
   }
 
   void named_rights(auto& need) const {
@@ -99,8 +99,8 @@ struct conv_add {
     d.required("members", members, api::people_change);
     d.error(errc::user_not_found, "A user in `members` does not exist.");
     d.error(errc::too_many_members, "The group would exceed the member limit.");
-    d.error(errc::too_large,
-            "A user in `members` has reached the conversation limit.");
+    d.error(errc::too_large, "A user in `members` already belongs to the "
+                             "maximum number of conversations.");
   }
 
   void named_rights(auto& need) const {
@@ -142,8 +142,8 @@ struct conv_remove {
     d.required("conv", conv);
     d.required("members", members, api::people_change);
     d.error(errc::conflict, "The group would be left without an owner.");
-    d.error(errc::not_member,
-            "The group has no record of any user in `members`.");
+    d.error(errc::not_member, "None of the users in `members` is a current or "
+                              "known former member of the group.");
   }
 
   void named_rights(auto& need) const {
@@ -178,7 +178,9 @@ struct conv_join {
     d.method("join(conv)");
     d.required("conv", conv);
     d.error(errc::too_many_members, "The group is full.");
-    d.error(errc::too_large, "The caller has reached the conversation limit.");
+    d.error(
+      errc::too_large,
+      "The caller already belongs to the maximum number of conversations.");
   }
 
   void named_rights(auto& need) const { need.own(right::start); }

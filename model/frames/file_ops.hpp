@@ -198,8 +198,8 @@ struct upload_terms {
     added_field{&upload_terms::thumbnails, 3}};
 
   void describe(auto& d) const {
-    d.object("UploadTerms",
-             "The server's upload limits, or `off` if uploads are disabled.");
+    d.object("UploadTerms", "The server's upload limits. If uploads are "
+                            "disabled, the `off` field gives the reason.");
     d.optional("off", off, "The reason why uploads are disabled.");
     d.optional("max_file", api::when(off.empty(), max_file),
                "The maximum file size in bytes.");
@@ -226,8 +226,9 @@ struct file_status {
     d.optional("conv", file.conv,
                "The conversation that the file was uploaded to. Omitted for "
                "the owner's avatar.");
-    d.optional("seq", file.seq,
-               "The seq of the entry that the file is attached to.");
+    d.optional(
+      "seq", file.seq,
+      "The seq of the message or other conversation event that uses the file.");
     d.optional("name", file.name, api::opaque(0, limits::file_label_bytes_max));
     d.required("size", file.size, "The file size in bytes.");
     d.required("stored", file.state != file_state::begun);

@@ -93,7 +93,7 @@ struct presence_batch_event {
   std::vector<presence_row> rows;
 
   void describe(auto& d) const {
-    d.event("presence.batch", "Presence changes in a watched group.",
+    d.event("presence.batch", "Presence changes of a group's members.",
             "Sent at most once per second for each group that the connection "
             "subscribed to with `presence.watch`.");
     d.required("conv", conv);
@@ -213,9 +213,8 @@ struct resync_event {
   std::uint32_t within_ms = 0;
 
   void describe(auto& d) const {
-    d.event(
-      "resync", "The client may have missed events.",
-      "Call `sync` after a random delay, up to the time given in the event.");
+    d.event("resync", "The client may have missed events.",
+            "Call `sync` after a random delay of at most `within_ms`.");
     d.required("within_ms", within_ms);
   }
 };
@@ -225,10 +224,10 @@ struct goaway_event {
   std::string url;
 
   void describe(auto& d) const {
-    d.event("goaway", "The node is shutting down.",
-            "Reconnect after the given delay. If `url` is present, connect to "
-            "that node. The URL has the same format as in the response to `GET "
-            "/api/v1/route`.");
+    d.event(
+      "goaway", "The node is shutting down.",
+      "Reconnect after `delay_ms`. If `url` is present, connect to that node. "
+      "The URL has the same format as in the response to `GET /api/v1/route`.");
     d.required("delay_ms", delay_ms);
     d.optional("url", url);
   }
@@ -248,7 +247,9 @@ struct conv_expired_event {
   message_seq first_seq;
 
   void describe(auto& d) const {
-    d.event("conv.expired", "Old entries were deleted by the retention policy.",
+    d.event("conv.expired",
+            "A conversation's old messages and events were deleted by the "
+            "retention policy.",
             "This event may be lost. Conversation objects and history pages "
             "also contain `first_seq`.");
     d.required("conv", conv);

@@ -133,8 +133,8 @@ struct hook_info {
                "webhook requires.");
     d.optional("refused", hook.refused_ms, api::time);
     d.optional("refusal", api::when(hook.refused_ms != 0, hook.refusal),
-               "The error message of the most recently rejected post. "
-               "`refused` holds its timestamp.");
+               "The error message from the last time that a post to this "
+               "webhook was rejected. The `refused` field holds that time.");
   }
 };
 

@@ -486,8 +486,8 @@ struct mark_delivered {
   void describe(auto& d) {
     d.about("Sends a delivery receipt, which advances the caller's delivery "
             "position.",
-            "Positions only move forward, and never beyond the conversation's "
-            "latest seq.");
+            "A read or delivery position only moves forward, and never beyond "
+            "the conversation's latest seq.");
     d.method("markDelivered(conv, seq)");
     d.required("conv", conv);
     d.required("seq", seq, api::head);
@@ -518,8 +518,8 @@ struct mark_read {
   void describe(auto& d) {
     d.about("Sends a read receipt, which advances the caller's read and "
             "delivery positions.",
-            "Positions only move forward, and never beyond the conversation's "
-            "latest seq.");
+            "A read or delivery position only moves forward, and never beyond "
+            "the conversation's latest seq.");
     d.method("markRead(conv, seq)");
     d.required("conv", conv);
     d.required("seq", seq, api::head);

@@ -28,15 +28,16 @@ struct conv_mute {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Times out a member, who then cannot write until the given time.",
+    d.about("Times out (mutes) a member, who then cannot write in the "
+            "conversation until the given time.",
             "Admins may time out regular members. Owners may time out any "
             "other member.");
     d.method("mute(conv, user, until)");
     d.required("conv", conv);
     d.required("user", user);
     d.required("until", until_ms, api::mute_end);
-    d.error(errc::not_member, "The user is not in this direct conversation. A "
-                              "group accepts non-members too.");
+    d.error(errc::not_member, "The user is not in this direct conversation. In "
+                              "a group, non-members can also be timed out.");
   }
 
   void named_rights(auto&) const {}
@@ -94,8 +95,8 @@ struct ban_info {
       "A banned user, who cannot rejoin the group unless an admin adds them.");
     d.required("user", user);
     d.optional("removed", was_removed,
-               "True if an admin removed the user. Such a ban remains after a "
-               "timeout ends.");
+               "True if an admin removed the user from the group. The user "
+               "then stays banned even after any timeout ends.");
     d.optional("muted_until", muted_until_ms, api::time);
   }
 };

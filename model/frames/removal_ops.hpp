@@ -61,9 +61,9 @@ struct account_remove {
 
   void describe(auto& d) {
     d.about("Permanently deletes the caller's account.",
-            "Requires a login within the last 2 minutes, unless a service "
-            "calls it with `as`. The server closes all of the user's "
-            "connections after responding.");
+            "The user must have logged in within the last 2 minutes, unless a "
+            "service acts on their behalf with `as`. The server closes all of "
+            "the user's connections after responding.");
     d.method("removeAccount()");
     d.required("messages", mode, api::removal);
   }

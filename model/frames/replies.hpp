@@ -109,7 +109,8 @@ struct hello_ok {
     d.optional("search", has_search,
                "True if message search (`msg.search`) is enabled.");
     d.optional("operator", is_operator,
-               "True if the user is an operator as well as an admin.");
+               "True if the user is an operator: an admin who can also manage "
+               "API keys, webhooks and the cluster.");
     d.optional("password_reset", last_reset);
     d.optional("cluster_version", cluster_version,
                "The cluster version, which determines the accepted commands "
@@ -179,16 +180,16 @@ struct entry_made {
   bool has_joins = false; // users joined a large group (no system message)
 
   void describe(auto& d) const {
-    d.object(
-      "Entered",
-      "The response to a command that adds an entry to the conversation.");
+    d.object("Entered", "The response to a command that stores an event, such "
+                        "as an edit, in the conversation's history.");
     const bool has_entry = seq != message_seq{};
     d.required("conv", conv);
     d.required("changed", has_entry || has_joins,
                "False if there was nothing to change.");
-    d.optional("seq", seq,
-               "The seq of the new entry. `seq`, `id` and `ts` are omitted if "
-               "nothing changed, or if members were added to a large group.");
+    d.optional(
+      "seq", seq,
+      "The seq of the event that the command stored. `seq`, `id` and `ts` are "
+      "omitted if nothing changed, or if members were added to a large group.");
     d.optional("id", api::when(has_entry, id));
     d.optional("ts", api::when(has_entry, snowflake::display_time(id, ts)),
                api::time);
@@ -226,16 +227,17 @@ struct history_page {
     d.required("conv", conv);
     d.entries_of(conv);
     if (range) {
-      d.object("Page", "The response to `msg.history`. It covers the entries "
-                       "from `from_seq` to `to_seq`.");
+      d.object("Page", "The response to `msg.history`. It covers the messages "
+                       "and events from `from_seq` to `to_seq`.");
       d.required("messages", messages, api::entries,
                  "Messages in their current state, and system messages, in "
                  "ascending seq order. With `entries`, also includes edits, "
                  "deletions, reactions, pins and button clicks.");
-      d.optional("changed", changed,
-                 "The current state of messages before `from_seq` that were "
-                 "changed by entries in this page's range, in ascending seq "
-                 "order. Present only when catching up.");
+      d.optional(
+        "changed", changed,
+        "Older messages (before `from_seq`) that were modified by events in "
+        "this page's range. They are returned in their current state, in "
+        "ascending seq order. Present only when reading forward with `after`.");
       d.include(*range);
       d.required("first_seq", first_seq, api::first_seq);
     } else {
@@ -296,11 +298,13 @@ struct conv_summary {
     d.optional("public", is_group && conv.is_public,
                "True if the group was created with `public`. See `conv.put`.");
     d.optional("role", api::when(is_group, role), api::role);
-    d.optional("start", conv.start,
-               "Present if the id was reused after a conversation was deleted. "
-               "Entries before this seq belonged to the deleted conversation.");
-    d.optional("joined_after", joined_after,
-               "The seq after which the caller became a member.");
+    d.optional(
+      "start", conv.start,
+      "Present if the id was reused after a conversation was deleted. Sequence "
+      "numbers below this value belonged to the deleted conversation.");
+    d.optional(
+      "joined_after", joined_after,
+      "The conversation's latest seq just before the caller became a member.");
     d.required("first_seq", conv.first_seq, api::first_seq);
     d.required("head", conv.head, api::head);
     d.required("delivered", delivered, api::head);
@@ -476,8 +480,8 @@ struct sync_row {
   bool marks_changed = false;
 
   void describe(auto& d) const {
-    d.object("SyncRow", "The changes to one conversation, covering the entries "
-                        "from `from_seq` to `to_seq`.");
+    d.object("SyncRow", "The changes to one conversation, covering the "
+                        "messages and events from `from_seq` to `to_seq`.");
     d.include(summary);
     d.required(
       "messages", messages, api::entries,
@@ -487,11 +491,11 @@ struct sync_row {
       "See the field of the same name in the response to `msg.history`.");
     d.include(range);
     d.required("complete", complete,
-               "True if the result covers all entries after `since`, up to the "
-               "latest seq (`head`).");
+               "True if the result covers all messages and events after "
+               "`since`, up to the latest seq (`head`).");
     d.optional("unfinished", unfinished,
-               "Messages that are still streaming and are in neither "
-               "`messages` nor `changed`, with their text so far.");
+               "Messages that are still streaming, with their text so far. "
+               "Excludes those already listed in `messages` or `changed`.");
     d.optional("more_unfinished", more_unfinished,
                "True if `unfinished` was truncated.");
     d.optional("marks_changed", marks_changed,

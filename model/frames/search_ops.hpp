@@ -40,7 +40,8 @@ struct msg_search {
 
   void describe(auto& d) {
     d.about("Searches messages by text, author, time or attachments.",
-            "A search without any of these criteria returns no results.");
+            "A search without a text, author, time or attachment filter "
+            "returns no results.");
     d.method("searchMessages()");
     d.optional("text", text, api::opaque(0, limits::search_text_bytes_max));
     d.optional("conv", conv,

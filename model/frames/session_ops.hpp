@@ -141,19 +141,19 @@ struct sync {
     d.about(
       "Returns the conversations that changed since the client last synced.",
       "Results are sorted bytewise by `conv`, and each conversation appears at "
-      "most once. A conversation that neither `cursor` nor `since` covers is "
-      "returned with up to 50 of its latest messages.");
+      "most once. If neither `cursor` nor `since` gives a position for a "
+      "conversation, up to 50 of its latest messages are returned.");
     d.method("sync(since)");
     d.route("GET", "/api/v1/sync", "sync");
     d.route("POST", "/api/v1/sync", "sync_long");
     d.optional("since", since, api::since,
                "Maps each conversation to the seq up to which the client has "
-               "all entries, or to 0 if the client has none.");
+               "all messages and events, or to 0 if the client has none.");
     d.optional("after", after, api::after(limits::conv_bytes_max));
     d.optional("cursor", cursor, api::resume_cursor);
     d.error(errc::cursor_expired,
-            "The cursor predates a restore or an upgrade. Discard all cached "
-            "state, and sync again without a cursor.");
+            "The cursor predates a restore from backup or a server upgrade. "
+            "Discard all cached state, and sync again without a cursor.");
   }
 
   void named_rights(auto&) const {}

@@ -96,8 +96,8 @@ struct msg_close {
 
   void describe(auto& d) {
     d.about("Closes a streamed message.",
-            "Only the first close takes effect. Members other than the author "
-            "may only cancel the stream.");
+            "Closing an already closed message has no effect. Members other "
+            "than the author may only cancel the stream.");
     d.method("closeMessage(conv, seq, status)");
     d.required("conv", conv);
     d.required("seq", seq);

@@ -74,7 +74,7 @@ channels:
   check:
     address: null
     title: A POST request to a moderation webhook
-    description: Respond with status 200. Otherwise the server applies `on_failure`.
+    description: Respond with status 200. Otherwise the `on_failure` option of the webhook decides whether the message is stored.
     messages:
       check.request: { $ref: "#/components/messages/check.request" }
       check.answer: { $ref: "#/components/messages/check.answer" }
@@ -208,7 +208,7 @@ components:
           pattern: "^t=[0-9]+,v1=[0-9a-f]{64}$"
     PushNotification:
       oneOf:
-        - description: The latest unread message in a conversation that matches the user's notification level.
+        - description: A notification about the latest unread message in a conversation. Only messages that match the notification level count.
           type: object
           required: [type, user, conv, kind, seq, reason, from, unread]
           properties:
@@ -218,7 +218,7 @@ components:
             kind: { $ref: "#/components/schemas/Kind" }
             title: { $ref: "#/components/schemas/Title" }
             seq: { $ref: "#/components/schemas/Seq" }
-            cause: { $ref: "#/components/schemas/Seq", description: "The entry that triggered the notification, if it closed a stream or was an edit that added a mention." }
+            cause: { $ref: "#/components/schemas/Seq", description: "The seq of the event that triggered the notification. Present if that event ended a streamed message, or was an edit that added a mention." }
             thread: { $ref: "#/components/schemas/Seq" }
             reason: { type: string, enum: [message, thread, mention] }
             from: { type: string }

@@ -269,9 +269,9 @@ json events_json() {
   refs.front() = struct_schema<conv_entry>();
   define_union(
     "Entry",
-    "An item in `messages`: either a message in its current state (without "
-    "`ev`), "
-    "or another conversation entry, in the format of the event named by `ev`.",
+    "An item in a conversation's history (`messages`). An item without `ev` is "
+    "a message in its current state. An item with `ev` is a stored event of "
+    "that type, such as an edit or a membership change.",
     refs);
   return array_of(rows);
 }

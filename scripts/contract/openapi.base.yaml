@@ -15,7 +15,7 @@ info:
     Any request can return these errors:
 
     - 403: the request's origin is not allowed, or the caller lacks permission.
-    - 404 and 405: problem documents under `/api/`, plain text elsewhere. 405 includes an `Allow` header.
+    - 404 and 405: the body is JSON (RFC 9457) under `/api/`, and plain text elsewhere. 405 includes an `Allow` header.
     - 429, possibly without a body: too many connections or requests from the caller's IP address.
 servers:
   - url: /
@@ -56,7 +56,7 @@ paths:
     options:
       operationId: describeUploads
       tags: [files]
-      summary: Returns the server's tus capabilities
+      summary: Returns the supported versions and extensions of the tus upload protocol
       responses:
         "204": { description: "See `Tus-Version`, `Tus-Extension` and `Tus-Max-Size`." }
     post:
@@ -308,7 +308,7 @@ components:
       type: integer
       minimum: 0
     Problem:
-      description: A problem document (RFC 9457).
+      description: An error response in the Problem Details format (RFC 9457).
       type: object
       required: [type, title, status, detail, code]
       properties:
@@ -335,7 +335,7 @@ components:
         - type: array
           items: { $ref: "#/components/schemas/Answer" }
     Answer:
-      description: "`ok` or `err`, as on the WebSocket."
+      description: "The response to one command: `ok` on success or `err` on failure, as in the WebSocket API."
       type: object
       properties:
         re: { $ref: "#/components/schemas/Rid", description: "The command's `rid`, if it had one." }

@@ -144,8 +144,8 @@ struct key_revoke : named_key {
   using answer = struct trace_page;
 
   void describe(auto& d) {
-    d.about("Deletes an API key and revokes the access granted through it, one "
-            "page per call.",
+    d.about("Deletes an API key and revokes the access granted through it. "
+            "Each call revokes one page of grants.",
             "`after` may also be passed as a query parameter.");
     d.route("POST", "/api/v1/admin/keys/{name}/revoke", "revokeKey");
     named_key::describe(d);
@@ -163,13 +163,13 @@ struct token_key_rotate {
 
   void describe(auto& d) {
     d.about("Rotates the token signing key on all nodes.",
-            "Previous keys remain valid for `session-lifetime`, and for at "
-            "least 7 days, so no user is logged out.");
+            "Previous signing keys remain valid for `session-lifetime`, and "
+            "for at least 7 days, so no user is logged out.");
     d.route("POST", "/api/v1/admin/token-key/rotate", "rotateTokenKey");
-    d.optional(
-      "now", ends_older,
-      "If true, revokes the previous keys immediately, which invalidates their "
-      "tokens and closes the connections that use those tokens.");
+    d.optional("now", ends_older,
+               "If true, revokes the previous signing keys immediately, which "
+               "invalidates their tokens and closes the connections that use "
+               "those tokens.");
   }
 
   void audit(audit_line& line) const {

@@ -169,12 +169,12 @@ struct account_register : net::credentials {
                "The code from the setup link. Registers the user as an "
                "operator, regardless of the registration mode.");
     d.optional("invite", invite, card_code,
-               "The code from an invite link. An invite cannot be used to "
-               "claim an existing account.");
-    d.optional(
-      "activation", activation, card_code,
-      "The activation link that an operator created for this username. It can "
-      "also claim an existing account that has no login method yet.");
+               "The code from an invite link. An invite cannot be used to set "
+               "the password of an existing account.");
+    d.optional("activation", activation, card_code,
+               "The activation link that an operator created for this "
+               "username. It can also set the password of an existing account "
+               "that has no login method yet.");
     d.check(activation.empty() ? valid_own_name(user) : valid_user_id(user),
             "`user` must be 1 to 64 characters from a-z 0-9 _ . - and start "
             "with a letter or digit");
@@ -368,8 +368,8 @@ struct sign_on_finish : sign_on_step {
     d.required("code", code, oidc_text);
     d.optional("invite", invite, card_code, "The code from an invite link.");
     d.optional("activation", activation, card_code,
-               "An activation link, which selects the account on the user's "
-               "first login.");
+               "An activation link from an operator. On the user's first SSO "
+               "login, the link determines which account they get.");
     d.error(errc::forbidden,
             "The identity provider did not confirm the login, or the user is "
             "not allowed on this server. See `detail` for the cause.");

@@ -214,9 +214,10 @@ struct files_move : move_files {
                "credentials in its environment.");
     d.required_if(d.has("key_id"), "secret", to.secret, text,
                   "The secret access key. Required with `key_id`.");
-    d.optional("take_over", takes_over,
-               "If true, uses the file store even if it is a copy or belongs "
-               "to another cluster.");
+    d.optional(
+      "take_over", takes_over,
+      "If true, this cluster takes ownership of the destination, even if it is "
+      "a copy of a file store or belongs to another cluster.");
   }
 
   void audit(audit_line& line) const {

@@ -20,17 +20,19 @@ struct listed_login : login_info {
     d.optional("began_ms", began_ms, api::time);
     d.optional("renewed_ms", renewed_ms, api::time,
                "When the session's latest token was issued.");
-    d.required("expires_ms", expires_ms, api::time,
-               "When the session expires. An expired session is listed only "
-               "while it has a push device (`pushes`).");
+    d.required(
+      "expires_ms", expires_ms, api::time,
+      "When the session expires. An expired session is listed only while it "
+      "still has a device registered for push notifications (`pushes`).");
     d.optional(
       "address", address,
       "The IPv4 address or IPv6 /64 prefix that requested the latest token.");
     d.optional("agent", agent,
                "The `User-Agent` header of the latest token request. The value "
                "is client-supplied and unverified.");
-    d.optional("pushes", has_pushes,
-               "True if the session has registered a push device.");
+    d.optional(
+      "pushes", has_pushes,
+      "True if the session has registered a device for push notifications.");
   }
 };
 

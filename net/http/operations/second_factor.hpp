@@ -213,7 +213,8 @@ struct second_factor_remove {
             "removeSecondFactor");
     d.required("user", user);
     d.error(errc::user_not_found, "The user does not exist.");
-    d.error(errc::forbidden, "The account is the caller's own.");
+    d.error(errc::forbidden,
+            "The caller tried to remove 2FA from their own account.");
   }
 
   void audit(audit_line& line) const { line.add("user", user.value()); }
