@@ -454,7 +454,7 @@ bool replace_private_file(const std::filesystem::path& file,
 std::string store_secret(const std::filesystem::path& file,
                          std::string_view bytes) {
   if (!key_ring::has_valid_size(bytes.size()))
-    return failure(file, "the new content has an invalid size");
+    return failure(file, "the new signing key data has an invalid size");
   return replace_private_file(file, bytes)
            ? std::string{}
            : failure(file, std::strerror(errno));

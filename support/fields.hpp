@@ -37,7 +37,7 @@ template <class Struct, class Function>
 void with_fields([[maybe_unused]] Struct& value, Function function) {
   constexpr auto count = count_fields<std::remove_const_t<Struct>>();
   static_assert(count > 0 || std::is_empty_v<Struct>, "unsupported struct");
-  static_assert(count <= 40, "add a line below");
+  static_assert(count <= 40, "too many struct fields: add a case below");
   if constexpr (count == 0)
     function();
   CAUCUS_BIND(1, a)

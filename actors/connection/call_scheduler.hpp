@@ -92,7 +92,7 @@ public:
     if (leased_ == 0)
       return_lease(now);
     check_invariant(calls_.size() == queue_.size() + in_flight_,
-                    "each call is either queued or in flight");
+                    "each call must be either queued or in flight");
     return sendable;
   }
 
@@ -401,7 +401,7 @@ private:
   entry& end_attempt(ticket id) {
     auto& call = calls_.at(id);
     check_invariant(call.at == stage::in_flight,
-                    "each request gets one response");
+                    "each request must get exactly one response");
     auto& memory = shared_.response_memory;
     memory.set(memory.bytes() - call.needs.response_bytes);
     --in_flight_;
@@ -414,7 +414,8 @@ private:
 
   stall start_probe(std::string_view key) {
     auto* call = pop(stage::retry, key);
-    check_invariant(call != nullptr, "a stalled key has a call to retry");
+    check_invariant(call != nullptr,
+                    "a stalled call queue must have a call to retry");
     if (!call)
       return {};
     enqueue(*call, stage::resumed);

@@ -107,9 +107,9 @@ void client_commands::end_command(command_ref ref, errc code,
     [&](const auto& entry) { return entry.first == ref.ticket; });
   charge_cost(reading{.bytes = answer_bytes}.units());
   check_invariant(in_flight_ > 0 && (!ref.is_page || pages_ > 0),
-                  "each command gets one response");
+                  "each command must get exactly one response");
   check_invariant(pages_ <= in_flight_,
-                  "paged reads count as commands in flight");
+                  "paged reads must count as commands in flight");
   pages_ -= ref.is_page ? 1 : 0;
   --in_flight_;
   client_.quota.end_commands(1);

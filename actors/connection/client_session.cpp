@@ -236,9 +236,9 @@ void client_session::begin_session() {
   if (!stays)
     return;
   check_invariant(client_.user.value().empty(),
-                  "a connection's user never changes");
+                  "a connection's user must never change");
   check_invariant(released_.empty(),
-                  "commands queued after `hello` are not lost");
+                  "commands queued after `hello` must not be lost");
   client_.user = hello->user;
   client_.session = client_.services->new_session();
   // The relay actor, which delivers events, runs on this thread, so it

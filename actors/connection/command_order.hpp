@@ -67,7 +67,7 @@ public:
   void finish(ticket id) {
     const auto finished = entries_.extract(id);
     check_invariant(!finished.empty() && finished.mapped().is_released,
-                    "a command finishes once, after it has started");
+                    "a command must finish once, after it has started");
     bytes_ -= finished.mapped().bytes;
     const auto queue = finished.mapped().queue;
     --(finished.mapped().is_mark() ? queue->second.marks
@@ -77,7 +77,7 @@ public:
         && queue->second.waiting.empty())
       queues_.erase(queue);
     check_invariant(queues_.size() <= entries_.size(),
-                    "no queue outlives its commands");
+                    "command queues must not outnumber pending commands");
     if (barriers_.erase(id) > 0) {
       for (auto& [subject, held] : queues_)
         advance(held);

@@ -449,9 +449,9 @@ private:
 
   void start(ticket id, waiting_command& waiting) {
     check_invariant(!client_.user.value().empty(),
-                    "only authenticated clients run commands");
+                    "only authenticated clients may run commands");
     check_invariant(!session_.awaits_rights(),
-                    "no command starts with outdated permissions");
+                    "a command must not start with outdated permissions");
     auto& command = waiting.command;
     auto& by = waiting.by;
     if (waiting.looks_up_for != 0)

@@ -63,8 +63,9 @@ private:
       return answer;
     }
     if (context_.phase == load_phase::loaded && !lacks_rows(call)) {
-      check_invariant(queued_.empty(), "no call overtakes a call that is "
-                                       "waiting for the conversation to load");
+      check_invariant(queued_.empty(),
+                      "a call must not overtake a call that is waiting for the "
+                      "conversation to load");
       run_command(call, promise);
     } else {
       queued_.emplace_back(call, promise);
@@ -113,9 +114,9 @@ private:
   /// first `calls` requests in `queued_`.
   void on_loaded(const conv_snapshot& found, std::size_t calls) {
     check_invariant(context_.phase == load_phase::loading,
-                    "one load per conversation is in flight");
+                    "a conversation must have only one load in flight");
     check_invariant(calls <= queued_.size(),
-                    "calls wait until their rows are loaded");
+                    "calls must wait until their rows are loaded");
     auto& cached = context_.cached;
     if (std::exchange(is_load_stale_, false)
         || (cached && found.row

@@ -51,7 +51,7 @@ void conversation_context::retire_if_quiet() {
         retiring_ = false;
         check_invariant(
           !granted || calls.size() == 0,
-          "a conversation actor stops only when no calls are in flight");
+          "a conversation actor must not stop while calls are in flight");
         if (granted)
           self->quit();
       },

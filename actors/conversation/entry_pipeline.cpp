@@ -95,7 +95,7 @@ void entry_pipeline::propose_drafts() {
       return;
     }
     check_invariant(*id > context_.cached->floor(),
-                    "ids increase within a conversation");
+                    "message ids must increase within a conversation");
     context_.cached->issued(*id);
     auto* imported = get_if<import_messages>(&drafts_.front()->command);
     if (imported != nullptr && !number_next(*imported, *id))
@@ -267,10 +267,11 @@ void entry_pipeline::finish_entry(const draft& made,
       author != nullptr && author->unread && entry.is_message())
     members_.send_preferences(entry.from); // sending may clear `mark.unread`
   const auto& row = context_.cached->row();
-  check_invariant(entry.seq > row.head,
-                  "entries are published in order, each once");
+  check_invariant(
+    entry.seq > row.head,
+    "a conversation's events must be published in order, each once");
   check_invariant(!changes.row || changes.row->conv == context_.conv,
-                  "a result belongs to its conversation");
+                  "a command result must belong to this conversation");
   const bool had_channel = row.has_channel;
   const auto earlier_removal = row.last_removal;
   auto newcomers = context_.cached->update(written);
@@ -371,7 +372,7 @@ void entry_pipeline::send_removal(const entry_result& written,
                                          return std::ranges::binary_search(
                                            *staying.users, user);
                                        }),
-                  "a removed member receives no further entries");
+                  "a removed member must receive no further events");
   if (staying.group)
     staying.group->earlier_removal = earlier_removal;
   send_to_users(context_.self, context_.services->actors,

@@ -35,8 +35,9 @@ public:
 
     void release() noexcept {
       if (const auto held = std::move(counts_)) {
-        check_invariant(user_->second > 0 && user_->second <= held->all,
-                        "a user's in-flight calls are included in the total");
+        check_invariant(
+          user_->second > 0 && user_->second <= held->all,
+          "a user's in-flight calls must be included in the total");
         --held->all;
         if (--user_->second == 0)
           held->by_user.erase(user_);

@@ -137,7 +137,7 @@ private:
     ++handled_;
     check_invariant(
       session.user == user_,
-      "a connection registers with its own user's presence actor");
+      "a connection must register with its own user's presence actor");
     logic_.up(session.session, services_->now(), session.is_active,
               session.again);
     update_away_timer();
@@ -212,7 +212,7 @@ private:
                                            return std::ranges::binary_search(
                                              *receivers.users, user);
                                          }),
-                    "blocked users receive no presence updates");
+                    "blocked users must not receive presence updates");
     if (logic_.end_announcement())
       send_to_users(self_, services_->actors,
                     {.users = receivers.users,

@@ -142,7 +142,7 @@ public:
   /// Whether the user is offline and nothing is left to store or announce.
   [[nodiscard]] bool may_stop() const {
     check_invariant(!is_expired_ || !has_sessions(),
-                    "a presence actor stops only when it has no connections");
+                    "a presence actor must not stop while it has connections");
     return is_expired_ && !is_announcing_ && !is_postponed_ && saved_
            && choices_ + saves_ == 0;
   }
@@ -202,9 +202,9 @@ public:
   /// changed, so that the shard must be notified.
   bool update_report() {
     check_invariant(choices_ >= 0 && saves_ >= 0,
-                    "each status write finishes once");
+                    "each status write must finish exactly once");
     check_invariant(!has_sessions() || stored() != presence_status::offline,
-                    "a connected user is not offline");
+                    "a connected user must not be offline");
     auto row = shown();
     row.is_active = saved_active_ && saved_ && saves_ == 0;
     if (row.status == reported_.status && stored() == reported_stored_
@@ -241,10 +241,11 @@ public:
   /// Returns true if the user's visible presence (`shown()`) must be broadcast.
   bool end_announcement() {
     const auto status = shown().status;
-    check_invariant(is_announcing_, "one presence announcement is in flight");
+    check_invariant(is_announcing_,
+                    "only one presence announcement may be in flight");
     check_invariant(chosen_ != presence_status::invisible
                       || status == presence_status::offline,
-                    "others see an invisible user as offline");
+                    "other users must see an invisible user as offline");
     is_announcing_ = false;
     return std::exchange(announced_, status) != status;
   }

@@ -124,8 +124,9 @@ private:
       fatal_("msg=apply_failed error=\"" + status.error + "\"", status.damaged);
       return;
     }
-    replication::require(out.size() == requests.size(),
-                         "the state machine returns one result per request");
+    replication::require(
+      out.size() == requests.size(),
+      "the state machine must return one result per request");
     timer.written(jobs, entries);
     for (std::size_t i = 0; i < from.size(); ++i)
       self_->send(from[i], entries_applied{std::move(out[i])});

@@ -22,7 +22,7 @@ public:
     replication::require(entries_.empty()
                            || entry.index.value()
                                 == entries_.back().index.value() + 1,
-                         "cached log entries are contiguous");
+                         "cached log entries must be contiguous");
     entries_.push_back(entry);
     bytes_ += memory_of(entry);
   }
@@ -60,7 +60,7 @@ public:
   [[nodiscard]] std::vector<log_entry> range(log_index from, log_index to,
                                              std::size_t bytes_max) const {
     replication::require(holds(from),
-                         "the first requested log entry is cached");
+                         "the first requested log entry must be cached");
     std::vector<log_entry> out;
     std::size_t bytes = 0;
     auto at = from.value() - entries_.front().index.value();

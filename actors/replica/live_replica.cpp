@@ -322,7 +322,7 @@ void live_replica::submit_write(log_write write, std::function<void()> then) {
 void live_replica::written(const log_written& result) {
   replication::require(!writes_.empty()
                          && writes_.front().ticket == result.ticket,
-                       "log writes complete in order");
+                       "Raft log writes must complete in order");
   const auto flight = std::move(writes_.front());
   writes_.pop_front();
   durable_ticket_ = result.ticket;
@@ -431,7 +431,8 @@ void live_replica::replay(const std::vector<log_entry>& entries) {
   reading_ = false;
   if (tables_.replaced())
     return;
-  replication::require(!entries.empty(), "a committed entry is on disk");
+  replication::require(!entries.empty(),
+                       "a committed Raft log entry must be on disk");
   apply(entries);
 }
 

@@ -35,7 +35,8 @@ public:
 
   /// Queues one encoded command. Requires `!full()`.
   void add(shared_bytes command, Promise promise) {
-    replication::require(!full(), "no command is added to a full batch");
+    replication::require(!full(),
+                         "a command must not be added to a full batch");
     waiting_bytes_ += command->size();
     waiting_.push_back({std::move(command), std::move(promise)});
     ++size_;
@@ -45,7 +46,8 @@ public:
   /// may be empty. Its position in that batch is reported as `no_command`.
   /// Requires `!full()`.
   void add_barrier(Promise promise) {
-    replication::require(!full(), "no barrier is added to a full batch");
+    replication::require(!full(),
+                         "a barrier must not be added to a full batch");
     barriers_.push_back(std::move(promise));
     ++size_;
   }
@@ -55,7 +57,8 @@ public:
   /// Call `submitted` or `refused` afterwards. `version` is the cluster
   /// version.
   [[nodiscard]] std::optional<shared_bytes> take(version_number version) {
-    replication::require(taken_.empty(), "one entry is submitted at a time");
+    replication::require(taken_.empty(),
+                         "only one Raft log entry may be submitted at a time");
     if ((waiting_.empty() && barriers_.empty()) || !may_leave())
       return std::nullopt;
     std::vector<std::string> commands;
@@ -110,7 +113,9 @@ public:
 
   /// Resets the state after leadership is lost. Returns the promises to fail.
   [[nodiscard]] leftovers abandon() {
-    replication::require(taken_.empty(), "no log entry is being submitted");
+    replication::require(
+      taken_.empty(),
+      "a batch must not be abandoned while it is being submitted");
     leftovers out{.submitted = {}, .waiting = std::move(barriers_)};
     for (auto& flight : flights_)
       std::ranges::move(flight.whom, std::back_inserter(out.submitted));

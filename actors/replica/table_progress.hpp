@@ -59,7 +59,7 @@ public:
 
   void send(const log_entry& entry) {
     replication::require(entry.index.value() == sent_.value() + 1,
-                         "entries are applied without a gap");
+                         "Raft log entries must be applied without a gap");
     sent_ = entry.index;
     const bool change = entry.kind == entry_kind::change;
     flights_.push_back({entry.index, entry.term,
@@ -71,7 +71,7 @@ public:
   /// Records that the Raft log entry at `index` has been applied.
   flight finish(log_index index) {
     replication::require(!flights_.empty() && flights_.front().index == index,
-                         "state machine results arrive in log order");
+                         "state machine results must arrive in log order");
     auto done = std::move(flights_.front());
     flights_.pop_front();
     flight_bytes_ -= done.bytes;

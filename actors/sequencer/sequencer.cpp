@@ -135,7 +135,8 @@ private:
     self_->request(deps_.mark_writer, caf::infinite, std::int64_t{*due})
       .then(
         [this](std::int64_t horizon_ms) {
-          check_invariant(extending_, "one high-water mark write is in flight");
+          check_invariant(extending_,
+                          "only one high-water mark write may be in flight");
           extending_ = false;
           logic_.high_water_mark_persisted(horizon_ms);
           // Id timestamps must stay below the stored high-water mark. If the

@@ -59,13 +59,13 @@ public:
     const auto first = snowflake::make(ms, node_, next);
     check_invariant(
       first > floor,
-      "leased ids are greater than the conversation's existing ids");
+      "leased ids must be greater than the conversation's existing ids");
     check_invariant(ms > ms_ || (ms == ms_ && next >= next_),
-                    "leases never overlap");
+                    "leased message id ranges must never overlap");
     check_invariant(next + count <= snowflake::ids_per_ms,
-                    "a lease stays within this node's id range");
+                    "leased message ids must stay within this node's id range");
     check_invariant(snowflake::time_of(first) < high_water_mark_ms_,
-                    "ids stay below the durable high-water mark");
+                    "message ids must stay below the durable high-water mark");
     fresh_ = false;
     ms_ = ms;
     next_ = next + count;

@@ -104,7 +104,7 @@ output raft_peer::start(const shard_log& found, mono_ms now) {
   require(snapshot == nullptr || snapshot->index != log_index{1}
             || (!found.entries.empty()
                 && found.entries.front().index == log_index{1}),
-          "a snapshot at index 1 has replaced entry 1");
+          "a snapshot at index 1 exists, but Raft log entry 1 is missing");
   require(applied_ <= trail_.last(),
           "the applied index is beyond the end of the Raft log");
   // Raft log entry 1, the initial configuration, is the same on every replica,
@@ -151,7 +151,7 @@ void raft_peer::absorb_entries(const engine_update& update,
           "the Raft engine appended more entries than it was given");
   for (auto& entry : offered.last(update.count)) {
     require(entry.index.value() == trail_.last().value() + 1,
-            "entries are not contiguous");
+            "Raft log entries are not contiguous");
     trail_.append(entry.term);
     if (entry.kind == entry_kind::change)
       configurations_.append(entry.index, *entry.payload);

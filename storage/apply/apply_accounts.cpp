@@ -285,7 +285,8 @@ struct account_commands : state_machine {
       account = new_account(command);
     else if (!command.origin.empty() && command.origin != account.row.origin)
       return refused(errc::conflict,
-                     "this user has a different `origin`, or none");
+                     "this user has a different `origin`, or none, so the "
+                     "existing account cannot be updated");
     // An import sets the password of an existing account only if the account
     // has never been activated and has the role `member`.
     const bool keeps_login

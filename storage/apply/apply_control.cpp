@@ -74,7 +74,7 @@ struct control_commands : state_machine {
     if (!number)
       return {.error = errc::node_taken};
     check_invariant(!known.contains(*number) || !known.at(*number).is_listed(),
-                    "two nodes never share a number");
+                    "two nodes must never share a node number");
     node_record fresh{.row = {.node = *number,
                               .state = node_state::active,
                               .cluster_address = command.cluster_address,

@@ -60,7 +60,7 @@ struct file_commands : state_machine {
   apply_result put_file(const file_row& file) {
     check_invariant(!file.is_released()
                       || (file.name.empty() && file.cid.empty()),
-                    "a deleted file's name is erased");
+                    "a deleted file's name must be erased");
     erase_file(file.id);
     view_.put(keys_.file(file.id), file);
     for (auto& key : index_keys(file))
@@ -106,7 +106,7 @@ struct file_commands : state_machine {
       attach({ref.thumbnail}, seq);
     auto file = find_file(ref.id).value_or(file_row{ref.id});
     check_invariant(file.state == file_state::stored || !view_.error().empty(),
-                    "only a finished, unused upload is attached");
+                    "only a finished, unused upload may be attached");
     file.thumbnail = ref.thumbnail;
     file.state = file_state::attached;
     file.seq = seq;

@@ -132,9 +132,10 @@ struct job_commands : state_machine {
 job_queue state_machine::read_jobs() {
   job_queue queue;
   view_.read(keys_.job_queue(), queue); // a missing row means no jobs yet
-  check_invariant(queue.finished <= queue.last, "only started jobs finish");
+  check_invariant(queue.finished <= queue.last,
+                  "a job must not finish before it has started");
   check_invariant(queue.last_purge <= queue.last,
-                  "the last purge is a started job");
+                  "the last purge must refer to a job that has started");
   return queue;
 }
 

@@ -402,7 +402,7 @@ struct message_commands : state_machine {
   void mark_own(const conversation_row& conv, apply_view::cached_member& sender,
                 const conv_entry& entry, written_rows& changes) {
     check_invariant(sender.row.user == entry.from && entry.seq == conv.head,
-                    "a new message moves only its author's receipts");
+                    "a new message must advance only its author's receipts");
     const bool is_next
       = next_seq(std::max(sender.row.read, conv.start)) == entry.seq;
     if (version_ < version_1_0 || (is_next && entry.is_counted())) {
@@ -466,7 +466,7 @@ struct message_commands : state_machine {
         && !is_cleared)
       return {};
     check_invariant(row.read == read_before || row.read <= at.conv->row.head,
-                    "a read position never exceeds the latest seq");
+                    "a read position must not exceed the latest seq");
     if (row.read != read_before)
       row.read_ordinal
         = std::max(row.read_ordinal, ordinal_at(at.conv->row, row.read));

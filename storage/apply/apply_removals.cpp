@@ -10,7 +10,8 @@ namespace caucus::storage {
 
 namespace {
 
-static_assert(limits::shard_count <= 64, "`swept` has a bit for each shard");
+static_assert(limits::shard_count <= 64,
+              "the `swept` bitmask must have a bit for each shard");
 
 struct removal_commands : state_machine {
   apply_result on(const remove_user& command) {

@@ -52,7 +52,7 @@ struct stream_commands : state_machine {
                        "bytes in the body of a streamed message")
                 .reason};
     check_invariant(stream.length() >= append.offset + append.text.size(),
-                    "an acknowledged append is stored completely");
+                    "an acknowledged append must be stored completely");
     ++stream.appends;
     view_.put(std::move(key), stream);
     return {.state = {.length = stream.length()},
@@ -154,7 +154,8 @@ struct stream_commands : state_machine {
   apply_result close(const context& at, const close_message& command,
                      stream_status status, conv_entry& target) {
     auto& message = *target.as<message_entry>();
-    check_invariant(message.is_open(), "a streamed message closes once");
+    check_invariant(message.is_open(),
+                    "a streamed message must be closed only once");
     const auto length = fill_open_message(command.conv, target);
     message.stream = stream_state{status, length};
     edit_entry change{.target = target.seq, .stream = message.stream};

@@ -122,7 +122,7 @@ std::vector<std::string> apply_view::keys_in(const std::string& begin,
 
 void apply_view::erase_range(std::string begin, std::string end) {
   check_invariant(begin <= end,
-                  "a deleted range does not end before it begins");
+                  "a deleted key range must not end before it begins");
   const auto forget = [](auto& cache, const std::string& key) {
     if (auto* row = cache.find(key))
       cache.erase(*row);

@@ -106,7 +106,7 @@ struct owner_cascade : state_machine {
 
   void on(rows_of<data_table::conversation>, const gone_messages& gone) {
     check_invariant(gone.row.first_seq <= gone.begin && gone.begin < gone.end,
-                    "entries are removed only once");
+                    "a conversation's messages must be removed only once");
     const auto is_gone
       = [&](message_seq seq) { return gone.begin <= seq && seq < gone.end; };
     std::erase_if(gone.row.pins, is_gone);

@@ -29,62 +29,65 @@ void check_conversation_log(const conversation_row& row) {
   const auto is_in_log
     = [&](message_seq seq) { return row.start < seq && seq <= row.head; };
   check(row.start < row.first_seq,
-        "a deleted conversation's entries stay hidden");
-  check(row.first_seq <= next_seq(row.head), "only existing entries expire");
+        "a deleted conversation's messages must stay hidden");
+  check(row.first_seq <= next_seq(row.head),
+        "message expiry must not go beyond the latest seq");
   check(row.last_message <= row.head,
-        "the last message's seq does not exceed the latest seq");
+        "the last message's seq must not exceed the latest seq");
   check(row.last_removal <= row.head,
-        "the last member removal's seq does not exceed the latest seq");
+        "the seq of the last member removal must not exceed the latest seq");
   check(row.ordinal <= row.last_message.value(),
-        "the message count does not exceed the last message's seq");
+        "the message count must not exceed the last message's seq");
   check(std::ranges::all_of(row.pins, is_in_log),
-        "pins refer to existing entries");
+        "pins must refer to existing messages");
   check(row.pins.size() <= limits::pins_max,
-        "the pin count is within its limit");
+        "the pin count must be within its limit");
   check(std::ranges::all_of(row.streams, is_in_log),
-        "open streams refer to existing entries");
-  check(is_strictly_sorted(row.streams), "open streams are sorted");
+        "open streams must refer to existing messages");
+  check(is_strictly_sorted(row.streams),
+        "the list of open streamed messages must be sorted");
   check(row.streams.size() <= limits::open_streams_max,
-        "the open stream count is within its limit");
+        "the open stream count must be within its limit");
 }
 
 void check_member_counts(const conversation_row& row) {
   const auto check = invariants_of(row.conv);
   check(row.member_count <= limits::members_max.after,
-        "the member count is within its limit");
+        "the member count must be within its limit");
   check(row.owner_count <= row.member_count, "every owner is a member");
   if (row.kind == conv_kind::direct)
     check(row.member_count <= 2 && row.owner_count == 0 && !row.has_channel,
-          "a direct conversation has at most two members and no owner");
+          "a direct conversation must have at most two members and no owner");
   if (row.unannounced)
     check(row.kind == conv_kind::direct && row.last_message == message_seq{},
-          "only a direct conversation without messages is unannounced");
+          "only a direct conversation without messages may have the "
+          "`unannounced` flag");
 }
 
 void check_written_rows(const written_rows& rows) {
   check_invariant(is_strictly_sorted(rows.members, &member_row::user)
                     && is_strictly_sorted(rows.removed),
-                  "a result lists members in order, each once");
+                  "a command result must list members in order, each once");
   for (const auto& member : rows.members)
     check_invariant(!std::ranges::binary_search(rows.removed, member.user),
-                    "a removed member has no row");
+                    "a removed member must have no membership row");
 }
 
 void check_entry_result(const entry_result& written) {
   const auto& [entry, changes] = written;
   check_written_rows(changes);
-  check_invariant(entry.seq != message_seq{}, "a stored entry has a seq");
+  check_invariant(entry.seq != message_seq{},
+                  "a stored conversation event must have a seq");
   if (const auto target = entry.target())
-    check_invariant(
-      *target < entry.seq,
-      "an entry that changes a message has a higher seq than that message");
+    check_invariant(*target < entry.seq, "an event that changes a message must "
+                                         "have a higher seq than that message");
   if (const auto* thread = entry.thread())
     check_invariant(
       thread->root <= thread->reply_to && thread->reply_to < entry.seq,
-      "a reply has a higher seq than its parent and its thread root");
+      "a reply must have a higher seq than its parent and its thread root");
   if (!entry.is_message())
     check_invariant(changes.row && changes.row->head == entry.seq,
-                    "a new entry has its conversation's latest seq");
+                    "a new event must have its conversation's latest seq");
 }
 
 } // namespace
@@ -92,15 +95,17 @@ void check_entry_result(const entry_result& written) {
 void check_changed_row(const conversation_row& row,
                        const high_water_marks<conversation_row>& before) {
   const auto check = invariants_of(row.conv);
-  check(row.head >= before.head, "a seq is never reused");
-  check(row.first_seq >= before.first_seq, "expired entries never return");
-  check(row.last_id >= before.last_id, "the newest id never decreases");
+  check(row.head >= before.head, "a seq must never be reused");
+  check(row.first_seq >= before.first_seq,
+        "expired messages must never reappear");
+  check(row.last_id >= before.last_id,
+        "the newest message id must never decrease");
   check(row.last_message >= before.last_message,
-        "the last message's seq never decreases");
+        "the last message's seq must never decrease");
   check(row.ordinal - before.ordinal <= row.head.value() - before.head.value(),
-        "each entry counts as at most one message");
+        "the message count must not grow faster than the latest seq");
   check(row.has_channel || !before.has_channel,
-        "a group never loses its broadcast channel");
+        "a group must never lose its broadcast channel");
   check_conversation_log(row);
   check_member_counts(row);
 }
@@ -109,36 +114,38 @@ void check_changed_row(const member_row& row,
                        const high_water_marks<member_row>& before) {
   const auto check = invariants_of(row.user);
   check(row.read >= before.read && row.delivered >= before.delivered,
-        "read and delivery positions never decrease");
+        "read and delivery positions must never decrease");
   check(row.last_sent >= before.last_sent,
-        "the seq of a member's last message never decreases");
+        "the seq of a member's last message must never decrease");
   check(row.read <= row.delivered,
-        "the read position never exceeds the delivery position");
+        "the read position must not exceed the delivery position");
   check(row.read_ordinal <= row.read.value(),
-        "only messages up to the read position count as read");
+        "only messages up to the read position may count as read");
   check(row.joined_after <= row.read,
-        "messages from before a join are not unread");
+        "messages from before a member joined must not count as unread");
   if (row.shown)
-    check(row.shown->read <= row.read && row.shown->delivered <= row.delivered,
-          "a published receipt is never ahead of the actual position");
+    check(
+      row.shown->read <= row.read && row.shown->delivered <= row.delivered,
+      "a published receipt must not be ahead of the member's actual position");
 }
 
 void check_apply_result(const apply_result& result) {
   const bool has_written = result.error == errc::none && result.fresh;
   if (const auto* written = result.as<entry_result>()) {
-    check_invariant(has_written, "a rejected command adds no entry");
+    check_invariant(has_written,
+                    "a rejected command must not add a conversation event");
     check_entry_result(*written);
   } else if (const auto* rows = result.as<written_rows>()) {
     check_invariant(result.error == errc::none,
-                    "a rejected command returns no rows");
+                    "a rejected command must not return rows");
     check_written_rows(*rows);
   } else if (const auto* imported = result.as<import_result>()) {
     check_invariant(imported->changes.row.has_value(),
-                    "an import returns its conversation");
+                    "an import command must return its conversation");
     check_written_rows(imported->changes);
   } else if (result.as<duplicate_result>() != nullptr) {
     check_invariant(!result.fresh && result.outbox_rows == 0,
-                    "a retry has no effect");
+                    "a duplicate command must have no effect");
   }
 }
 

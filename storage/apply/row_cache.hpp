@@ -77,7 +77,7 @@ public:
   /// Drops the oldest rows beyond `rows_max`. Call it between batches.
   void trim() {
     check_invariant(dirty_.empty(),
-                    "changed rows are written before they are evicted");
+                    "changed rows must be written before they are evicted");
     while (order_.size() > rows_max_) {
       by_key_.erase(order_.back().key);
       order_.pop_back();

@@ -15,7 +15,7 @@ namespace caucus::storage {
 
 apply_result state_machine::apply(const command& command, log_index index,
                                   version_number version) {
-  check_invariant(index >= index_, "log entries are applied in order");
+  check_invariant(index >= index_, "Raft log entries must be applied in order");
   number_ = index == index_ ? number_ + 1 : 0;
   index_ = index;
   version_ = version;
@@ -79,7 +79,7 @@ void state_machine::append_entry(apply_view::cached_conversation& conv,
                                  conv_entry& entry) {
   auto& row = conv.row;
   check_invariant(shard_of(row.conv) == shard_,
-                  "an entry is stored in its conversation's shard");
+                  "an event must be stored in its conversation's shard");
   row.head = message_seq{row.head.value() + 1};
   row.last_id = std::max(row.last_id, entry.id);
   if (entry.is_message())
@@ -168,7 +168,7 @@ void state_machine::put_user_event(const user_id& user, unix_ms now_ms) {
 void state_machine::put_event(const feed_row& row, std::uint64_t number) {
   check_invariant(number >> feed_event_bits == 0
                     && number_ >> (feed_number_bits - feed_event_bits) == 0,
-                  "each event has its own position in the feed");
+                  "each event must have its own position in the feed");
   if (!view_.feed(shard_, keys_).off)
     view_.put(keys_.feed(position_of(index_, number_, number)), row);
 }
@@ -220,7 +220,7 @@ state_machine::open_channel(apply_view::cached_conversation& group,
                             const std::vector<user_id>& newcomers) {
   auto& row = group.row;
   check_invariant(!row.has_channel,
-                  "a group's broadcast channel is created once");
+                  "a group's broadcast channel must be created only once");
   row.has_channel = true;
   // Advance `last_removal` to invalidate cached member lists, because a deleted
   // chat group with other members may have had the same id.

@@ -137,7 +137,8 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
   const auto* staged = table.staged(write.shard);
   if (staged == nullptr || !staged->is_complete
       || staged->meta != *write.install)
-    return refused(write.shard, "this snapshot is not staged");
+    return refused(write.shard,
+                   "the snapshot to install has not been fully received");
   batch.DeleteRange(handles.raft, keys.entry(log_index{0}), keys.entries_end());
   batch.Put(handles.raft, keys.snapshot(), encode(staged->meta));
   batch.Put(handles.data, shard_state_key(write.shard),

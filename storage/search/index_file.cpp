@@ -84,7 +84,7 @@ sqlite_connection& index_file::open() {
     if (remove())
       return open();
     db_.emplace(path_).fail(
-      "the index was written by another version of Caucus");
+      "the search index was written by another version of Caucus");
   }
   return *db_;
 }
@@ -171,7 +171,7 @@ void index_file::add(const std::map<conv_id, additions>& batch) {
     const auto key
       = db.run("SELECT key FROM conversations WHERE conv = ?", {conv.value()});
     if (key.empty())
-      return db.fail("a row is missing from the index");
+      return db.fail("a row is missing from the search index");
     for (const auto& [after, last] : added.gaps)
       db.run(after < last
                ? "REPLACE INTO gaps VALUES (?, ?, ?)"
@@ -264,7 +264,7 @@ std::set<std::string> index_file::drop_part(std::int64_t part) {
 void index_file::empty_log() {
   const auto result = open().run("PRAGMA wal_checkpoint (TRUNCATE)");
   if (result.empty() || result[0] != 0)
-    fail("the index's write-ahead log cannot be truncated");
+    fail("the search index's write-ahead log cannot be truncated");
 }
 
 void index_file::close() {

@@ -31,7 +31,7 @@ struct batch_reader {
       return true;
     auto through = file.watermark_of(conv);
     if (!is_in_log(through, *row))
-      file.fail("the index does not match the database");
+      file.fail("the search index does not match the database");
     through.seq = std::max(through.seq, previous_seq(row->first_seq));
     while (through.seq < row->head && budget > 0)
       through = batch[conv].through = read_entries(*row, through.seq);

@@ -270,11 +270,11 @@ private:
     if (!note_sign_of_life(batch.epoch))
       return;
     if (batch.items.size() > limits::link_batch_bytes_hard)
-      return down("a batch was too large");
+      return down("a batch from the peer was too large");
     if (!session_->arrived(batch.seq, batch.items.size()))
-      return down("a batch was lost");
+      return down("a batch from the peer was lost");
     if (!rollback_.accept(batch)) // the next handshake reports the details
-      return down("a rollback was detected");
+      return down("a disk rollback was detected");
     for (const auto& position : batch.seen)
       deps_.services->status.reads.heard(
         position); // before any item is delivered
@@ -286,7 +286,7 @@ private:
     if (!session_)
       return;
     if (!items.ok())
-      return down("a batch was malformed");
+      return down("a batch from the peer was malformed");
     if (const auto seq = session_->ack())
       send_to_peer(caf::make_message(link_ack{session_->epoch(), *seq}));
   }
@@ -295,7 +295,7 @@ private:
     if (!note_sign_of_life(ack.epoch))
       return;
     if (!session_->taken(ack.seq))
-      return down("an acknowledgement was invalid");
+      return down("an acknowledgement from the peer was invalid");
     if (session_->batch_due())
       send_batch();
     if ((must_resync_ || !heads_.empty()) && session_->has_credit())
@@ -346,7 +346,7 @@ private:
 
   void hand_on_request(link_item& item) {
     if (item.number == 0 || item.number > number_mask)
-      return down("a request had no valid id");
+      return down("a request from the peer had no valid id");
     const auto to = target_of(deps_.services->actors, item.message);
     if (!to.one)
       return answer_error(item.number, errc::unavailable,

@@ -14,7 +14,7 @@ namespace caucus {
 namespace {
 
 static_assert(limits::file_links_max <= limits::list_page_max,
-              "`file.link` reads one page");
+              "the files in one `file.link` request must fit in one list page");
 
 /// Charges an upload to its owner's storage quota. The file's metadata record
 /// is created first, so garbage collection can refund every charge. The client
