@@ -133,7 +133,8 @@ void node::append_state(std::string& out) const {
       "History requests forwarded to the shard leader.",
       services_->metrics.histories.passed},
      {"caucus_service_commands_total",
-      "Routine reads and sends by backends, which the audit log omits.",
+      "Routine backend requests (reading and sending messages), which the "
+      "audit log omits.",
       services_->audit.ordinary},
      {"caucus_wrong_passwords_total", "Attempts with an incorrect password.",
       services_->metrics.wrong_password_count},

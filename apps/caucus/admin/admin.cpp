@@ -836,9 +836,10 @@ void add_webhooks(CLI::App& admin, admin_options& into) {
   add("rotate", rotate_webhook,
       "Create a new signing secret. Requests are also signed with the old one "
       "until `retire`");
-  add("retire", retire_webhook, "Stop signing with the old secrets");
+  add("retire", retire_webhook,
+      "Stop signing webhook requests with the old secrets");
   add("remove", remove_webhook, "Delete a webhook");
-  add("rewind", rewind_webhook, "Redeliver past events")
+  add("rewind", rewind_webhook, "Redeliver past events to a webhook")
     ->add_option("--to", into.since,
                  "UTC time to redeliver from, such as 2026-12-20T18:30")
     ->type_name("TIME")

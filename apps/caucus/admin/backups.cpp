@@ -46,7 +46,7 @@ backup_listing describe_backups(const files::object_store_ptr& store,
           = from.load<backups::manifest>(backups::manifests_folder + name);
         out
           += "\n  " + name + "  " + std::to_string(backup.bytes)
-             + " bytes without files"
+             + " bytes excluding uploaded files"
              + (backup.is_complete() ? "" : ", incomplete")
              + (listed.precedes_rollback ? ", the last before a rollback" : "");
       }
@@ -124,13 +124,15 @@ backups::erasure_list fetch_erasures(backups::repository& from,
 } // namespace
 
 CLI::Option* add_backup_options(CLI::App& command, admin_options& into) {
-  auto* from = command
-                 .add_option("--from", into.from,
-                             "Backup directory or bucket, as for caucusd "
-                             "--backup-to. Also accepts "
-                             "copies of nodes' data, such as --repair creates; "
-                             "repeat it for each copy")
-                 ->type_name("LOCATION");
+  auto* from
+    = command
+        .add_option(
+          "--from", into.from,
+          "Backup directory or bucket, as for caucusd "
+          "--backup-to. Also accepts "
+          "a copy of a node's data, such as one from caucusd --repair; "
+          "repeat --from for each copy")
+        ->type_name("LOCATION");
   command
     .add_option("--cluster", into.cluster,
                 "Cluster id, if --from has backups of several clusters")

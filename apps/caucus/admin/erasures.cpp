@@ -26,7 +26,7 @@ int print_erasures(const admin_options& options) {
     after = page.value("next", "");
   } while (!after.empty());
   if (!(std::cout << lines << std::flush))
-    throw std::runtime_error{"cannot write the list"};
+    throw std::runtime_error{"cannot write the list of deleted accounts"};
   if (unfinished > 0)
     std::cerr << "  account deletions still in progress: " << unfinished
               << '\n';

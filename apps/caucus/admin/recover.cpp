@@ -53,7 +53,7 @@ void add_recover(CLI::App& admin, admin_options& into) {
   auto& command = *admin.add_subcommand(
     "recover",
     "Recover from quorum loss: build a new cluster from the surviving nodes' "
-    "data. Reports possible data loss and asks first");
+    "data. Reports possible data loss, then asks for confirmation");
   command.callback([&into] { into.command = recover_cluster; });
   command
     .add_option("--survivor", into.survivors,

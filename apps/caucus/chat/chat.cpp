@@ -408,7 +408,7 @@ private:
     if (client().state() == client_state::stopped && !ends_)
       return fail(client().reason());
     if (screen_ == nullptr && !std::cout)
-      return fail("the output is closed");
+      return fail("standard output is closed");
     // Keep running while more input is expected. If the input buffer is full,
     // EOF cannot be detected, so the exit timeout below applies too.
     if (!presenter_.quits() && lines_.wants_more())
@@ -421,7 +421,8 @@ private:
     else if (!exit_deadline_) {
       exit_deadline_ = now + exit_grace;
       if (screen_ != nullptr)
-        screen_->notice("waiting for the node; Ctrl-C quits at once");
+        screen_->notice(
+          "waiting for the server to respond; press Ctrl-C to quit now");
     }
   }
 

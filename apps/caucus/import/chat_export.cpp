@@ -14,7 +14,7 @@ void chat_export::choose_topic(old_room& room, std::string_view topic,
   if (room.topic != line_form(text, limits::topic_characters_max + 2))
     ++extras_left_out["topic text beyond the length limit"];
   if (!topic.empty() && !purpose.empty())
-    ++extras_left_out["purposes of channels that also have a topic"];
+    ++extras_left_out["channel descriptions (the topic is imported instead)"];
 }
 
 void line_list::add(std::string line) {

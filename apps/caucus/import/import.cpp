@@ -129,7 +129,7 @@ void add_file_options(CLI::App& source, import_options& into) {
              {{"name", id_source::name},
               {"email", id_source::email},
               {"id", id_source::id}},
-             "Source field to use as the user id");
+             "Which field of an imported user becomes the Caucus user id");
 }
 
 void add_account_options(CLI::App& source, import_options& into) {
@@ -161,7 +161,9 @@ void add_redis_options(CLI::App& source, import_options& into) {
     ->type_name("URL")
     ->required()
     ->envname("REDIS_URL");
-  source.add_option("--match", into.redis.match, "Key pattern of the rooms")
+  source
+    .add_option("--match", into.redis.match,
+                "Pattern that matches the Redis keys of the chat rooms")
     ->type_name("PATTERN")
     ->capture_default_str();
   source

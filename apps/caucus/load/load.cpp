@@ -86,10 +86,11 @@ void add_load_shape(CLI::App& load, load_options& into) {
       "Number of connections (default: 32 to 1000, depending on the scenario)")
     ->check(count);
   load
-    .add_option("--users", into.users,
-                "Number of accounts that share the connections; each costs the "
-                "node a password hash (default: one per connection, at most "
-                "100; 16 for idle and storm; 900 for day)")
+    .add_option(
+      "--users", into.users,
+      "Number of accounts that share the connections; each costs the "
+      "node a password hash (default: one per connection, at most "
+      "100; 16 in the idle and storm scenarios; 900 in the day scenario)")
     ->check(count);
   load.add_option("--user-prefix", into.user_prefix,
                   "Name the accounts PREFIX-0, PREFIX-1, ... and reuse "
@@ -99,13 +100,14 @@ void add_load_shape(CLI::App& load, load_options& into) {
                 "Connections per group (default: 100 for fanout, 8 for groups)")
     ->check(count);
   load
-    .add_option("--depth", into.depth,
-                "history: number of messages to write before reading")
+    .add_option(
+      "--depth", into.depth,
+      "For the history scenario: number of messages to write before reading")
     ->check(CLI::Range(1, 10'000'000));
-  load.add_option(
-    "--conv", into.conv,
-    "history: id of an existing conversation to read. It must have --depth "
-    "messages, and members named with --user-prefix");
+  load.add_option("--conv", into.conv,
+                  "For the history scenario: id of an existing conversation to "
+                  "read. It must have --depth "
+                  "messages, and its members' names must match --user-prefix");
   load
     .add_option("--window", into.window,
                 "Total number of messages in flight (default without --rate: "
@@ -124,10 +126,11 @@ void add_day_options(CLI::App& load, load_options& into) {
   load
     .add_option("--key", into.key,
                 "API key from `caucus admin key add`, used to create accounts "
-                "without passwords. Required for day")
+                "without passwords. Required for the day scenario")
     ->envname("CAUCUS_KEY");
   load
-    .add_option("--speed", into.speed, "day: speed-up factor for user activity")
+    .add_option("--speed", into.speed,
+                "For the day scenario: speed-up factor for user activity")
     ->check(CLI::Range(0.01, 1000.0));
   // Hidden option for the test that compares the `day` scenario with the real
   // web client.
@@ -204,7 +207,7 @@ runner add_load(CLI::App& app) {
                 "acknowledged one is there exactly once");
   load
     .add_option("--server-pid", into.server,
-                "Measure CPU and memory of this process")
+                "Measure the CPU and memory usage of the process with this id")
     ->type_name("PID")
     ->check(CLI::Range(1, std::numeric_limits<int>::max()));
   load

@@ -404,7 +404,8 @@ void write_history(load_context& run, talk& talking) {
   });
   talking.stop();
   if (!full || run.client_pool.lost() > 0)
-    throw std::runtime_error{"the conversation was not written in time"};
+    throw std::runtime_error{
+      "timed out filling the test conversation with messages"};
   drain(run, [&talking] { return talking.quiet(); });
 }
 

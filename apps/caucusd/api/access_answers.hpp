@@ -87,7 +87,7 @@ namespace caucus::http_ops {
 
 struct shown_keys : admin_answer {
   void describe(auto& d) const {
-    d.object("ServiceKeys", "All API keys after the request, sorted by name.");
+    d.object("ServiceKeys", "The current API keys, sorted by name.");
     d.required("keys", keys, api::list(0, limits::keys_max));
   }
 };
@@ -120,7 +120,8 @@ struct new_token_key : admin_answer {
 
 struct trace_page : caucus::key_trace {
   void describe(auto& d) const {
-    d.object("KeyTrace", "One page of what an API key has created. Only the "
+    d.object("KeyTrace", "One page of the credentials and other access that an "
+                         "API key has created. Only the "
                          "first page lists webhooks.");
     d.required("webhooks", webhooks);
     d.required("accounts", accounts);
@@ -135,7 +136,7 @@ struct new_reset_link {
   std::string page_url;
 
   void describe(auto& d) const {
-    d.object("ResetLink", "The response of `user.reset`, plus a password reset "
+    d.object("ResetLink", "The response to `user.reset`, plus a password reset "
                           "link to this node's web client.");
     d.required("user", user);
     d.required("code", code);
@@ -146,7 +147,7 @@ struct new_reset_link {
 
 struct shown_webhooks : webhook_answer {
   void describe(auto& d) const {
-    d.object("Webhooks", "All webhooks after the request.");
+    d.object("Webhooks", "The current list of webhooks.");
     d.required("webhooks", webhooks, api::list(0, limits::webhooks_max));
   }
 };

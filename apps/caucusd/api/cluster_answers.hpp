@@ -39,7 +39,8 @@ void describe(auto& d, const admin_node& node) {
     "purging", node.purging,
     "The number of shards from which the node has yet to purge deleted data.");
   d.optional("versions", api::when(node.program.highest != 0, node.program),
-             "Absent while the node is down.");
+             "The cluster versions that the node supports. Absent while the "
+             "node is down.");
   d.optional("files_problem", node.files ? node.files->problem : "",
              "The file store error that the node reports.");
 }
@@ -100,7 +101,8 @@ struct fault_tolerance : cluster::failure_margin {
              "Fault tolerance: how many more nodes or zones can fail, in the "
              "worst case, while every shard keeps an up-to-date quorum.");
     d.required("nodes", nodes);
-    d.optional("zones", zones, "Absent if no node has a zone.");
+    d.optional("zones", zones,
+               "How many more zones can fail. Absent if no node has a zone.");
   }
 };
 
@@ -129,7 +131,8 @@ struct cluster_state : admin_answer {
                "fields that nodes may use.");
     d.required("shards", format.shards);
     d.required("map_version", version,
-               "Increases with each change to the cluster map.");
+               "Increases with each change to the cluster map (the list of "
+               "nodes and the placement of shards).");
     d.optional("controller", api::when(has_controller, controller),
                "The node that leads the control group. If absent, the response "
                "shows only the responding node's view: all Raft groups count "
@@ -154,7 +157,8 @@ struct stop_check {
     d.required("obstacles", obstacles,
                "Human-readable reasons why stopping the node is unsafe.");
     d.optional("probed", true,
-               "Only replicas that synced a probe write were counted. Absent "
+               "Whether the check counted only replicas that synced a test "
+               "write to disk. Absent "
                "if the node runs 1.0.0.");
   }
 };
@@ -208,7 +212,8 @@ struct shown_setting {
     d.required("options", options,
                "The nodes whose startup option differs from the setting and is "
                "ignored. Lists all nodes if the setting is `undecided`.");
-    d.optional("problem", problem, "Why this node cannot use the value.");
+    d.optional("problem", problem,
+               "Why this node cannot use the setting's value.");
   }
 };
 
@@ -216,7 +221,7 @@ struct shown_settings {
   std::vector<shown_setting> settings;
 
   void describe(auto& d) const {
-    d.object("Settings", "All settings after the request.");
+    d.object("Settings", "The current cluster-wide settings.");
     d.required("settings", settings);
   }
 };

@@ -58,7 +58,8 @@ void describe(auto& d, const activity_point& point) {
     "duration_s", point.duration_ms / 1000, api::number(1),
     "How many seconds of the interval starting at `ts` were measured.");
   d.required("nodes", point.nodes, "The minimum number of nodes that were up.");
-  d.required("messages", point.messages, "Messages stored.");
+  d.required("messages", point.messages,
+             "The number of messages stored during the interval.");
   d.required(
     "errors", point.errors,
     "Commands that failed with `internal`, `timeout` or `unavailable`.");
@@ -67,7 +68,7 @@ void describe(auto& d, const activity_point& point) {
   d.required("free_bytes", point.free_bytes,
              "The minimum free disk space on any node.");
   d.optional("delivery_ms", api::when(times.median_ms && times.tail_ms, times),
-             "Absent if no message was delivered.");
+             "Message delivery latency. Absent if no message was delivered.");
 }
 
 } // namespace caucus::cluster
@@ -84,7 +85,7 @@ struct activity_curves {
                          "first. Intervals without samples are omitted.");
     d.required("node", node, "The responding node.");
     d.required("step_s", period.count() / limits::activity_points,
-               "Seconds from one point to the next.");
+               "The interval between data points, in seconds.");
     d.required("points", points, api::list(0, limits::activity_points));
   }
 };
@@ -142,7 +143,7 @@ struct member_delivery {
     d.required("attention",
                facts.blocks_author || facts.joined_later ? attention::none
                                                          : verdict.reason,
-               "Why the message should notify the member.");
+               "Why the member should be notified of the message.");
     d.required(
       "push", push,
       "The push notification status. `sent` means that the message is unread, "

@@ -208,7 +208,7 @@ void describe_backups(CLI::App& app, backup_config& c) {
       "Number of most recent backups to keep")
     ->check(CLI::Range(std::size_t{1}, limits::backups_kept_max));
   add(app, "backup-keep-daily", "N", c.rules.keep_daily,
-      "Number of earlier days for which the day's last backup is also kept")
+      "Also keep the last backup of each day for this many previous days")
     ->check(CLI::Range(std::size_t{0}, limits::backups_kept_max));
   add_parsed(
     "backup-key-file", "FILE",
@@ -440,7 +440,7 @@ void describe_common(CLI::App& app, config& c) {
       "--listen")
     ->check(check_if_given(is_web_url, "not an http:// or https:// URL"));
   add(app, "log-level", "LEVEL", c.log_level,
-      "Minimum level of the messages logged to stderr")
+      "Minimum severity of the messages logged to stderr")
     ->check(CLI::IsMember(
       {"trace", "debug", "info", "warn", "error", "critical", "off"}));
   describe_file(app);
@@ -536,7 +536,8 @@ void describe_usage(CLI::App& app) {
   app.footer(
     "Command-line flags override environment variables, which override the "
     "--config file. Settings are stored and apply to the whole cluster. As "
-    "options, they take effect only on a single node or when bootstrapping a "
+    "startup options, they take effect only on a single node or when "
+    "bootstrapping a "
     "cluster; to change them at runtime, use `caucus admin settings`.");
 }
 

@@ -95,7 +95,8 @@ void append_token_metrics(std::string& out,
   std::vector<metric> numbers;
   for (std::size_t i = 0; i < auth::token_fault_names.size(); ++i)
     numbers.push_back(
-      {"caucus_tokens_refused_total", "Rejected tokens, by the invalid claim.",
+      {"caucus_tokens_refused_total",
+       "Rejected tokens, labelled by the JWT claim that was invalid.",
        refusals.count(static_cast<auth::token_fault>(i)),
        fmt::format("{{reason=\"{}\"}}", auth::token_fault_names[i])});
   append_numbers(out, numbers);
@@ -128,18 +129,21 @@ void append_server_metrics(std::string& out, const net::server_counts& counts) {
       counts.upgrades},
      {"caucus_client_messages_in_total", "WebSocket messages received.",
       counts.messages_in},
-     {"caucus_client_bytes_in_total", "Payload bytes received.",
+     {"caucus_client_bytes_in_total", "Payload bytes received from clients.",
       counts.bytes_in},
-     {"caucus_client_frames_out_total", "Frames sent, before coalescing.",
+     {"caucus_client_frames_out_total",
+      "Frames sent to clients, counted before they are batched.",
       counts.frames_out},
-     {"caucus_client_bytes_out_total", "Payload bytes sent.", counts.bytes_out},
+     {"caucus_client_bytes_out_total", "Payload bytes sent to clients.",
+      counts.bytes_out},
      {"caucus_client_writes_total", "Socket writes.", counts.writes},
      {"caucus_write_queue_degraded_total",
       "Times that a slow client was sent only each conversation's latest seq "
       "instead of its events.",
       counts.degraded},
      {"caucus_write_queue_dropped_total",
-      "Ephemeral frames dropped for slow clients.", counts.dropped}});
+      "Ephemeral frames, such as typing indicators, dropped for slow clients.",
+      counts.dropped}});
 }
 
 void append_transfer_metrics(std::string& out, const transfer_counts& counts) {
@@ -158,37 +162,39 @@ void append_transfer_metrics(std::string& out, const transfer_counts& counts) {
 
 void append_frame_metrics(std::string& out, const frame_counts& counts) {
   append_numbers(
-    out, {{"caucus_link_frames_received_total",
-           "Client frames and revocations received from other nodes.",
-           counts.from_links},
-          {"caucus_messages_stored_total",
-           "Messages that this node has committed as a leader.",
-           counts.messages_stored},
-          {"caucus_sends_delayed_total",
-           "Commands delayed because of overload.", counts.sends_delayed},
-          {"caucus_stream_appends_total",
-           "Appends to streamed messages that this node has committed.",
-           counts.appends},
-          {"caucus_streams_timed_out_total",
-           "Streamed messages closed because the sender stopped appending.",
-           counts.silent_streams},
-          {"caucus_sends_refused_total",
-           "Commands rejected with rate_limited because of overload.",
-           counts.sends_refused},
-          {"caucus_read_pauses_total",
-           "Times that the node paused reading from a client that ignored "
-           "retry_after_ms.",
-           counts.read_pauses},
-          {"caucus_invariant_failures_total",
-           "Failed assertions. Each one is a bug, or damaged data.",
-           count_broken_invariants()}});
+    out,
+    {{"caucus_link_frames_received_total",
+      "Frames for clients, and access revocations, received from other nodes.",
+      counts.from_links},
+     {"caucus_messages_stored_total",
+      "Messages that this node has committed as a leader.",
+      counts.messages_stored},
+     {"caucus_sends_delayed_total", "Commands delayed because of overload.",
+      counts.sends_delayed},
+     {"caucus_stream_appends_total",
+      "Appends to streamed messages that this node has committed.",
+      counts.appends},
+     {"caucus_streams_timed_out_total",
+      "Streamed messages closed because the sender stopped appending.",
+      counts.silent_streams},
+     {"caucus_sends_refused_total",
+      "Commands rejected with rate_limited because of overload.",
+      counts.sends_refused},
+     {"caucus_read_pauses_total",
+      "Times that the node paused reading from a client that ignored "
+      "retry_after_ms.",
+      counts.read_pauses},
+     {"caucus_invariant_failures_total",
+      "Failed assertions. Each one is a bug, or damaged data.",
+      count_broken_invariants()}});
   append_histogram(out, "caucus_fan_out_delay_seconds",
                    "Time that a frame spent in the fan-out queue.",
                    counts.delay_ms, ms_as_seconds);
-  append_histogram(out, "caucus_delivery_duration_seconds",
-                   "Latency from sending a message to each recipient's "
-                   "connection on this node.",
-                   counts.delivery_ms, ms_as_seconds);
+  append_histogram(
+    out, "caucus_delivery_duration_seconds",
+    "Time from when a message is sent until it reaches each recipient's "
+    "connection on this node.",
+    counts.delivery_ms, ms_as_seconds);
 }
 
 void append_command_metrics(std::string& out, const command_stats& stats) {

@@ -34,7 +34,7 @@ struct restored_rows {
   void read(std::string_view key, std::string_view value) {
     using storage::data_table;
     if (!storage::unseal(value))
-      stop_with("a row in the backup is damaged");
+      stop_with("a database row in the backup is damaged");
     const auto table = storage::table_of(key);
     ++contents.rows;
     contents.users += table == data_table::user ? 1 : 0;
@@ -75,7 +75,7 @@ backup_contents verify_backup(const std::vector<fs::path>& from,
   }
   progress("restoring into " + to.string());
   stop_if(restore(from, to, [](const std::string&) {}));
-  progress("reading all rows");
+  progress("reading all database rows");
   const auto restored = open_backup_copy(to);
   const auto& handles = restored->handles();
   const auto read_row = [&rows](std::string_view key, std::string_view value) {

@@ -343,8 +343,8 @@ const std::vector<setting> setting_table = {
    choice_type(&server_settings::second_factor, {"optional", "admins", "all"},
                strictest::last)},
   {.name = "session-lifetime",
-   .help
-   = "Idle time after which a password session expires, such as 12h or 90d",
+   .help = "Idle time after which a session started with a password expires, "
+           "such as 12h or 90d",
    .type
    = time_type(&server_settings::session_lifetime, limits::session_lifetime_min,
                limits::session_lifetime_max),
@@ -383,7 +383,8 @@ const std::vector<setting> setting_table = {
    "issuer=NAME,key=FILE. See docs/guides/accounts.md",
    optional_type(read_issuers, setting_form::field_lines)},
   {"provider-users",
-   "Access for new users from jwt-issuer and oidc: ordinary, or restricted to "
+   "Access level for new users who log in through jwt-issuer or oidc: "
+   "ordinary, or restricted to "
    "the conversations that they are added to",
    choice_type(&server_settings::restricts_provider_users,
                {"ordinary", "restricted"}, strictest::last)},
@@ -413,7 +414,8 @@ const std::vector<setting> setting_table = {
    "Maintain a full-text index so that users can search their messages",
    switch_type(&server_settings::has_search, setting_form::word)},
   {"link-previews",
-   "Who gets link previews, which the node fetches from the internet: off, "
+   "Whose messages get link previews, which the node fetches from the "
+   "internet: off, "
    "people (human users) or all (also backends and bots)",
    choice_type(&server_settings::link_previews, {"off", "people", "all"},
                strictest::first)},
@@ -478,7 +480,8 @@ const std::vector<setting> setting_table = {
    "and plain HTTP",
    switch_type(&server_settings::webhook_private, setting_form::flag)},
   {"push-private",
-   "Like webhook-private, but also for push endpoints. Any user can then make "
+   "Allow push endpoints and webhooks to use private IP addresses and plain "
+   "HTTP. Any user can then make "
    "the node send requests into your private network",
    switch_type(&server_settings::push_private, setting_form::flag)},
 };
