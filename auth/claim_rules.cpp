@@ -14,7 +14,7 @@ std::string refusal_of_domain(const claim_rules& rules,
   if (value.empty())
     return describe_missing_claim(name);
   std::string_view domain = value;
-  if (name != "hd") { // Google's claim for the domain that manages an account
+  if (name != "hd") { // `hd` is Google's claim for the account's domain
     if (auto why = refusal_of_address(rules, claims, name); !why.empty())
       return why;
     (void)take_part(domain, '@');

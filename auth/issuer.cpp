@@ -191,7 +191,7 @@ std::optional<issuer_key> key_of(EVP_PKEY* key, std::string id) {
   return issuer_key{std::move(id), *kind, std::move(pem)};
 }
 
-// -- one key of a JWK set (RFC 7518, section 6) -------------------------------
+// -- parsing one JSON Web Key (RFC 7518, section 6) ---------------------------
 
 std::string member(const nlohmann::json& of, const char* name) {
   const auto found = of.find(name);

@@ -132,7 +132,7 @@ public:
                         caf::exit_reason::user_shutdown);
     relay_ = nullptr;
     system_.await_all_actors_done();
-    services_->actors.clear(); // not earlier: running actors read it
+    services_->actors.clear(); // safe only after all actors have stopped
     guard_.reset();
     thread_.join();
   }

@@ -67,7 +67,7 @@ public:
     for (const auto& each : all_)
       caf::anon_send_exit(each, caf::exit_reason::kill);
     system_.await_all_actors_done();
-    parts_.services->actors.clear(); // not earlier: running actors read it
+    parts_.services->actors.clear(); // safe only after all actors stopped
     end_remoting(system_);
   }
 

@@ -323,7 +323,7 @@ private:
   std::vector<nodes> rows_; // indexed by Raft group
 };
 
-// -- leaders ------------------------------------------------------------------
+// -- leader balancing ---------------------------------------------------------
 
 using row_list = std::vector<nodes*>;
 using counts = std::map<node_id, std::size_t>;
@@ -359,7 +359,8 @@ void follow_back(const paths& seen, node_id to) {
   }
 }
 
-/// Moves one leader away from a busy node. Returns false if nothing helps.
+/// Moves the leadership of one Raft group away from a busy node. Returns false
+/// if no move improves the balance.
 bool improve(const row_list& all, counts& led) {
   std::vector<std::pair<std::size_t, node_id>> order;
   for (const auto& [node, count] : led)

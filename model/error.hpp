@@ -52,7 +52,7 @@ enum class errc : std::uint8_t {
   removal_pending = 33,
   account_removed = 34,
   refused = 35, // by a moderation webhook, which supplies the message
-  gap = 36,     // an append begins after the end of the text
+  gap = 36,     // a `msg.append` offset is beyond the end of the text
   closed = 37,  // the streamed message has ended
   otp_required = 38,
   bad_otp = 39,

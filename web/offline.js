@@ -29,7 +29,7 @@ export function showOfflineNotice() {
     else notice.remove();
   }
   retryLogouts(isPending => {
-    if (isLogoutPending === isPending) return; // screen readers would repeat the notice
+    if (isLogoutPending === isPending) return; // a redraw would make screen readers repeat the notice
     isLogoutPending = isPending;
     draw();
   });

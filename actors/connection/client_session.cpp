@@ -79,7 +79,8 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   client_.token_created_by = std::move(claims.created_by);
   client_.role = claims.role;
   client_.provenance = std::move(claims.keys);
-  client_.is_operator = false; // a failed `hello` may have set these
+  // Clear any permissions that an earlier, failed `hello` has set.
+  client_.is_operator = false;
   client_.rights.reset();
   denied_.reset();
   client_.has_key = claims.role != user_role::member;

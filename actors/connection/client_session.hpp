@@ -42,7 +42,7 @@ public:
   /// if the queue is full. Returns false if the caller must run `command`.
   bool hold_behind_hello(frame::command& command, std::size_t bytes);
 
-  /// The size of the commands that wait for `hello`.
+  /// Total bytes of the commands queued until authentication (`hello`) ends.
   [[nodiscard]] std::size_t held_bytes() const noexcept;
 
   /// Takes the commands that were queued behind a `hello` that has now

@@ -28,7 +28,7 @@ void member_marks::on(const conv_call& call, const frame::mark_read& request,
 void member_marks::add_mark(const conv_call& call, mark_pair wanted,
                             const reply_promise& promise) {
   const auto* member = context_.cached->member(call.user);
-  if (member == nullptr) // a service or an admin
+  if (member == nullptr) // a service or admin that is not a member
     return context_.finish(promise, frame::done{});
   auto tried = *member;
   const bool hidden = members_.is_hidden(call);

@@ -200,7 +200,8 @@ void member_state::send_preferences(const user_id& user) {
 void member_state::propose_preference(const user_id& user,
                                       const command& command,
                                       const reply_promise& promise) {
-  if (context_.cached->member(user) == nullptr) // a service or an admin
+  // Services and admins can get here without being members.
+  if (context_.cached->member(user) == nullptr)
     return context_.finish(promise, frame::done{});
   context_.start_deadline(promise);
   context_.commit(command, [this, user, promise](const apply_result& result) {

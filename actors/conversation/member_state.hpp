@@ -45,7 +45,7 @@ private:
   [[nodiscard]] right_set usable_rights(const conv_call& call) const;
 
   conversation_context& context_;
-  typing_throttle typing_; // only for a large group
+  typing_throttle typing_; // used only for large groups
 };
 
 } // namespace caucus

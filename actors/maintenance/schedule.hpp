@@ -135,7 +135,9 @@ private:
   std::vector<task_slots> tasks_;
   std::array<bool, limits::shard_count> is_leading_{};
   turn current_;
-  std::int64_t paid_at_us_ = 0;    // when the budget covers all steps so far
+  // The time at which the time budget will have recovered from all steps run so
+  // far.
+  std::int64_t paid_at_us_ = 0;
   std::int64_t used_floor_us_ = 0; // stops idle tasks from accruing credit
 };
 

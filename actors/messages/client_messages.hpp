@@ -405,8 +405,9 @@ struct login_account {
 /// Logs in a user whom the SSO provider has authenticated.
 struct sign_on_account {
   std::string identity{};
-  auth::oidc::newcomer newcomer{}; // only if the identity has no account
-  std::string name{};              // as reported by the provider
+  // Details for a new account. Used only if `identity` has no account yet.
+  auth::oidc::newcomer newcomer{};
+  std::string name{}; // as reported by the provider
   std::string invite{};
   std::string activation{};
   std::optional<user_role> role{};

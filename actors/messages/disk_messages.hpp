@@ -92,8 +92,9 @@ struct read_sync {
   /// The Raft log positions from the client's `sync_cursor`, if any. If set,
   /// the router omits unresponsive shards instead of failing the request.
   std::vector<log_index> positions{};
-  bool only_times = false;     // return `times` instead of `rows`
-  bool only_important = false; // with `only_times`: as in `conv.list`
+  bool only_times = false; // return `times` instead of `rows`
+  // With `only_times`: applies the `important` filter of `conv.list`.
+  bool only_important = false;
 
   static constexpr std::tuple added_fields{
     added_field{&read_sync::only_important, 3}};
@@ -294,7 +295,8 @@ struct snapshot_chunk_request {
 };
 
 struct snapshot_chunk {
-  /// The node no longer holds this snapshot. No other field is set.
+  /// Set if the node no longer holds the requested snapshot. No other field is
+  /// set in that case.
   bool gone = false;
   std::string rows;      // storage/rocks/snapshot_store.hpp
   std::uint32_t crc = 0; // CRC-32C of `rows`

@@ -6,10 +6,10 @@
 // that its comment names.
 #pragma once
 
-// -- the path of a chat message -----------------------------------------------
+// -- actors that a chat message passes through --------------------------------
 
-// CONNECTION reads the commands of one WebSocket. ACCOUNTS and HASHER register
-// users and log them in.
+// The CONNECTION actor reads the commands of one WebSocket. The ACCOUNTS and
+// HASHER actors register users and log them in.
 #include "actors/messages/interfaces/connection.hpp"
 
 // ROUTER finds the leader of a shard.

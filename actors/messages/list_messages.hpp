@@ -164,7 +164,7 @@ using list_query = large_variant<type_list<
   groups_query, invites_query, reports_query, files_query, charged_files_query,
   messages_query, hooks_query, mentions_query, bans_query>>;
 
-// -- reading a page -----------------------------------------------------------
+// -- reading one page of a list -----------------------------------------------
 
 /// Reads one page of a list that spans shards. The router returns the query's
 /// `page` type, merged from the `list_part` that each node's reader returns.

@@ -54,7 +54,8 @@ struct node_notices {
 /// A node, as an operator sees it.
 struct admin_node {
   node_row row;
-  /// The leading controller can reach the node. Always true for itself.
+  /// Whether the control group's leader can reach this node. Always true for
+  /// the leader itself.
   bool up = false;
   std::uint32_t connections = 0;
   std::uint16_t leaders = 0;
@@ -77,12 +78,13 @@ struct admin_node {
 struct admin_answer {
   cluster_id cluster;
   std::uint64_t version = 0;
-  node_id controller; // the node of the leading controller
+  node_id controller; // the control group's leader
   std::vector<admin_node> nodes;
   // Number of Raft groups whose replicas do not match the cluster map yet.
   std::uint16_t unsettled = 0;
   std::vector<service_key> keys{};
-  std::vector<job_brief> jobs{}; // by shard, as their leaders see them
+  // Background jobs of each shard, as reported by the shard's leader.
+  std::vector<job_brief> jobs{};
   cluster_format format{};
   store_layout files{};
   std::string settings{}; // the encoded cluster-wide settings

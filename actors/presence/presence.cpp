@@ -296,7 +296,7 @@ private:
     if (!logic_.begin_announcement())
       return; // the announcement in flight will send the latest status
     tell_audience().then([this](const caf::expected<void>& result) {
-      if (!result) // the shard starts a new actor
+      if (!result) // the shard actor will start a replacement
         self_->quit(result.error());
     });
   }

@@ -80,7 +80,7 @@ public:
     const bool before = visible();
     chosen_ = status;
     if (visible() != before)
-      seen_ms_ = now; // became invisible, or visible again
+      seen_ms_ = now; // a visibility change updates the last-seen time
   }
 
   /// Loads the stored account record. Call this first, because the user may be
@@ -165,7 +165,7 @@ public:
     choose(status, chosen_at);
     if (!saved_ || saved_ == presence_status::offline)
       return false;
-    saved_ = status; // the choice has replaced an automatic `away`
+    saved_ = status; // the chosen status replaces any automatic `away`
     if (saves_ > 0)
       saved_.reset(); // an older status follows the choice in the Raft log
     return true;

@@ -317,7 +317,7 @@ private:
     return found;
   }
 
-  // -- client page reads ------------------------------------------------------
+  // -- paginated reads for clients --------------------------------------------
 
   /// Adds `read` to the per-user fair queue, and responds with its result.
   template <class R, class Query, class Read>

@@ -70,7 +70,9 @@ frame::conv_summary summarize(storage::state_store& store,
   frame::conv_summary out;
   out.conv = std::move(conv);
   out.peer = peer_in(membership.conv, self.user); // empty for a group
-  if (out.conv.unannounced) // the other user may have created it earlier
+  // Do not reveal that the other user may have created this direct conversation
+  // earlier.
+  if (out.conv.unannounced)
     out.conv.created_ms = membership.since_ms;
   // The member was read after the conversation, so the read position may exceed
   // the conversation's latest seq (`head`).

@@ -18,7 +18,7 @@ namespace caucus {
 
 using memberships = std::vector<membership_row>;
 
-// -- the cursor ---------------------------------------------------------------
+// -- the sync cursor ----------------------------------------------------------
 
 namespace {
 

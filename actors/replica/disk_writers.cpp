@@ -137,7 +137,7 @@ private:
   std::shared_ptr<disk_stats> stats_;
   fatal_handler fatal_;
   std::size_t jobs_waiting_ = 0;
-  /// Both have the same length: `from_[i]` asked for `requests_[i]`.
+  /// Parallel vectors: `from_[i]` is the replica that sent `requests_[i]`.
   std::vector<replica_actor> from_;
   std::vector<storage::apply_request> requests_;
   std::unordered_map<shard_id, std::size_t> position_of_;

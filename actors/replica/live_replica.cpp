@@ -346,7 +346,7 @@ void live_replica::release_messages() {
         self_->send(link, raft_mail{shard_, id_, one.to, std::move(one.bytes)});
 }
 
-// -- entries that a follower lacks --------------------------------------------
+// -- reading log entries for lagging followers --------------------------------
 
 std::vector<log_entry> live_replica::entries_for_followers(log_index from,
                                                            log_index to) {
@@ -581,7 +581,7 @@ bool live_replica::may_close() const {
   return !member || (!leads_ && raft_.leader().value() == 0);
 }
 
-// -- snapshots: see table_progress --------------------------------------------
+// -- Raft snapshots (see also table_progress.hpp) -----------------------------
 
 void live_replica::consider_snapshot() {
   if (!tables_.may_take()

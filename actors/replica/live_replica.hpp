@@ -158,7 +158,7 @@ private:
 
   std::uint64_t last_ticket_;
   std::uint64_t durable_ticket_;
-  std::uint64_t state_ticket_; // the last write of a term or a vote
+  std::uint64_t state_ticket_; // identifies the last Raft term or vote write
   std::deque<write_in_flight> writes_;
   std::deque<held_messages> held_;
 
@@ -167,7 +167,8 @@ private:
   /// no reads, because it cannot tell how stale its tables are.
   bool met_leader_ = false;
   bool reading_ = false;
-  std::uint64_t installs_ = 0; // invalidates reads from before an install
+  // Counts snapshot installs, so that older disk reads can be discarded.
+  std::uint64_t installs_ = 0;
 
   log_index cut_through_;    // latest compaction index requested by a purge
   mono_ms cut_asked_at_ = 0; // when that index was first requested

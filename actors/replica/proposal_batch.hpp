@@ -107,7 +107,7 @@ public:
   }
 
   struct leftovers {
-    promises submitted; // in the log: the outcome is unknown
+    promises submitted; // already in the Raft log, so they may still commit
     promises waiting;   // never submitted, so without effect
   };
 

@@ -84,7 +84,7 @@ private:
     live_->start(found);
   }
 
-  // -- open -------------------------------------------------------------------
+  // -- opening the replica ----------------------------------------------------
 
   /// Generates a unique replica id from the seed, the time and the shard.
   replica_id new_id() {
@@ -119,7 +119,7 @@ private:
                         ++last_ticket_});
   }
 
-  // -- close ------------------------------------------------------------------
+  // -- closing the replica ----------------------------------------------------
 
   caf::result<void> close(const close_replica& request) {
     if (!ticked_ || !opening_.empty())
@@ -149,13 +149,13 @@ private:
     submit({.drop = true});
   }
 
-  // -- disk completions -------------------------------------------------------
+  // -- results of disk writes -------------------------------------------------
 
   void written(const log_written& result) {
     if (live_)
       return live_->written(result);
     if (result.ticket != last_ticket_)
-      return; // from a replica that was closed
+      return; // stale result for a replica that has been closed
     for (auto& one : std::exchange(closing_, {}))
       one.deliver();
     if (opening_.empty())

@@ -34,7 +34,7 @@ public:
 private:
   std::uint64_t rate_;
   mono_ms due_ = 0;
-  std::uint64_t rest_ = 0; // fraction of a millisecond, times `rate_`
+  std::uint64_t rest_ = 0; // rounding remainder of `due_`, in ms times `rate_`
 };
 
 /// Tracks the download of one shard's snapshot. Each request resumes after the

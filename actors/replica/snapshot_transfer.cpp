@@ -98,7 +98,7 @@ private:
     ask_when_due();
   }
 
-  // -- chunks -----------------------------------------------------------------
+  // -- fetching snapshot chunks -----------------------------------------------
 
   void ask_when_due() {
     if (!pull_ || asked_ != 0)

@@ -41,7 +41,7 @@ public:
   /// The last snapshot that was taken or installed.
   [[nodiscard]] log_index snapshot() const noexcept { return snapshot_; }
 
-  // -- entries ---------------------------------------------------------------
+  // -- applying committed log entries ----------------------------------------
 
   /// Advances the commit index. Returns false if it did not increase.
   bool committed(log_index index) noexcept {
@@ -100,7 +100,7 @@ public:
     return true;
   }
 
-  // -- a snapshot from the leader --------------------------------------------
+  // -- installing a snapshot from the leader ---------------------------------
 
   /// Starts a download. Returns false if another snapshot is being downloaded
   /// or installed.

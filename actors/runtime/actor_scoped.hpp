@@ -1,4 +1,5 @@
-// Marks objects that coroutines may refer to.
+// Marker base class for objects that an actor's coroutines may safely hold
+// references to.
 #pragma once
 
 namespace caucus {

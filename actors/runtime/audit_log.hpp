@@ -40,9 +40,9 @@ public:
   /// Writes a single line for an event whose outcome is already known.
   void add(const audit_event& event, errc outcome) const;
 
-  /// Like `add`, for an event that its sender can repeat at will. `source`
-  /// identifies the sender, such as a client IP prefix. Returns false if the
-  /// rate limit has dropped the line.
+  /// Like `add`, but rate-limited, for events that a client can trigger at
+  /// will. `source` identifies the sender, such as a client IP prefix. Returns
+  /// false if the rate limit dropped the log line.
   bool add_limited(const audit_event& event, errc outcome, std::uint64_t source,
                    rate_bucket::time now) const;
 

@@ -63,7 +63,7 @@ auto request_shared(Self* self, const Handle& dest,
                                             caf::disposable{}};
 }
 
-// -- for proxies, which pass on messages of any type --------------------------
+// -- helpers for actors that forward messages of any type ---------------------
 
 template <class Signatures>
 struct signature_list;

@@ -43,7 +43,7 @@ public:
     return {[this](caf::monitor_atom, const caf::strong_actor_ptr& actor,
                    const std::string& called) {
               names_.emplace(actor->id(), called);
-              self_->monitor(actor); // reports at once if it is down already
+              self_->monitor(actor); // fires at once if the actor is dead
             },
             [this](caf::close_atom, const caf::strong_actor_ptr& actor) {
               names_.erase(actor->id());

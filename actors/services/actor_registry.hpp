@@ -22,7 +22,8 @@
 
 namespace caucus {
 
-/// The node sets every handle before any message flows. Then they are constant.
+/// The node sets all handles at startup, before the actors exchange messages,
+/// and does not change them afterwards.
 struct actor_handles {
   router_actor router;
   broker_actor broker; // null: the node has no cluster port

@@ -12,9 +12,9 @@ namespace caucus {
 
 /// How strongly one failed request indicates that the service is failing.
 enum class failure_evidence : std::uint8_t {
-  none,     // any user can provoke it, so it is only logged
-  one_user, // like `weak`, but only if it also happens to another user
-  weak,     // a warning after limits::failures_until_warning in a row
+  none,     // only logged, because any user can provoke this failure
+  one_user, // counts as `weak` once a second user is affected
+  weak,     // warns after limits::failures_until_warning consecutive failures
   certain,  // an immediate warning
 };
 
@@ -28,9 +28,10 @@ struct service_failure {
 /// Truncates untrusted text, and replaces all but printable ASCII by spaces.
 [[nodiscard]] std::string printable_cause(std::string_view text);
 
-/// Logs a failure when it begins or its cause changes. Repeated failures are a
-/// status warning until `clear`, or until the monitor is destroyed. Each actor
-/// that calls external services owns one.
+/// Logs when an external service starts to fail, or the cause changes. Repeated
+/// failures raise a warning in `caucus admin status` until `clear` is called or
+/// the monitor is destroyed. Each actor that calls external services owns a
+/// monitor.
 class failure_monitor {
 public:
   /// The service's name is appended to `event` and to `label`.

@@ -30,7 +30,7 @@ public:
     return true;
   }
 
-  /// The node no longer serves any shard, whatever the term.
+  /// Records that `node` no longer serves any shard, regardless of Raft term.
   void forget(node_id node) {
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
       forget(shard_id{i}, node);

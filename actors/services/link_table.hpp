@@ -44,8 +44,9 @@ public:
 
   void remove_link(node_id peer, const link_actor& link) {
     std::unique_lock lock{mutex_};
+    // Keep the entry if a newer link has already replaced this one.
     if (const auto i = all_.find(peer); i != all_.end() && i->second == link)
-      all_.erase(i); // otherwise a new link has replaced it
+      all_.erase(i);
   }
 
   /// The link to `peer`, up or down. Null if there is none.

@@ -13,7 +13,7 @@
 
 namespace caucus {
 
-// -- to another actor ---------------------------------------------------------
+// -- sending to another actor -------------------------------------------------
 
 /// Returns an error handler that forwards the error code and message to `to`.
 template <class T>
@@ -23,7 +23,7 @@ auto pass_error_to(caf::typed_response_promise<T> to) {
   };
 }
 
-// -- to a shard's Raft log ----------------------------------------------------
+// -- proposing commands to a shard's Raft log ---------------------------------
 
 [[nodiscard]] inline propose
 make_proposal(shard_id shard, const command& command, log_term term = {}) {
@@ -55,7 +55,7 @@ void propose_command(caf::scheduled_actor* self, const actor_registry& actors,
                      shard_id shard, const command& command,
                      std::function<void(const apply_result&)> then);
 
-// -- to client connections ----------------------------------------------------
+// -- publishing to client connections -----------------------------------------
 
 /// Sends a `fan_out` or `revoke_sessions` to the relay actors of this node and
 /// of all reachable subscribed nodes. `self` is the sending actor.

@@ -1,4 +1,4 @@
-// What actors publish about the state of their node.
+// Node status values that actors publish for other threads to read.
 #pragma once
 
 #include "actors/messages/operator_messages.hpp"

@@ -69,7 +69,7 @@ public:
   [[nodiscard]] std::set<user_id> take_users() { return std::move(users_); }
 
 private:
-  /// Commands that add an entry to a conversation have an `id`.
+  /// Commands that append an event to a conversation have an `id` field.
   template <class Command>
   void add_command(const Command& one) {
     if constexpr (std::is_same_v<Command, create_conversation> || requires {

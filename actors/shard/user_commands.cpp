@@ -205,7 +205,7 @@ task<frame::reply> user_commands::on(caller call,
     commit_and_confirm(call, set_notifications{call.user, request.settings}));
 }
 
-// -- blocks -----------------------------------------------------------------
+// -- blocking users ---------------------------------------------------------
 
 task<frame::reply> user_commands::on(caller call, frame::block_add request) {
   return change_block(call, request.user, true);

@@ -155,7 +155,7 @@ private:
         [=, this](const found&) { reply(rid, frame::done{}); });
   }
 
-  // -- stage 1: Bob opens the chat --------------------------------------------
+  // -- stage 1 in README.md: Bob opens the chat -------------------------------
 
   /// Steps 1 and 2 in README.md: the WebSocket is open, and the token
   /// identifies the user.
@@ -202,7 +202,7 @@ private:
       run(command);
   }
 
-  // -- steps 5 and 6: rooms, members and history ------------------------------
+  // -- steps 5 and 6 in README.md: rooms, members and history -----------------
 
   template <class F>
   void read_rooms(rid_type rid, load kind, command range, F then) {
@@ -286,7 +286,7 @@ private:
         });
   }
 
-  // -- stage 2: Bob writes to Alice -------------------------------------------
+  // -- stage 2 in README.md: Bob writes to Alice ------------------------------
 
   /// Stores and publishes a message (README.md, stage 2, steps 1 and 2).
   /// Recipients receive it through Redis pub/sub (hub.cpp).

@@ -198,7 +198,7 @@ void hub::on_typing(field_reader& in) {
     tell(room, event, user);
 }
 
-// -- the actor ----------------------------------------------------------------
+// -- the hub actor ------------------------------------------------------------
 
 namespace {
 

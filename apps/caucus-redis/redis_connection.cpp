@@ -138,7 +138,7 @@ private:
   std::string problem_;
 };
 
-// -- step 3: the connection that changes data and publishes -------------------
+// -- the Redis connection for commands (step 3 in README.md) ------------------
 
 class data_state {
 public:
@@ -263,7 +263,7 @@ data_actor spawn_redis_connection(caf::actor_system& sys, const address& where,
   return sys.spawn<impl, caf::detached>(where, secret, units_per_second);
 }
 
-// -- step 4: the subscriber connections ---------------------------------------
+// -- the Redis subscriber connections (step 4 in README.md) -------------------
 
 void spawn_subscriber(caf::actor_system& sys, const address& where,
                       const std::vector<std::string>& topics,

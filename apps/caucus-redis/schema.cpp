@@ -1,4 +1,4 @@
-// Keys, JSON and scripts of the chat in Redis.
+// The Redis schema of the chat: keys, JSON formats and Lua scripts.
 #include "apps/caucus-redis/schema.hpp"
 
 #include "apps/caucus-redis/limits.hpp"
@@ -33,7 +33,7 @@ bool is_room(const std::string& room) {
 
 } // namespace
 
-// -- keys ---------------------------------------------------------------------
+// -- Redis keys ---------------------------------------------------------------
 
 std::string room_of(const conv_id& conv) {
   const std::string_view id = conv.value();
@@ -165,7 +165,7 @@ presence_status status_of(std::string_view name) noexcept {
   return offline;
 }
 
-// -- scripts ------------------------------------------------------------------
+// -- Lua scripts --------------------------------------------------------------
 
 namespace {
 

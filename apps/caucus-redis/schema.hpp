@@ -61,7 +61,7 @@ read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
 
 [[nodiscard]] presence_status status_of(std::string_view name) noexcept;
 
-// -- scripts: each is one atomic step, for `EVAL` -----------------------------
+// -- Lua scripts, which Redis runs atomically with `EVAL` ---------------------
 
 /// The command that runs a script. Its first argument is the user.
 [[nodiscard]] command eval(const std::string& script, const user_id& user,

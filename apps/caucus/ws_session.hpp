@@ -31,7 +31,7 @@ public:
 
 /// Why a connection closed.
 struct closing {
-  std::uint16_t code = 1006; // 1006: no close frame came
+  std::uint16_t code = 1006; // 1006 if no close frame was received
   std::string why{};         // one line for the user
 };
 

@@ -37,9 +37,9 @@ struct flags {
   std::uint64_t messages = 1'000'000; // in all conversations together
   std::uint64_t long_one = 100'000;   // messages in the long conversation
   std::uint64_t users = 1000;
-  std::uint64_t busy_user = 0; // further conversations of the last user
+  std::uint64_t busy_user = 0; // extra conversations for the last user
   bool random_words = false;
-  std::uint64_t pages = 0; // to read from the long conversation
+  std::uint64_t pages = 0; // history pages to read from the long conversation
   std::string json_file;
 };
 
@@ -265,7 +265,7 @@ private:
       for (const auto& row : rows) {
         const auto* membership = row.as<membership_row>();
         if (membership == nullptr)
-          continue; // the node does all other work when it starts
+          continue; // the node processes the other outbox rows at startup
         shard(shard_of(row.user)).add(put_membership{row.user, *membership});
         done.rows.push_back(row.row);
       }

@@ -371,7 +371,7 @@ private:
   };
 
   const health_facts& facts_;
-  std::vector<affected_nodes> findings_; // not in the report yet
+  std::vector<affected_nodes> findings_; // not yet added to `report_`
   health_report report_;
 };
 

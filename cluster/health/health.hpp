@@ -65,7 +65,7 @@ struct health_report {
   // The remaining fields are human-readable text.
   std::string summary{};               // `survives` in words
   std::vector<std::string> problems{}; // most severe first
-  std::vector<std::string> advice{};   // what to do, in the same order
+  std::vector<std::string> advice{};   // remedies, in the order of `problems`
 };
 
 [[nodiscard]] health_report evaluate_health(const health_facts& facts);

@@ -33,7 +33,7 @@ using raft_group_voters = std::vector<voter_condition>;
 
 struct group_condition {
   raft_group_voters voters{}; // empty if no replica responds
-  bool has_leader = true;     // if not, no voter is ready
+  bool has_leader = true;     // without a leader, no voter counts as ready
   /// The leader has not completed a write within limits::replica_lag_max.
   bool is_stalled = false;
   bool has_full_leader = false; // the leader's disk is full, so sends fail

@@ -33,7 +33,7 @@ bool publisher::find(const channel& name, std::vector<node_id>& nodes) {
   return true;
 }
 
-// -- lookups ------------------------------------------------------------------
+// -- looking up the subscribers of a channel ----------------------------------
 
 std::uint64_t publisher::ask(const channel& name) {
   if (const auto i = cache_.find(name); i != cache_.end())
@@ -68,7 +68,7 @@ void publisher::receive(const lookup_answer& answer) {
   shared_.finished.push_back(answer.number);
 }
 
-// -- changes ------------------------------------------------------------------
+// -- subscription and cluster changes -----------------------------------------
 
 void publisher::receive(node_id from, const set_subscription& change) {
   shared_.tray.send(from, shard_, notice_ack{change.number});

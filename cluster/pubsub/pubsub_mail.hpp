@@ -24,7 +24,7 @@ struct registry_id {
 
 // Each request has an increasing `number`, which its response echoes.
 
-// -- from a subscriber to the registry ----------------------------------------
+// -- messages from a subscriber to the subscription registry ------------------
 
 /// Subscribes to or unsubscribes from a channel. Response: `publisher_list`.
 struct set_subscription {
@@ -50,7 +50,7 @@ struct publisher_list {
   std::vector<node_id> nodes;
 };
 
-// -- from a subscriber to a publisher -----------------------------------------
+// -- messages from a subscriber to a publisher --------------------------------
 
 /// Notifies a publishing node that the sender has subscribed to a channel or
 /// unsubscribed from it. Response: `notice_ack`.
@@ -73,7 +73,7 @@ struct notice_ack {
   std::uint64_t number = 0;
 };
 
-// -- from a publisher to the registry -----------------------------------------
+// -- messages from a publisher to the subscription registry -------------------
 
 /// Requests the subscribers of channels, and registers the sender as their
 /// publisher. Response: `lookup_answer`.

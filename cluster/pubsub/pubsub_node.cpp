@@ -78,7 +78,7 @@ route pubsub_node::find_subscribers(const std::vector<user_id>& users,
   return found;
 }
 
-// -- leaders and links --------------------------------------------------------
+// -- changes of shard leaders and cluster links -------------------------------
 
 void pubsub_node::set_leader(shard_id shard, node_id node) {
   if (shard.value() >= shards_.size())

@@ -7,7 +7,7 @@
 
 namespace caucus::cluster {
 
-// -- one subscription ---------------------------------------------------------
+// -- subscribing and unsubscribing --------------------------------------------
 
 void subscriber::subscribe(const channel& name, subscription_ticket ticket) {
   auto& own = wanted_[name];
@@ -98,7 +98,7 @@ void subscriber::finish_if_answered(changes::iterator position) {
   changes_.erase(position);
 }
 
-// -- registries and links ----------------------------------------------------
+// -- changes of the subscription registry and of cluster links ---------------
 
 void subscriber::use_registry(std::optional<registry_id> next) {
   if (registry_)

@@ -96,7 +96,8 @@ private:
   /// may still use an older registry, so they are notified of every
   /// subscription change directly.
   std::map<node_id, std::uint64_t> unsure_;
-  std::set<node_id> old_registries_; // may still list this node
+  // Former registry nodes that may still list this node as a subscriber.
+  std::set<node_id> old_registries_;
 };
 
 } // namespace caucus::cluster

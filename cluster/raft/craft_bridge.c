@@ -20,12 +20,13 @@ struct craft {
 
 enum { CRAFT_ADDRESS_SIZE = 24 };
 
-/* -- converts between our types and the engine's --------------------------- */
+/* -- conversion between the bridge's types and C-Raft's -------------------- */
 
-/* Versions that C-Raft writes into its messages (its src/message.h). */
+/* Message format versions, copied from C-Raft's src/message.h. */
 enum { VOTE_VERSION = 2, APPEND_RESULT_VERSION = 2 };
 
-/* Formats a dummy address. C-Raft only compares addresses, never connects. */
+/* Formats a server id as a dummy network address. C-Raft only compares
+ * addresses, and never connects to them. */
 static void craft_address(uint64_t id, char* out) {
   char digits[CRAFT_ADDRESS_SIZE];
   int n = 0;
@@ -82,9 +83,10 @@ static void craft_export_message(const struct raft_message* from,
   }
 }
 
-/* Makes an array of entries, and one batch with all their bytes. The caller
- * frees the array with `free`, and the batch with `raft_free` unless C-Raft
- * took ownership. Returns false, with nothing allocated, if out of memory. */
+/* Converts log entries to C-Raft's type. Allocates the entry array and one
+ * buffer (the "batch") for all payloads. The caller frees the array with
+ * `free`, and the batch with `raft_free` unless C-Raft took ownership. Returns
+ * false, with nothing allocated, if out of memory. */
 static bool craft_import_entries(const struct craft_entry* from, unsigned count,
                                  struct raft_entry** out) {
   size_t size = 1; /* C-Raft needs a non-null batch pointer */
@@ -194,7 +196,7 @@ static bool craft_import_message(const struct craft_message* from,
   return true;
 }
 
-/* -- steps ----------------------------------------------------------------- */
+/* -- creating a Raft server and passing events to it ----------------------- */
 
 struct craft* craft_open(const struct craft_options* options) {
   char address[CRAFT_ADDRESS_SIZE];
@@ -246,12 +248,14 @@ static void export_entries(struct craft* self, const struct raft_update* from,
   to->first = from->entries.index;
   to->count = from->entries.n;
   to->barrier = from->entries.batch == &self->raft.barrier;
-  /* The update returns ownership of the batch, but not of the entry array. */
+  /* C-Raft passes ownership of the payload buffer back to us, but not of the
+   * entry array. */
   raft_free(from->entries.batch[0].batch);
 }
 
-/* Runs one step. After CRAFT_REFUSED and CRAFT_BROKEN the caller still owns the
- * event's memory. That is the rule of 0.22.1 for submitted entries. */
+/* Passes one event to C-Raft. If the result is CRAFT_REFUSED or CRAFT_BROKEN,
+ * the caller must free the event's memory: C-Raft 0.22.1 takes ownership of
+ * submitted entries only on success. */
 static enum craft_status step(struct craft* self, struct raft_event* event,
                               struct craft_update* out) {
   struct raft_update update;
@@ -270,7 +274,8 @@ static enum craft_status step(struct craft* self, struct raft_event* event,
   if (update.flags & RAFT_UPDATE_ENTRIES)
     export_entries(self, &update, out);
   if (update.flags & RAFT_UPDATE_SNAPSHOT) {
-    /* We now own the configuration and the chunk. The caller needs neither. */
+    /* C-Raft passes us ownership of the snapshot's configuration and data
+     * chunk. The caller needs neither, so free both. */
     raft_configuration_close(&update.snapshot.metadata.configuration);
     raft_free(update.snapshot.chunk.base);
     out->install = true;
@@ -346,7 +351,7 @@ enum craft_status craft_receive(struct craft* self, uint64_t now,
   event.receive.message = &to;
   const enum craft_status status = step(self, &event, out);
   if (message->kind == CRAFT_APPEND_ENTRIES)
-    free(to.append_entries.entries); /* `step` or the engine frees the batch */
+    free(to.append_entries.entries); /* `step` or C-Raft frees the payloads */
   return status;
 }
 
@@ -411,7 +416,7 @@ enum craft_status craft_transfer(struct craft* self, uint64_t now, uint64_t to,
   return step(self, &event, out);
 }
 
-/* -- the state of a server ------------------------------------------------- */
+/* -- reading the state of the Raft server ---------------------------------- */
 
 uint64_t craft_term(const struct craft* self) {
   return raft_current_term(&self->raft);

@@ -2,12 +2,13 @@
  * its memory ownership rules are easy to break. This header hides both,
  * and uses no type of raft.h.
  *
- * One `craft` is one server. It is not thread safe, but may move between
- * threads. Every step takes the time (monotonic ms, never decreasing) and
- * returns a status. The update is valid if the status is `CRAFT_OK`. Its
- * messages are valid until the next call. The bridge keeps no pointer that the
- * caller passes. C-Raft is given only the term and kind of each entry, and
- * no payload except that of a configuration change. */
+ * A `craft` is one Raft server. It is not thread safe, but may move between
+ * threads. Each function that passes an event to the server takes the current
+ * time (monotonic ms) and returns a status. On `CRAFT_OK` it fills in a
+ * `craft_update`, whose messages stay valid until the next call. The bridge
+ * keeps no pointer that the caller passes. C-Raft receives only the term and
+ * kind of each log entry, and no payload except that of a configuration change.
+ */
 #pragma once
 
 #include <stdbool.h>
@@ -25,7 +26,8 @@ enum craft_status {
   /* Nothing was done: this server is not the leader, or a configuration change
    * or leadership transfer is in progress. */
   CRAFT_REFUSED,
-  /* Out of memory, or the log contradicts a leader: the process must end. */
+  /* Fatal: out of memory, or the local Raft log is inconsistent with the
+   * leader's. The process must exit. */
   CRAFT_BROKEN,
 };
 
@@ -58,7 +60,8 @@ struct craft_bytes {
   size_t size;
 };
 
-/* `configuration` is set only for CRAFT_CHANGE, and must be well-formed. */
+/* A Raft log entry. `configuration` is set only for CRAFT_CHANGE, and must be a
+ * valid encoded membership configuration. */
 struct craft_entry {
   uint64_t term;
   enum craft_entry_kind kind;
@@ -72,10 +75,11 @@ struct craft_snapshot {
   struct craft_bytes configuration;
 };
 
-/* cluster/raft/message.hpp says what the fields mean for each kind. */
+/* A Raft message. cluster/raft/message.hpp documents the fields that each
+ * message kind uses. */
 struct craft_message {
   enum craft_message_kind kind;
-  uint64_t peer; /* to (outgoing) or from (incoming) */
+  uint64_t peer; /* the recipient if outgoing, the sender if incoming */
   uint64_t term;
   uint64_t index;
   uint64_t index_term;
@@ -85,20 +89,23 @@ struct craft_message {
   bool granted;
   bool pre_vote;
   bool disrupt_leader;
-  /* In an outgoing message `entries` is null: only the count is known. */
+  /* For an outgoing message, C-Raft sets only `entry_count`. `entries` is null,
+   * and the caller reads the entries from its own log. */
   unsigned entry_count;
   const struct craft_entry* entries;
-  struct craft_bytes configuration; /* incoming snapshots */
+  struct craft_bytes configuration; /* for an incoming InstallSnapshot */
 };
 
 struct craft_update {
-  /* The log changed: `count` new entries replace all entries from `first`
-   * on. */
+  /* Entries to write to the Raft log: `count` new entries replace all entries
+   * from index `first` onwards. */
   uint64_t first;
   unsigned count;
-  /* The new entry is a no-op that C-Raft appended on becoming leader. */
+  /* Whether the new log entry is the no-op that C-Raft appends on becoming
+   * leader. */
   bool barrier;
-  /* The snapshot that came with the message must be installed. */
+  /* Whether the caller must install the snapshot that the received
+   * InstallSnapshot message offers. */
   bool install;
   const struct craft_message* messages;
   unsigned message_count;
@@ -121,12 +128,14 @@ enum craft_status craft_start(struct craft* self, uint64_t now,
                               const struct craft_found* found,
                               struct craft_update* out);
 
-/* `count` must be positive. A configuration change must be submitted alone. */
+/* Proposes `count` log entries, at least one. A configuration change must be
+ * the only entry of its call. */
 enum craft_status craft_submit(struct craft* self, uint64_t now,
                                const struct craft_entry* entries,
                                unsigned count, struct craft_update* out);
 
-/* Do not pass a snapshot while another one is being installed. */
+/* Processes a Raft message from a peer. Do not pass an InstallSnapshot message
+ * while another snapshot is being installed. */
 enum craft_status craft_receive(struct craft* self, uint64_t now,
                                 const struct craft_message* message,
                                 struct craft_update* out);
@@ -135,7 +144,8 @@ enum craft_status craft_receive(struct craft* self, uint64_t now,
  * election timeout. Do not call this while a snapshot is being installed. */
 void craft_forget_silent_leader(struct craft* self, uint64_t now);
 
-/* `index` must be in the log, and above the last one that was persisted. */
+/* Reports that the Raft log is durable up to `index`. The index must be in the
+ * log, and higher than the previously reported one. */
 enum craft_status craft_persisted(struct craft* self, uint64_t now,
                                   uint64_t index, struct craft_update* out);
 
@@ -148,17 +158,20 @@ enum craft_status craft_configure(struct craft* self, uint64_t now,
                                   const struct craft_bytes* configuration,
                                   struct craft_update* out);
 
-/* Reports a local snapshot. C-Raft keeps `trailing` entries before it. */
+/* Reports that this server has taken a snapshot, so C-Raft can compact its log.
+ * C-Raft keeps the last `trailing` entries that the snapshot covers. */
 enum craft_status craft_compact(struct craft* self, uint64_t now,
                                 const struct craft_snapshot* taken,
                                 unsigned trailing, struct craft_update* out);
 
-/* Reports that the snapshot of an `install` update is durable. */
+/* Reports that a snapshot from the leader (see `craft_update::install`) has
+ * been installed and is durable. */
 enum craft_status craft_installed(struct craft* self, uint64_t now,
                                   const struct craft_snapshot* snapshot,
                                   struct craft_update* out);
 
-/* Transfers leadership to the voter `to`. If `to` is 0, C-Raft chooses. */
+/* Transfers leadership to the voter `to`. If `to` is 0, C-Raft chooses the new
+ * leader. */
 enum craft_status craft_transfer(struct craft* self, uint64_t now, uint64_t to,
                                  struct craft_update* out);
 
@@ -169,7 +182,8 @@ uint64_t craft_last_index(struct craft* self);
 uint64_t craft_next_timeout(const struct craft* self);
 uint64_t craft_leader(struct craft* self); /* 0 if unknown */
 enum craft_role craft_current_role(struct craft* self);
-/* Leader only: the last entry that `id` certainly has; 0 if unknown. */
+/* Returns the highest log index known to be replicated on the server `id`, or 0
+ * if unknown. Call it only on the leader. */
 uint64_t craft_match_index(const struct craft* self, uint64_t id);
 
 #ifdef __cplusplus

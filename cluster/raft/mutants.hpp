@@ -30,7 +30,7 @@ enum class mutant {
   votes_forgotten,
   terms_forgotten,
   commit_beyond_own_disk,
-  commit_of_old_terms, // figure 8 of the Raft paper
+  commit_of_old_terms, // the bug shown in figure 8 of the Raft paper
 };
 
 #ifdef CAUCUS_MUTANTS

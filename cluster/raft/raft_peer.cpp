@@ -129,7 +129,7 @@ output raft_peer::start(const shard_log& found, mono_ms now) {
   return finish(std::move(out));
 }
 
-// -- steps --------------------------------------------------------------------
+// -- processing the output of the Raft engine ---------------------------------
 
 void raft_peer::absorb_entries(const engine_update& update,
                                std::span<log_entry> offered, output& out) {
@@ -503,7 +503,7 @@ std::vector<log_entry> raft_peer::read(log_index from, log_index to) const {
   std::vector<log_entry> result;
   auto next = from.value();
   while (next <= to.value()) {
-    auto some = reader_(log_index{next}, to); // may stop at a byte limit
+    auto some = reader_(log_index{next}, to); // may return only the first few
     if (some.empty())
       break; // not in memory: the follower will ask again
     for (auto& entry : some) {

@@ -20,7 +20,7 @@ inline constexpr std::uint64_t earlier_logins_id = 0;
 struct login_info {
   static constexpr version_number added_in = 3;
 
-  std::uint64_t id = 0; // the `token_facts::hash` of all its tokens
+  std::uint64_t id = 0; // `token_facts::hash` of all tokens of this session
   unix_ms began_ms = 0;
   unix_ms renewed_ms = 0; // when the latest token was issued
   unix_ms expires_ms = 0; // when the latest token expires

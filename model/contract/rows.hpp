@@ -9,7 +9,7 @@
 
 namespace caucus {
 
-// -- in commands --------------------------------------------------------------
+// -- objects used in commands -------------------------------------------------
 
 void describe_picture(auto& d, auto& file) {
   constexpr auto side = api::number(1, limits::picture_side_max);
@@ -76,7 +76,7 @@ void describe(auto& d, imported_message& message) {
   message.buttons = take_buttons(d, std::move(buttons));
 }
 
-// -- in responses and events --------------------------------------------------
+// -- objects used in responses and events -------------------------------------
 
 void describe(auto& d, const attachment& file) {
   d.object("UploadedFile", "A file attached to a message.");

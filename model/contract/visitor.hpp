@@ -104,7 +104,7 @@ public:
   /// Fields from exactly one of the two sets are present.
   void either(words /*these*/, words /*those*/) {}
 
-  // -- for derived classes ----------------------------------------------------
+  // -- hooks that derived visitors may override -------------------------------
 
   void visit(const field& /*declared*/, const auto& /*value*/) {}
   void explain(std::string_view /*name*/, const char* /*about*/) {}

@@ -258,9 +258,9 @@ struct settings_entry {
   bool open = false;
   std::string data{}; // custom application data, as JSON
   std::uint32_t keep_messages_s = 0;
-  std::optional<file_id> avatar{}; // only if it has changed
+  std::optional<file_id> avatar{}; // set only if the avatar changed
   std::optional<conv_policy> policy{};
-  std::optional<std::string> topic{}; // only if it has changed
+  std::optional<std::string> topic{}; // set only if the topic changed
 
   static constexpr std::tuple added_fields{
     added_field{&settings_entry::topic, 3}};

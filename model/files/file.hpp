@@ -36,7 +36,7 @@ struct file_ref {
   std::uint32_t width = 0; // in pixels; 0 if not specified
   std::uint32_t height = 0;
   std::string preview{}; // a ThumbHash in base64
-  file_id thumbnail{};   // another upload; may be empty
+  file_id thumbnail{};   // id of a separately uploaded thumbnail, if any
 
   static constexpr std::tuple added_fields{
     added_field{&file_ref::thumbnail, 3}};
@@ -68,7 +68,7 @@ struct attachment {
 enum class file_state : std::uint8_t {
   begun = 0,
   stored = 1,   // durably written to the file store
-  attached = 2, // to one message, or as one avatar
+  attached = 2, // in use by one message or as one avatar
   released = 3, // awaiting garbage collection
   /// The file was garbage-collected while a write to the file store may have
   /// been in flight. It is deleted once more later, in case that write

@@ -203,7 +203,7 @@ struct profile_page {
   static constexpr unsigned wire_id = 28;
 
   std::vector<profile> profiles{};
-  std::string next{}; // always empty, because all profiles fit
+  std::string next{}; // always empty: the result is never paginated
 
   void describe(auto& d) const {
     d.object("ProfileList", "The response to `profile.get`.");

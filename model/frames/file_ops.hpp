@@ -13,7 +13,7 @@ namespace caucus::frame {
 struct file_begin {
   static constexpr unsigned wire_id = 61;
 
-  conv_id conv{};         // empty: for the sender's avatar
+  conv_id conv{};         // empty for an upload of the sender's avatar
   std::uint64_t size = 0; // bytes
   std::string name{};
   std::string type{};

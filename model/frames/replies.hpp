@@ -220,7 +220,8 @@ struct history_page {
   std::vector<conv_entry> messages; // in seq order; pins are newest first
   bool more = false; // more messages exist in the requested direction
   std::optional<seq_range> range{}; // empty for pins
-  message_seq first_seq{1};         // of the conversation; unused for pins
+  // The oldest available seq of the conversation. Unused when listing pins.
+  message_seq first_seq{1};
   std::optional<std::vector<conv_entry>> changed{};
 
   void describe(auto& d) const {

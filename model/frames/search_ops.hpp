@@ -23,7 +23,7 @@ struct msg_search {
   static constexpr unsigned wire_id = 66;
 
   std::string text{};
-  conv_id conv{}; // empty: all conversations of the sender
+  conv_id conv{}; // if empty, searches all of the caller's conversations
   search_filter filter{};
   std::string before{}; // the previous page's `next`, or empty
   std::uint32_t limit = 0;

@@ -54,7 +54,7 @@ struct feed_row {
   std::string name{}; // the conversation id or user id
   message_seq seq{};  // for `feed_kind::entry`
   unix_ms at_ms = 0;
-  std::uint32_t log_seconds = 0; // the shard's `log_clock` at that time
+  std::uint32_t log_seconds = 0; // the shard's `log_clock` at the event
   // Who added which members. Set only for `conv_joined` events, because joins
   // to a large group are not stored in the conversation's log.
   user_id from{};

@@ -82,7 +82,7 @@ constexpr auto added_values(webhook_op) {
 /// A webhook management request from an operator or a backend.
 struct webhook_call {
   webhook_op op = webhook_op::list;
-  webhook definition{}; // only `put` needs more than the name
+  webhook definition{}; // all operations except `put` use only the name
   unix_ms to_ms = 0;
 };
 

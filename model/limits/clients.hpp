@@ -9,7 +9,7 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-// -- per connection -----------------------------------------------------------
+// -- limits per connection ----------------------------------------------------
 
 /// Maximum size of a client's WebSocket message. Above this limit, the
 /// connection is closed with code 1009.
@@ -99,7 +99,7 @@ inline constexpr auto not_found_time = 100ms;
 inline constexpr auto resync_spread = 2s;
 inline constexpr std::int64_t resync_per_second = 5000;
 
-// -- per user and IP address; `client_limits` holds the configured values -----
+// -- limits per user and IP address (configured values: `client_limits`) ------
 
 /// The per-user rate limit on each node, in units per second. One unit is the
 /// work of sending one small message (`quota_cost`). Exceeding the limit

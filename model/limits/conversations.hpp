@@ -11,7 +11,7 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-// -- per conversation ---------------------------------------------------------
+// -- limits per conversation --------------------------------------------------
 
 /// Maximum commands awaiting a Raft commit. Exceeding the limit returns
 /// `unavailable`.

@@ -12,7 +12,7 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-// -- per node -----------------------------------------------------------------
+// -- limits per node ----------------------------------------------------------
 
 /// Maximum open connections; lower if file descriptors or memory are scarce.
 /// Exceeding the limit returns HTTP 503.
@@ -53,7 +53,7 @@ inline constexpr auto event_repeat_min = 10s;
 /// Minimum interval between identical clock warnings.
 inline constexpr auto clock_warning_interval = 10min;
 
-// -- the disk -----------------------------------------------------------------
+// -- disk monitoring ----------------------------------------------------------
 
 /// How often the node checks its disk.
 inline constexpr auto disk_look_interval = 250ms;

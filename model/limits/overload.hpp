@@ -9,7 +9,7 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-// -- per node -----------------------------------------------------------------
+// -- overload limits per node -------------------------------------------------
 
 /// A node is overloaded once it has been at its limit of in-flight requests, or
 /// has had a fan-out backlog, for this long. Shorter periods count as bursts.
@@ -23,7 +23,7 @@ inline constexpr auto overload_hold_time = 1s;
 /// interval.
 inline constexpr auto overload_presence_interval = 10s;
 
-// -- per socket ---------------------------------------------------------------
+// -- overload limits per socket -----------------------------------------------
 
 /// Maximum WebSocket messages read ahead of the connection actor. Further input
 /// stays in the socket. During overload, the limit is 1 for clients that have
@@ -47,7 +47,7 @@ inline constexpr auto read_pause_max = 2s;
 /// without a rejected command.
 inline constexpr auto read_throttle_time = 10s;
 
-// -- per I/O thread -----------------------------------------------------------
+// -- overload limits per I/O thread -------------------------------------------
 
 /// Maximum in-flight requests from one I/O thread to conversation actors, which
 /// keeps mailboxes short. Above this limit, each connection may have only one
@@ -58,7 +58,7 @@ inline constexpr std::size_t connection_calls_min = 4;
 /// for the same conversation return `rate_limited`.
 inline constexpr auto call_wait_max = 500ms;
 
-// -- per relay (the fan-out actor of an I/O thread) ---------------------------
+// -- overload limits per relay (the fan-out actor of an I/O thread) -----------
 
 /// Maximum actor messages that a relay (an I/O thread's fan-out actor) dequeues
 /// before yielding to connections. It must be able to drain its mailbox under
@@ -90,7 +90,7 @@ inline constexpr std::size_t fan_out_flood_frames = 256;
 /// `heads` event). If that is impossible, all connections are asked to resync.
 inline constexpr std::size_t fan_out_bytes_max = 32 * 1024 * 1024;
 
-// -- per conversation under back-pressure -------------------------------------
+// -- limits for a conversation under back-pressure ----------------------------
 
 /// The fan-out backlog that a throttled conversation aims for, so that the
 /// fan-out actor stays fully utilised.
@@ -110,7 +110,7 @@ inline constexpr auto pacing_step = 10ms;
 inline constexpr auto pacing_wait_busy_max = 500ms;
 inline constexpr auto pacing_wait_max = 3s;
 
-// -- per replica whose state machine is lagging -------------------------------
+// -- limits for a replica whose state machine is lagging ----------------------
 
 /// Maximum bytes of Raft log entries queued at the actor that applies them to
 /// the state machine; the last batch may double this. Further entries wait in

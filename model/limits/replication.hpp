@@ -9,7 +9,7 @@ namespace caucus::limits {
 
 using namespace std::chrono_literals;
 
-// -- per shard ----------------------------------------------------------------
+// -- limits per shard ---------------------------------------------------------
 
 /// How often a shard checks for idle conversations and disconnected users.
 inline constexpr auto shard_tick = 1s;

@@ -45,7 +45,7 @@ inline constexpr fair_share push_request_share{push_requests_max, 8};
 inline constexpr fair_share conversation_call_share{conversation_pending_max,
                                                     4};
 
-// -- per IP prefix: an IPv4 address or an IPv6 /48 ----------------------------
+// -- limits per client IP prefix (an IPv4 address or an IPv6 /48) -------------
 
 /// The quota per client IP prefix for open connections, and for in-flight
 /// requests through a reverse proxy. Exceeding the limit returns HTTP 429.

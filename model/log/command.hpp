@@ -50,7 +50,7 @@ struct create_user {
   /// becomes an operator. Mutually exclusive with `claims`.
   bool uses_setup = false;
   key_list provenance{};   // the API keys behind the invite that was used
-  bool restricted = false; // only for a new account
+  bool restricted = false; // applies only to a new account
 };
 
 /// Creates a user, or updates the fields that are set, in the user's shard.
@@ -235,7 +235,7 @@ struct finish_outbox {
   std::vector<std::uint64_t> rows{};
 };
 
-// -- other commands that add a conversation entry -----------------------------
+// -- other commands that append an event to a conversation --------------------
 // Each entry has a `seq` and an `id`, like a message. The result is
 // `entry_result` unless nothing changes. Common errors:
 // - `conv_not_found`: no such conversation, or `from` is not a member.
@@ -536,14 +536,14 @@ struct sign_on {
 
   user_id user{};
   std::string identity{};
-  std::string name{}; // only for a new account
+  std::string name{}; // applies only to a new account
   /// If set, updates the role of an account already linked to this SSO
   /// identity.
   std::optional<user_role> role{};
   bool creates = false; // create the account if it does not exist
   bool claims = false;  // may take over an account without a login method
   unix_ms now_ms = 0;
-  bool restricted = false; // only for a new account
+  bool restricted = false; // applies only to a new account
   key_list provenance{};   // the API keys behind the invite that was used
 
   static constexpr std::tuple added_fields{

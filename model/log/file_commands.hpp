@@ -9,7 +9,7 @@
 
 namespace caucus {
 
-// -- in the file's shard ------------------------------------------------------
+// -- commands applied in the shard that stores the file's metadata ------------
 // An unknown or released file gives `message_not_found`.
 
 /// Registers a new upload, unless a file that is not marked for deletion has
@@ -80,7 +80,7 @@ struct forget_file {
   log_index released_by{};
 };
 
-// -- in the owner's shard -----------------------------------------------------
+// -- quota commands, applied in the shard of the file's owner -----------------
 
 /// Charges a file to the user's storage quota. Fails with `quota_exceeded` if
 /// the total would exceed `quota` bytes.

@@ -7,7 +7,7 @@
 
 namespace caucus {
 
-// -- in the invite's shard ----------------------------------------------------
+// -- commands applied in the shard that stores the invite link ----------------
 // Users join through `add_people`. Each `code` field matches
 // `invite_row::code`; the proposer has already verified the secret.
 

@@ -95,7 +95,7 @@ struct alert {
 /// push notification about.
 struct alert_filter {
   unix_ms now_ms = 0;
-  unix_ms since_ms = 0;           // older entries do not count
+  unix_ms since_ms = 0;           // older messages are ignored
   std::vector<user_id> blocked{}; // sorted
 };
 

@@ -62,7 +62,7 @@ private:
 
   struct item {
     std::string command; // empty if rejected during parsing
-    std::string answer;  // begins with the client's own `rid`
+    std::string answer;  // the response, starting with the client's request id
     stage state = stage::waiting;
     bool is_page = false;
   };

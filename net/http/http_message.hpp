@@ -159,10 +159,11 @@ auto find_resource(const auto& table, http_method method, std::string_view path,
 /// A 429 response for a throttled IP address, with the retry delay `wait_ms`.
 [[nodiscard]] http_response http_limited(std::uint32_t wait_ms);
 
-/// 405 as a problem document, for the API. `allow`: the allowed methods.
+/// Returns a 405 API error as RFC 9457 problem details. `allow` lists the
+/// allowed methods.
 [[nodiscard]] http_response http_bad_method(std::string_view allow);
 
-/// 404 as a problem document, for the API.
+/// Returns a 404 API error as RFC 9457 problem details.
 [[nodiscard]] http_response http_no_endpoint();
 
 /// A plain-text response. A 503 includes `Retry-After: 1`.

@@ -24,7 +24,9 @@ struct proxy_facts {
   std::string peer;      // the IP address of the TCP peer
   std::string_view host; // the `Host` header
   bool has_forwarded_for = false;
-  bool has_websocket_key = false; // proxies forward it, unlike `Upgrade`
+  // Whether `Sec-WebSocket-Key` is present. Proxies forward that header even if
+  // they drop `Upgrade`.
+  bool has_websocket_key = false;
   bool is_upgrade = false;
 };
 

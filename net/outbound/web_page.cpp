@@ -153,7 +153,7 @@ private:
     const auto tag = view_of(name);
     if (tag == "meta")
       self.read_meta(attributes);
-    else if (tag == "svg") // its <title> is a tooltip
+    else if (tag == "svg") // an SVG's <title> is not the page title
       self.is_in_svg_ = true;
     else if (tag == "title")
       self.is_in_title_ = !self.is_in_svg_ && !self.found_.contains("title");

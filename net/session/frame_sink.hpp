@@ -67,8 +67,8 @@ class frame_sink {
 public:
   virtual ~frame_sink() = default;
 
-  /// Queues a frame. `traffic` says what happens beyond
-  /// `limits::write_queue_bytes_max`. Does nothing after `close`.
+  /// Queues a frame. The frame's `traffic` class determines what happens if the
+  /// queue exceeds `limits::write_queue_bytes_max`. Does nothing after `close`.
   virtual void push(const outgoing& outgoing) = 0;
 
   /// Sends the queued frames and a close frame, then closes the connection.

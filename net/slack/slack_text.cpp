@@ -105,7 +105,8 @@ bool is_slack_tag(std::string_view tag) {
       "!all", "!channel", "!date", "!everyone", "!group", "!here", "!subteam"};
     return commands.contains(target.substr(0, target.find('^')));
   }
-  if (target.find_first_of("@#") == 0) // not <# a comment #>
+  // A user or channel tag has no spaces, unlike text such as `<# a comment #>`.
+  if (target.find_first_of("@#") == 0)
     return target.size() > 1 && target.find(' ') == target.npos;
   auto rest = target;
   const auto scheme = take_part(rest, ':');
@@ -115,7 +116,7 @@ bool is_slack_tag(std::string_view tag) {
              || scheme == "tel"); // not <xs:element>
 }
 
-// -- blocks -------------------------------------------------------------------
+// -- Slack's Block Kit blocks -------------------------------------------------
 
 std::string block_markup(output_limit& limit, json_view block);
 

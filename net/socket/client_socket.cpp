@@ -146,7 +146,8 @@ void client_socket::read(asio::mutable_buffer into, any_handler handler) {
 }
 
 void client_socket::read_later(asio::mutable_buffer into, any_handler handler) {
-  if (session_ != nullptr) // input now piles up in the kernel
+  // While reading is paused, input accumulates in the kernel's buffers.
+  if (session_ != nullptr)
     session_->measure_buffers();
   pause_ = std::make_unique<asio::steady_timer>(socket_.get_executor(),
                                                 limits::unpaid_input_pause);

@@ -152,7 +152,7 @@ private:
     parser_.emplace();
     parser_->on_chunk_header(on_chunk_);
     parser_->header_limit(limits::http_header_bytes_max);
-    parser_->body_limit(UINT64_MAX); // until the path is known
+    parser_->body_limit(UINT64_MAX); // the real limit depends on the path
     admitted_ = {};
     has_session_ = has_asked_for_body_ = false;
     reading_ = true;
@@ -523,7 +523,8 @@ private:
     piece_bytes_ = 0;
     piece_due_ = now() + limits::upload_piece_time;
     parser_->eager(true);
-    buffer_.reserve(buffer_.max_size()); // or Beast reads 512 bytes at a time
+    // Without reserved capacity, Beast reads only 512 bytes at a time.
+    buffer_.reserve(buffer_.max_size());
     ask_for_body(&http_session::fill_piece);
   }
 

@@ -36,7 +36,7 @@ using io_timer
 /// sockets hold none.
 struct write_state {
   std::vector<shared_bytes> frames;
-  std::string joined; // small frames, as one array
+  std::string joined; // small frames coalesced into one array
   std::vector<std::string_view> pieces;
   std::vector<asio::const_buffer> buffers; // the pieces, for Asio
 };

@@ -105,7 +105,7 @@ private:
     taken_ = taken;
     if (now >= progress_ + stalled_ms)
       return {timer_action::stalled, now + close_ms};
-    heard_ = now; // a ping would wait behind the queued bytes
+    heard_ = now; // postpone the ping: it would queue behind pending output
     return {timer_action::none, now + stalled_ms / 8};
   }
 
@@ -137,7 +137,7 @@ private:
   std::uint32_t interval_;
   std::uint8_t unanswered_ = 0;
   bool writing_ = false;
-  bool sampled_ = false; // `taken_` was read during this write
+  bool sampled_ = false; // whether `taken_` was sampled during this write
   bool paused_ = false;
   bool is_closing_ = false;
 };

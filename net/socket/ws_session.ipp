@@ -163,7 +163,7 @@ private:
     return boost::beast::bind_front_handler(method, this->shared_from_this());
   }
 
-  // -- the buffer budget ------------------------------------------------------
+  // -- the memory budget for client buffers -----------------------------------
 
   std::size_t buffered_bytes() const override {
     // `joined` holds a second copy of the frames that are being written.

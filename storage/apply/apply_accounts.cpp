@@ -178,9 +178,10 @@ struct account_commands : state_machine {
         account.has_new_epoch
         && view_.read(keys_.setting(setting_first_epoch), first))
       epoch = std::max<std::uint64_t>(epoch, leading_number(first.value));
+    // No older token is valid, so the list of sessions is complete.
     if (version_ >= version_1_0
         && (account.has_new_epoch || !account.was_claimed))
-      account.credentials.lists_all_logins = true; // no older token is valid
+      account.credentials.lists_all_logins = true;
     if (account.had_logins) {
       view_.erase(keys_.logins(user));
       note_removed_text(account.credentials.tokens.since_ms);
@@ -218,7 +219,7 @@ struct account_commands : state_machine {
     return had_some == !row.all.empty() ? 0 : put_reach(user, {}, !had_some);
   }
 
-  // -- creating, claiming and changing ----------------------------------------
+  // -- creating, activating and updating accounts -----------------------------
 
   apply_result on(const reserve_names& command) {
     for (const auto& user : command.users)

@@ -510,7 +510,7 @@ struct conversation_commands : state_machine {
     conv.reachable -= row.on ? 1 : 0;
   }
 
-  // -- timeouts ---------------------------------------------------------------
+  // -- member timeouts (`conv.mute`) ------------------------------------------
 
   apply_result on(const mute_member& command) {
     const auto at

@@ -17,7 +17,7 @@ apply_result no_such_file() {
 }
 
 struct file_commands : state_machine {
-  // -- the row and its indexes -----------------------------------------------
+  // -- file metadata rows and their indexes ----------------------------------
 
   std::optional<file_row> find_file(const file_id& id) {
     if (file_row file; view_.read(keys_.file(id), file))

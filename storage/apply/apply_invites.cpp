@@ -44,7 +44,7 @@ struct invite_commands : state_machine {
     return {.fresh = true};
   }
 
-  // -- creating and revoking --------------------------------------------------
+  // -- creating and revoking invite links -------------------------------------
 
   apply_result on(const create_invite& command) {
     auto invite = command.invite;

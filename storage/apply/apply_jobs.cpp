@@ -90,7 +90,7 @@ struct job_commands : state_machine {
     job.done = job.total;
   }
 
-  // -- the queue -------------------------------------------------------------
+  // -- the job queue ---------------------------------------------------------
 
   /// Runs one step of a background job. Returns whether the job has ended.
   bool take_step(job_row& job, bool is_first) {

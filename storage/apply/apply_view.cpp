@@ -90,7 +90,7 @@ void apply_view::erase(cached_member& row) {
   members_.erase(row);
 }
 
-// -- ranges -------------------------------------------------------------------
+// -- key ranges ---------------------------------------------------------------
 
 bool apply_view::is_erased(const std::string& key) const {
   const auto next = erased_.upper_bound(key);

@@ -33,7 +33,7 @@ struct owner_cascade : state_machine {
       on(rows_of<Table>{}, owner);
   }
 
-  // -- rule `erased`: compiles only if the key starts with the owner's id -----
+  // -- deletion by key prefix (rule `erased`): the owner's id must come first -
 
   template <data_table Table>
   void erase_rows(const gone_conversation& gone) {
@@ -69,7 +69,7 @@ struct owner_cascade : state_machine {
       view_.erase_range(prefix, end_of(prefix));
   }
 
-  // -- rule `by_handler`: deleted conversation --------------------------------
+  // -- custom cleanup (rule `by_handler`) for a deleted conversation ----------
   // A new conversation with the same id must not see the old rows. So only two
   // kinds of rows may be deleted by a background job: rows keyed by seq, which
   // is never reused, and members, whose deletion a new conversation waits for.
@@ -102,7 +102,7 @@ struct owner_cascade : state_machine {
     index_group(gone.row.conv);
   }
 
-  // -- rule `by_handler`: deleted or expired messages -------------------------
+  // -- custom cleanup (rule `by_handler`) for deleted or expired messages -----
 
   void on(rows_of<data_table::conversation>, const gone_messages& gone) {
     check_invariant(gone.row.first_seq <= gone.begin && gone.begin < gone.end,
@@ -224,7 +224,7 @@ struct owner_cascade : state_machine {
           erase_reports(report.conv, report.seq);
   }
 
-  // -- rule `by_handler`: deleted account -------------------------------------
+  // -- custom cleanup (rule `by_handler`) for a deleted account ---------------
 
   /// Starts a job that deletes a deleted user's avatar and unattached uploads.
   /// They are indexed under seq 0, so the job's range ends before seq 1.

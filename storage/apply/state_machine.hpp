@@ -136,8 +136,8 @@ protected:
   context find_context(const conv_id& conv, const user_id& from,
                        bool privileged = false);
 
-  /// Whether the message at `seq` has another id than the command expects. A
-  /// node that was restored from a snapshot reuses seqs, but never ids. False
+  /// Whether the message at `seq` has a different id than the command expects.
+  /// A node that was restored from a snapshot reuses seqs, but never ids. False
   /// for non-members, who must not learn that the conversation exists.
   bool names_other_message(const conv_id& conv, const auto& command,
                            message_seq seq, message_id expected) {

@@ -109,7 +109,7 @@ private:
     write_files(needs_base);
   }
 
-  // -- reading the cluster ----------------------------------------------------
+  // -- reading data from the cluster ------------------------------------------
 
   storage::frozen_page read(const storage::frozen_query& query) {
     run_.from.on_progress();
@@ -163,7 +163,7 @@ private:
         inspect_row(key_in(data_table::user, removal->user.value()));
   }
 
-  // -- rows and entries -------------------------------------------------------
+  // -- backing up table rows and Raft log entries -----------------------------
 
   /// Writes an incremental backup. Returns false if a full backup is needed,
   /// for example because the Raft log was compacted or the data directory was
@@ -231,7 +231,7 @@ private:
     index_.rows = put_list(chunks);
   }
 
-  // -- files ------------------------------------------------------------------
+  // -- backing up uploaded files ----------------------------------------------
 
   /// Backs up uploaded files. If `wants_all`, `wanted_` lists all of the
   /// shard's files, and any others are dropped from the backup.
@@ -285,7 +285,7 @@ private:
     return true;
   }
 
-  // -- objects ----------------------------------------------------------------
+  // -- writing objects to the backup destination ------------------------------
 
   void reuse(const object_list& objects) {
     for (const auto& object : objects)

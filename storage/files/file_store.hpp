@@ -14,7 +14,7 @@ enum class outcome : std::uint8_t {
 
 struct [[nodiscard]] result {
   outcome code = outcome::done;
-  std::string problem{}; // for the operator, not for clients
+  std::string problem{}; // error details for operators, not for clients
   std::string bytes{};   // the data returned by a read
 
   [[nodiscard]] bool ok() const noexcept { return code == outcome::done; }

@@ -92,7 +92,7 @@ store_layout store_manager::step(const cluster_facts& facts) {
   return wanted;
 }
 
-// -- finding the stores -------------------------------------------------------
+// -- locating and opening the file stores -------------------------------------
 
 object_store_ptr store_manager::open(const store_access& access) const {
   if (!is_bucket(access.url))
@@ -163,7 +163,7 @@ void store_manager::follow(const cluster_facts& facts) {
   }
 }
 
-// -- checking -----------------------------------------------------------------
+// -- checking that the file stores are usable ---------------------------------
 
 void store_manager::check(const cluster_facts& facts) {
   view_.why_off.clear();
@@ -266,7 +266,7 @@ void store_manager::note(const result& step) {
     view_.report.problem = step.problem;
 }
 
-// -- changing the layout ------------------------------------------------------
+// -- selecting which file stores the cluster uses -----------------------------
 
 /// `--files` selects the file store only until the cluster has a shared store,
 /// so restarting with an outdated option cannot undo a migration.
@@ -276,7 +276,7 @@ void store_manager::choose_store(const cluster_facts& facts,
     return;
   const auto owner_node = layout.empty() ? options_.self : layout.back().node;
   if (owner_node != options_.self && !facts.others.contains(owner_node))
-    layout.clear(); // the node was removed, and its files with it
+    layout.clear(); // the node that held the files was removed
   else if (layout.empty() ? !facts.leads : owner_node != options_.self)
     return;
   else if (!options_.option_url.empty())
@@ -317,7 +317,7 @@ result store_manager::prepare_move(const move_files& request,
   return {};
 }
 
-// -- migration ----------------------------------------------------------------
+// -- migrating files between stores -------------------------------------------
 
 /// The lowest-numbered node that can access the old directory migrates it. It
 /// is harmless if two nodes migrate concurrently.
@@ -346,7 +346,7 @@ void store_manager::advance_move(const cluster_facts& facts,
     note(move_batch(from, is_empty));
   } else if (row.is_local() && row.node != options_.self
              && !facts.others.contains(row.node)) {
-    is_empty = true; // the node was removed, and its files with it
+    is_empty = true; // the node that held the files was removed
   } else if (std::ranges::none_of(*facts.reports, sees_it)) {
     note(failure(row.is_local()
                    ? "the file migration is waiting for node "

@@ -95,7 +95,7 @@ std::string end_of(std::string begin) {
   return begin;
 }
 
-// -- reading keys ------------------------------------------------------------
+// -- parsing keys ------------------------------------------------------------
 
 std::optional<data_table> table_of(std::string_view key) noexcept {
   if (key.size() < data_head_bytes)

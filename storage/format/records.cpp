@@ -121,7 +121,7 @@ bool log_clock::advance(unix_ms entry_ms) {
   return true;
 }
 
-// -- all rows -----------------------------------------------------------------
+// -- encoding and decoding of all row types -----------------------------------
 
 #define CAUCUS_ROW(type)                                                       \
   template std::string encode(const type&);                                    \

@@ -10,7 +10,7 @@
 
 // clang-format off
 
-// -- conversations, and their entries -----------------------------------------
+// -- conversations, messages and other conversation events --------------------
 
 CAUCUS_TABLE(2, conversation, conversation_row, (conv_id conv),
   .conversation = by_command,

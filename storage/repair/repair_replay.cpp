@@ -54,7 +54,7 @@ public:
       const auto size = ends ? left : take(at, left);
       if (size == 0)
         record_.reset();
-      searching_ = size == 0; // a new block begins with a record
+      searching_ = size == 0; // after damage, scan for the next valid record
       at += std::max<std::size_t>(size, 1);
     }
   }

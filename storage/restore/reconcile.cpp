@@ -302,7 +302,8 @@ private:
 
   offline_store& store_;
   state_store& state_ = store_.state();
-  std::uint64_t version_ = 0; // above all old versions, and below all new ones
+  // A row version above all restored versions, and below all future ones.
+  std::uint64_t version_ = 0;
 };
 
 } // namespace

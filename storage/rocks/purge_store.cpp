@@ -61,7 +61,7 @@ files_by_level(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family) {
 
 } // namespace
 
-// -- one purge ----------------------------------------------------------------
+// -- state of a running purge -------------------------------------------------
 
 /// Flushes the memtables, compacts deleted rows away, rewrites the SST files
 /// with overwritten rows, and waits until RocksDB has deleted the old files.
@@ -120,7 +120,7 @@ private:
     rocksdb::ColumnFamilyHandle* family = nullptr;
     span_set keys{};
     std::size_t level = 0;
-    std::string from{}; // lower keys of this level are done
+    std::string from{}; // the key at which to resume in this level
   };
 
   /// RocksDB deletes a write-ahead log when all column families have flushed
@@ -316,7 +316,7 @@ private:
   std::set<std::string> old_files_;
 };
 
-// -- the store ----------------------------------------------------------------
+// -- implementation of `purge_store` ------------------------------------------
 
 purge_store::purge_store(const rocks_handles& handles, shard_table& table,
                          state_store& state, snapshot_store& snapshots)

@@ -125,7 +125,7 @@ io_status visit_rows(const rocks_handles& handles,
                      const std::string& begin, const std::string& end,
                      const row_visitor& visit, visit_options options = {});
 
-// -- the tables --------------------------------------------------------------
+// -- reading a shard's tables ------------------------------------------------
 // These functions abort the process if a row cannot be read.
 
 template <class Row>

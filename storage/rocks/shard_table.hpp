@@ -41,7 +41,7 @@ public:
     return filters_[shard.value()];
   }
 
-  // -- any thread -------------------------------------------------------------
+  // -- lock-free functions, callable from any thread --------------------------
   // These functions take no lock.
 
   [[nodiscard]] log_index applied(shard_id shard) const noexcept {
@@ -71,7 +71,7 @@ public:
     }
   }
 
-  // -- under the mutex --------------------------------------------------------
+  // -- functions that require the mutex ---------------------------------------
   // Hold `mutex()` while you call these functions.
 
   [[nodiscard]] std::mutex& mutex() noexcept { return mutex_; }
@@ -101,8 +101,8 @@ public:
     return replacements_;
   }
 
-  // -- under the mutex: new tables and old ones -------------------------------
-  // Hold `mutex()` for these too.
+  // -- incoming snapshots and obsolete tables ---------------------------------
+  // The caller must hold `mutex()` for the following functions.
 
   /// Starts to receive a Raft snapshot. Its rows get an unused key prefix
   /// (generation), which separates them from the current tables.

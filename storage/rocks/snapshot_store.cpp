@@ -16,7 +16,7 @@
 
 namespace caucus::storage {
 
-// -- sending side -------------------------------------------------------------
+// -- sending a snapshot -------------------------------------------------------
 
 struct snapshot_store::frozen {
   explicit frozen(rocksdb::DB* db) : as_of(db) {}
@@ -83,7 +83,7 @@ std::optional<log_index> snapshot_store::held(shard_id shard) {
 bool snapshot_store::read(shard_id shard, log_index index,
                           std::string_view after, mono_ms now,
                           chunk_rows& out) {
-  std::shared_ptr<frozen> from; // stays valid even if the store drops it
+  std::shared_ptr<frozen> from; // keeps the snapshot alive during the read
   {
     std::lock_guard lock{mutex_};
     const auto known = frozen_.find(shard);
@@ -126,7 +126,7 @@ void snapshot_store::expire(mono_ms now) {
   });
 }
 
-// -- receiving side -----------------------------------------------------------
+// -- receiving a snapshot -----------------------------------------------------
 
 void snapshot_store::begin(shard_id shard, const snapshot_meta& meta) {
   std::lock_guard lock{table_.mutex()};

@@ -40,7 +40,7 @@ public:
   snapshot_store(const rocks_handles& handles, shard_table& table)
     : handles_(handles), table_(table) {}
 
-  // -- sending side -----------------------------------------------------------
+  // -- sending a snapshot -----------------------------------------------------
 
   /// Takes a snapshot of the shard at its applied index, for raft_peer's
   /// snapshot_source. Reuses an existing snapshot whose index is `at_least` or
@@ -64,7 +64,7 @@ public:
   /// that are older than limits::snapshot_age_max and are not being read.
   void expire(mono_ms now);
 
-  // -- receiving side ---------------------------------------------------------
+  // -- receiving a snapshot ---------------------------------------------------
 
   /// Starts to receive the snapshot `meta`, into new tables. Discards what was
   /// received for this shard before.

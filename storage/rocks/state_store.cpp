@@ -502,7 +502,7 @@ std::vector<user_id> state_store::watchers_of(const user_id& user,
   });
 }
 
-// -- blocks -------------------------------------------------------------------
+// -- blocked users ------------------------------------------------------------
 
 bool state_store::blocks(const user_id& user, const user_id& other) {
   return find<data_table::block>(shard_of(user), user, other).has_value();

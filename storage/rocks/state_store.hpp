@@ -76,7 +76,7 @@ public:
   /// index `after`.
   [[nodiscard]] bool may_have_left(const user_id& user, log_index after);
 
-  // -- reads: empty if the row does not exist ---------------------------------
+  // -- reads, which return an empty result if the row does not exist ----------
 
   /// Returns the first `limit` positions in the range after `after`. A position
   /// is a key without its table prefix and the range's `scope`.
@@ -180,7 +180,7 @@ public:
   std::vector<user_id> online_users(shard_id shard, std::string_view after,
                                     std::size_t limit);
 
-  // -- blocks: read from the shard of `user`; lists are sorted by id ----------
+  // -- blocked users: read from the shard of `user`, and sorted by id ---------
 
   bool blocks(const user_id& user, const user_id& other);
   bool is_blocked_by(const user_id& user, const user_id& other);

@@ -31,7 +31,7 @@ public:
 
 private:
   std::atomic<std::uint64_t> written_{0};
-  std::string row_; // a member, to reuse its memory
+  std::string row_; // a buffer that is reused between writes
   fd file_;
 };
 

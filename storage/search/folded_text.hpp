@@ -11,7 +11,7 @@ namespace caucus::search {
 enum class letter_kind : std::uint8_t {
   sign,     // punctuation or whitespace
   spaced,   // a letter or digit of a script with spaces between words
-  unspaced, // a letter of another script, or an emoji
+  unspaced, // an emoji, or a letter of a script without word spacing
 };
 
 struct letter_info {

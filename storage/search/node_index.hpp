@@ -44,7 +44,7 @@ public:
   node_index(storage::state_store& store, index_options options);
   ~node_index();
 
-  // -- indexing thread --------------------------------------------------------
+  // -- called on the indexing thread ------------------------------------------
 
   /// Starts an indexing round with the conversations changed since the last
   /// one.
@@ -54,7 +54,7 @@ public:
   /// done.
   bool step();
 
-  // -- query thread -----------------------------------------------------------
+  // -- called on the query thread ---------------------------------------------
 
   /// Indexes the new messages of these conversations, as far as `budget` allows
   /// (see `shard_index`), and returns their indexed seq ranges.
@@ -65,7 +65,7 @@ public:
   [[nodiscard]] lookup find(const conv_id& conv, std::uint64_t range_number,
                             const std::vector<std::string>& terms);
 
-  // -- purge thread -----------------------------------------------------------
+  // -- called on the purge thread ---------------------------------------------
 
   /// Rebuilds the index partitions that contain these messages, one at a time.
   /// If disk space is low, deletes the whole index instead. Returns false if
@@ -75,7 +75,7 @@ public:
                            std::span<const storage::message_span> messages,
                            const std::atomic<bool>& stop);
 
-  // -- any thread, without blocking -------------------------------------------
+  // -- non-blocking, and callable from any thread -----------------------------
 
   /// Counts the shards whose index is not up to date.
   [[nodiscard]] std::size_t shards_behind() const;

@@ -81,7 +81,7 @@ bool wants_selector(char32_t point, char32_t next) {
   return uc_is_property_emoji(point)
          && !uc_is_property_emoji_presentation(point)
          && !uc_is_property_emoji_modifier(next)
-         && (point >= 0x80 || next == keycap); // needs keycap: 0-9, #, *
+         && (point >= 0x80 || next == keycap); // 0-9, # and * only as keycaps
 }
 
 bool is_space(char32_t point) {

@@ -26,7 +26,7 @@ TEST_CASE("each shard comes from the copy that has applied the most entries") {
   REQUIRE(best.size() == limits::raft_group_count);
   CHECK(best[0].from == 1);
   CHECK(best[0].applied == log_index{7});
-  CHECK(best[1].from == 0); // the first of two equal copies
+  CHECK(best[1].from == 0); // on a tie, the first replica wins
   CHECK(best[2].from == 2);
 }
 

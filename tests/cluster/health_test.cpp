@@ -39,7 +39,7 @@ struct trio : health_facts {
   cluster_map map;
 };
 
-// -- the status ---------------------------------------------------------------
+// -- cluster health status ----------------------------------------------------
 
 TEST_CASE_FIXTURE(
   trio, "the weakest Raft group determines the cluster's fault tolerance") {

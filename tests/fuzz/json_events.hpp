@@ -23,7 +23,9 @@ namespace caucus::fuzz {
 inline constexpr std::size_t depth_max = limits::json_depth_max;
 
 struct event {
-  char kind = 0; // one of {[ ]: key, " string, # number, t, f, n, b bytes
+  // The token type: `{` or `[` (start), `]` (end), `:` (key), `"` (string), `#`
+  // (number), `t` (true), `f` (false), `n` (null) or `b` (bytes).
+  char kind = 0;
   std::string text{};
   long double number = 0; // exact for doubles and for 64-bit integers
 
@@ -80,7 +82,7 @@ public:
   bool is_accepted = false;
   std::size_t error_at = 0;
   bool is_too_deep = false;
-  bool has_underflow = false;       // only JSON: such as 1e-999, read as 0
+  bool has_underflow = false;       // JSON only: 1e-999, for example, became 0
   bool has_wrapped_integer = false; // only CBOR: an integer below -2^63
 
 private:

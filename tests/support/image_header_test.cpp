@@ -1,4 +1,5 @@
-// Tests that the header of each image format gives the size that it decodes to.
+// Tests that the dimensions read from the header of each image format match
+// those of the decoded image.
 #include "support/image_header.hpp"
 
 #include <doctest/doctest.h>

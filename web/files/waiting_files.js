@@ -56,7 +56,7 @@ export class WaitingFiles {
     const wanted = [...(await this.#update()).values()].filter(isWanted);
     for (const { key } of wanted.sort((a, b) => a.at - b.at))
       this.#lock(key, async signal => {
-        const record = (await this.#update()).get(key); // the other tab may have sent it
+        const record = (await this.#update()).get(key); // another tab may have sent the file in the meantime
         if (!record) this.release(key);
         else if (!signal.aborted) onRecord(record);
       });

@@ -118,7 +118,7 @@ export class PeoplePicker {
     if (isFinished) this.takeTyped();
   }
 
-  /** A pasted list of ids becomes chips at once. */
+  /** Turns a pasted list of user ids into selected users (chips) immediately. */
   #onPaste(event) {
     const text = this.input.value + event.clipboardData.getData("text");
     const { good, bad } = namesIn(text);

@@ -26,7 +26,7 @@ export class MessageSearch {
     this.#client = client;
     this.#onChange = onChange;
     client.on("entries", event => this.#follow(event));
-    for (const name of ["ready", "restarted"]) // changes may have been missed
+    for (const name of ["ready", "restarted"]) // search again, because changes may have been missed
       client.on(name, () => this.find(this.query));
   }
 

@@ -171,7 +171,7 @@ export class Store extends People {
     return this.#prepared.has(conv);
   }
 
-  // -- actions of the views ---------------------------------------------------
+  // -- actions that the views call --------------------------------------------
 
   /** Opens a conversation, or closes the current one if `conv` is null. With `seq`, jumps to that message. */
   open(conv, seq) {
@@ -328,7 +328,7 @@ export class Store extends People {
     return this.client.leave(conv);
   }
 
-  // -- events from the client -------------------------------------------------
+  // -- events from the SDK client ---------------------------------------------
 
   #onStream({ conversation, message }) {
     if (conversation.conv === this.openConv) this.reading.follow([textChangeOf(message)]);

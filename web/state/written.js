@@ -116,7 +116,7 @@ export class Written {
     return Math.min(all.length, kept);
   }
 
-  // -- drafts and messages ----------------------------------------------------
+  // -- code shared by drafts and unsent messages ------------------------------
 
   get isEmpty() {
     return this.#keys(this.#unsent).length + this.#keys(this.#drafts).length === 0;

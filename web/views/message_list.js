@@ -225,7 +225,7 @@ export class MessageList {
     this.#drawnSeen = Math.max(this.#drawnSeen, log.seen);
   }
 
-  // -- one message ------------------------------------------------------------
+  // -- interaction with individual messages -----------------------------------
 
   #showActions(node) {
     this.#actions.show(node, node && this.#store.reading.messageAt(Number(node.dataset.seq)));

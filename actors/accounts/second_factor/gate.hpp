@@ -31,7 +31,8 @@ public:
   of_token(const storage::credentials_row& credentials,
            const auth::claims& who);
 
-  /// Passes if `otp` is a code of the secret `key` that the user is setting up.
+  /// Passes if `otp` is a valid one-time code for `key`, the 2FA secret that
+  /// the user is setting up.
   [[nodiscard]] static second_factor_check
   of_new_secret(const account_steps& steps, const user_id& user,
                 std::string_view key, std::string_view otp);

@@ -153,7 +153,7 @@ private:
           "again.");
   }
 
-  // -- the provider's endpoints and keys --------------------------------------
+  // -- the identity provider's endpoints and keys -----------------------------
 
   /// Waits for a fresh copy of the identity provider's endpoints and keys.
   /// Concurrent logins share one fetch.

@@ -17,7 +17,7 @@ namespace caucus {
 
 namespace {
 
-// -- the first login ----------------------------------------------------------
+// -- first SSO login: creating or linking an account --------------------------
 
 /// Searches the user directory for existing accounts that may belong to this
 /// user.
@@ -121,7 +121,7 @@ task<user_id> admit_by_claims(account_steps& steps, sign_on_account person) {
   co_return AWAIT(take_free_id(steps, person, invite));
 }
 
-// -- every login --------------------------------------------------------------
+// -- steps common to all SSO logins -------------------------------------------
 
 /// Returns the account bound to the SSO identity. Binds a new account if there
 /// is none, or to replace the deleted account `removed`. If two first logins

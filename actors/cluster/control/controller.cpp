@@ -481,7 +481,8 @@ private:
 
   // -- requests ---------------------------------------------------------------
 
-  /// Forwards a request to the leading controller, but never a second time.
+  /// Forwards a request to the controller on the control group's leader, unless
+  /// the request was already forwarded once.
   template <class R, class Request>
   caf::result<R> pass_on(const Request& request) {
     const auto links = leading_links();
@@ -533,7 +534,8 @@ private:
   mono_ms report_at_ = 0;
   mono_ms quick_reports_until_ = 0;
   std::optional<store_report> reported_files_;
-  std::size_t turn_ = 0; // round robin, for requests and for clients
+  // Round-robin counter that picks the node for a request or a client.
+  std::size_t turn_ = 0;
   bool ended_ = false;
 
   // Control group state, as last reported by the local replica.

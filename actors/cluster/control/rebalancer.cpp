@@ -98,7 +98,7 @@ private:
 
   [[nodiscard]] group& at(shard_id shard) { return groups_.at(shard.value()); }
 
-  // -- polling ----------------------------------------------------------------
+  // -- polling the status of Raft groups --------------------------------------
 
   /// Adopts a newer cluster map. A Raft group whose placement changed counts as
   /// rebalancing until it is polled again.
@@ -113,7 +113,8 @@ private:
     ask_unsettled();
   }
 
-  /// Whether the map places the shard here, but its replica is not open yet.
+  /// Whether the cluster map assigns the shard to this node, but the local
+  /// replica is not open yet.
   [[nodiscard]] bool awaits_replica(shard_id shard) {
     return at(shard).seen.self == replica_id{}
            && std::ranges::count(cluster::nodes_of(map_, shard),
@@ -240,7 +241,7 @@ private:
     return true;
   }
 
-  // -- stopping ---------------------------------------------------------------
+  // -- node shutdown ----------------------------------------------------------
 
   caf::result<std::uint32_t> on_quiesce() {
     // Mark this node as unfit to lead, or the new leaders would transfer
@@ -296,7 +297,7 @@ private:
       waiting.deliver(led);
   }
 
-  // -- nodes that should not lead ---------------------------------------------
+  // -- moving leadership away from unsuitable nodes ---------------------------
 
   void on_fitness(const node_fitness& fitness) {
     if (quiesce_since_ && fitness.node == services_->actors.node)

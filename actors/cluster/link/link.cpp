@@ -276,8 +276,8 @@ private:
     if (!rollback_.accept(batch)) // the next handshake reports the details
       return down("a disk rollback was detected");
     for (const auto& position : batch.seen)
-      deps_.services->status.reads.heard(
-        position); // before any item is delivered
+      // Record the peer's log positions before delivering its messages.
+      deps_.services->status.reads.heard(position);
     link_items_reader items{batch.items,
                             deps_.services->settings.program.highest};
     link_item item;
@@ -588,9 +588,9 @@ private:
     self_->send(deps_.services->actors.router, change);
   }
 
-  // -- through a third node ---------------------------------------------------
+  // -- relaying traffic through a third node ----------------------------------
   // Two nodes that cannot reach each other are linked through a third node.
-  // Items still arrive in order and at most once.
+  // Messages still arrive in order and at most once.
 
   /// Sends to the peer's end of the link, directly or through a third node.
   void send_to_peer(caf::message message) {
@@ -610,7 +610,8 @@ private:
                              writer.take()});
   }
 
-  /// Sends through every other node. Those that cannot reach the peer drop it.
+  /// Sends the message to the peer via every other node. Nodes that cannot
+  /// reach the peer drop the message.
   void send_via_all(const caf::message& message) {
     std::vector<node_id> others;
     deps_.services->actors.links.each(
@@ -648,7 +649,7 @@ private:
     deps_.services->status.relayed_until
       = mono_now(self_) + in_ms(limits::link_timeout);
     if (relayed.to != deps_.services->actors.node) {
-      if (!via_) // at most one node in between, so no loops
+      if (!via_) // relay through one node at most, to prevent loops
         carry_post(caf::make_message(relayed));
       return;
     }

@@ -9,9 +9,9 @@ namespace caucus {
 /// These values are sent between nodes, so never renumber them.
 enum class link_item_kind : std::uint8_t {
   post = 1,    // one-way message
-  request = 2, // answered by `answer` or `error` of the same number
+  request = 2, // expects an `answer` or `error` with the same request number
   answer = 3,
-  error = 4, // errc and text instead of a message
+  error = 4, // a failure response: error code and text
 };
 
 } // namespace caucus

@@ -57,7 +57,7 @@ private:
         wanted.insert(row.node);
     }
     if (removed_.contains(deps_.self))
-      wanted.clear(); // no other node would accept us
+      wanted.clear(); // all peers reject a removed node
     std::erase_if(links_, [&](auto& one) {
       const auto unwanted = !wanted.contains(one.first);
       if (unwanted)

@@ -83,7 +83,7 @@ const group_roster* group_channels::find_roster(const conv_id& conv) const {
   return i == groups_.end() ? nullptr : &i->second.roster;
 }
 
-// -- frames -------------------------------------------------------------------
+// -- delivering events to group members ---------------------------------------
 
 void group_channels::admit(const fan_out& frame) {
   const auto i = groups_.find(frame.content.outgoing.conv);

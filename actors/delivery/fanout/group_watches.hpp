@@ -161,7 +161,7 @@ public:
       const auto i = groups_.find(conv);
       if (i == groups_.end() || i->second.due != due
           || i->second.changes.empty())
-        continue; // all watchers left in between
+        continue; // all subscribers have left in the meantime
       auto one = take(conv, i->second);
       if (!i->second.changes.empty())
         wait(conv, i->second, now);

@@ -133,13 +133,13 @@ private:
     if (by.term == log_term{})
       return false; // not from a leader
     if (by.shard.value() >= terms_.size())
-      return true; // the peer is newer or faulty
+      return true; // unknown shard: the sender is a newer version, or faulty
     auto& newest = terms_[by.shard.value()];
     newest = std::max(newest, by.term);
     return by.term < newest;
   }
 
-  // -- frames -----------------------------------------------------------------
+  // -- delivering events to connections ---------------------------------------
 
   void on_fan_out(const fan_out& broadcast) {
     if (broadcast.joins)
@@ -514,7 +514,7 @@ private:
       groups_.add_users(frame.conv, std::move(users), heard).detach();
   }
 
-  // -- presence watches -------------------------------------------------------
+  // -- subscriptions to a user's presence -------------------------------------
 
   /// Forwards a presence change. Returns how many connections watch the user.
   std::size_t tell_watchers(const fan_out& broadcast, const caf::message& msg) {
@@ -582,7 +582,7 @@ private:
     }
   }
 
-  // -- group watches ----------------------------------------------------------
+  // -- subscriptions to the presence of group members -------------------------
 
   caf::result<void> on_watch_group(const watch_group& request,
                                    const connection_actor& conn) {
@@ -649,7 +649,7 @@ private:
   relay_actor::pointer self_;
   services_ptr services_;
   io_unit& unit_;
-  fan_out_queue queue_; // empty unless the budget is spent
+  fan_out_queue queue_; // deliveries postponed because `budget_` ran out
   turn_budget budget_;
   std::unordered_map<caf::actor_id, client> clients_;
   std::unordered_map<user_id, std::vector<connection_actor>> by_user_;

@@ -159,7 +159,7 @@ private:
         schedule_check(shard, *led.check_at);
   }
 
-  // -- unpushed messages ------------------------------------------------------
+  // -- messages that may still need a push notification -----------------------
 
   void check_unpushed(shard_id shard) {
     auto& after = led_.at(shard).unpushed_after;
@@ -265,7 +265,7 @@ private:
     schedule_check(shard_of(conv), mono_now(self_) + wait.count());
   }
 
-  // -- pushes -----------------------------------------------------------------
+  // -- sending queued push notifications --------------------------------------
 
   void check_pushes(shard_id shard) {
     storage::push_item after;

@@ -210,7 +210,8 @@ private:
   tick_timer timer_;
   std::map<job_number, job> jobs_;
   job_number last_added_ = 0;
-  job_number last_started_ = 0; // later jobs wait for a lookup
+  // Jobs with a higher number are still waiting for the webhook lookup.
+  job_number last_started_ = 0;
 };
 
 } // namespace

@@ -182,7 +182,7 @@ private:
               limits::command_timeout));
   }
 
-  // -- the creator's quotas ---------------------------------------------------
+  // -- quotas of the user who created the webhook -----------------------------
 
   [[nodiscard]] rate_bucket::time now() const {
     return self_->clock().now().time_since_epoch();

@@ -95,7 +95,7 @@ public:
     }
   }
 
-  // -- step 2: send them to the endpoint --------------------------------------
+  // -- step 2: send the events to the webhook URL -----------------------------
   [[nodiscard]] outbound::request request(unix_ms wall) const {
     return {.url = definition_.url,
             .headers = outbound::webhook_headers(definition_.secret, id_, wall,
@@ -268,7 +268,7 @@ private:
   unix_ms read_all_ms_;       // when a read last reached the end of the feed
   std::uint32_t limit_ = limits::webhook_events_max; // for the next read
   batch batch_;                                      // from the last read
-  bool is_fresh_ = false; // `batch_` has events, and was not sent yet
+  bool is_fresh_ = false; // whether `batch_` holds events not sent yet
   std::string id_;        // the `webhook-id` header for `batch_`
   std::size_t bytes_max_ = limits::webhook_bytes_max;
   mono_ms shrunk_until_ = 0;

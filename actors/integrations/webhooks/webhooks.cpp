@@ -344,7 +344,7 @@ private:
     return out;
   }
 
-  // -- jobs -------------------------------------------------------------------
+  // -- webhook delivery jobs --------------------------------------------------
 
   void start(const webhook& definition, webhook_progress progress) {
     if (definition.check)

@@ -11,7 +11,7 @@ namespace caucus {
 /// One batch of account cleanup commands. They are idempotent, and may run in
 /// any order.
 struct sweep_work {
-  std::vector<conv_call> calls{}; // for conversations of the swept shard
+  std::vector<conv_call> calls{}; // commands for this shard's conversations
   std::vector<std::pair<shard_id, command>> commits{};
   /// Candidates to inherit a group's ownership. The caller must read their
   /// accounts, which may be on other nodes, and call `note_candidate` for each.

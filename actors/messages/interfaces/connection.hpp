@@ -74,7 +74,7 @@ using relying_party_actor = caf::typed_actor<
   caf::result<std::string>(caf::get_atom),
   // INTERNAL: an HTTP response from the provider.
   caf::result<void>(push_done),
-  // INTERNAL: it is time to fetch the provider's endpoints and keys.
+  // INTERNAL: timer to fetch the identity provider's endpoints and keys.
   caf::result<void>(caf::tick_atom)>;
 
 /// HASHER: runs the deliberately slow argon2id hash on a dedicated thread.

@@ -83,7 +83,7 @@ public:
   /// Call this when the retry timer fires.
   [[nodiscard]] sweep_step retry_due() {
     if (state_ != state::waiting)
-      return {}; // busy with newer rows; the retry follows them
+      return {}; // newer outbox rows are in progress; retry after them
     failed_ = false;
     cursor_ = 0;
     return read();

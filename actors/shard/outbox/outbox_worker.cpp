@@ -54,7 +54,7 @@ private:
     /// New members to notify, by conversation, from the current batch of outbox
     /// rows.
     std::map<conv_id, std::vector<user_id>> fresh{};
-    mono_ms trim_at = 0; // when to look for old events in the feed
+    mono_ms trim_at = 0; // when to next delete expired feed events
   };
   /// Identifies a shard and its leadership period in callbacks.
   struct shard_epoch {
@@ -83,7 +83,8 @@ private:
       led_.erase(leadership.shard);
     } else if (leadership.applied_all) {
       led_.try_emplace(leadership.shard, led_shard{++last_epoch_});
-      wake(leadership.shard); // rows that a crash or another leader left
+      // Process the outbox rows left over from a crash or a previous leader.
+      wake(leadership.shard);
       trim_feeds(mono_now(self_));
     }
   }
@@ -429,7 +430,7 @@ private:
     AWAIT(commit(shard_of(row.user), command));
   }
 
-  // -- push reachability ------------------------------------------------------
+  // -- tracking which users can receive push notifications --------------------
 
   /// Records whether the user has a push device, in one or all of the user's
   /// conversations. Conversations without such members skip all push

@@ -521,7 +521,7 @@ int purge(const admin_options& options) {
   return exit_code_of_purge(json::parse(answer));
 }
 
-// -- options ------------------------------------------------------------------
+// -- command-line options -----------------------------------------------------
 
 CLI::App& add_verb(CLI::App& admin, admin_options& into, const char* name,
                    int (*run)(const admin_options&), const char* help) {

@@ -13,29 +13,29 @@ namespace caucus::cli {
 /// The options of all admin commands. Each command reads only its own.
 struct admin_options {
   int (*command)(const admin_options&) = nullptr; // selected subcommand
-  // -- requests to a node
+  // -- options of all commands that send a request to a node
   std::string url{};     // empty: see `node_to_ask`
   std::string ca_file{}; // certificates to trust; empty: the system's
   std::string data{};    // data directory with the signing key
   std::string token{};   // used if `data` is empty
   bool allow_remote = false;
   bool json = false; // print the raw response
-  // -- drain, undrain, remove
+  // -- options of `drain`, `undrain` and `remove`
   std::uint16_t node = 0;
   bool wait = true;
-  // -- upgrade check
+  // -- options of `upgrade check`
   int node_to_stop = -1; // negative: any node
   unsigned wait_s = 0;
-  // -- explain, which also takes `user`
+  // -- options of `explain`, which also uses `user`
   std::string conv{};
   std::uint64_t seq = 0;
-  // -- token, invite
+  // -- options of `token` and `invite`
   long minutes = limits::admin_token_default.count();
   std::string user{};
   long days = limits::activation_default.count();
-  // -- token-key
+  // -- options of `token-key`
   bool ends_older_keys = false;
-  // -- key, webhook
+  // -- options of `key` and `webhook`
   std::string name{};
   std::string role = "service";
   std::string life{}; // API key lifetime; empty: unlimited
@@ -46,17 +46,17 @@ struct admin_options {
   bool is_check = false;
   int timeout_ms = 0; // 0: the node's default
   std::string on_failure = "refuse";
-  // -- settings, which also takes `name`
+  // -- options of `settings`, which also uses `name`
   std::vector<std::string> values{};
   bool is_confirmed = false;
-  // -- recover, which also takes `is_confirmed` and a backup
+  // -- options of `recover`, besides `is_confirmed` and the backup options
   std::vector<std::string> survivors{};
   bool gives_up_shards = false;
   bool has_lost_file_store = false;
-  // -- files move, backup list
+  // -- options of `files move` and `backup list`
   std::string store{};
   bool takes_over = false;
-  // -- backup, restore
+  // -- options of `backup` and `restore`
   std::string dir{};
   std::vector<std::string> from{};
   std::string cluster{}; // cluster ID in hex

@@ -51,7 +51,7 @@ std::string ask_status(const admin_options& options) {
     } catch (const unanswered_request&) {
       if (text.empty())
         throw;
-      return text; // the previous response was critical, and names the cause
+      return text; // use the previous status, which explains the outage
     }
     if (json::parse(text).at("health") != "critical"
         || steady_clock::now() >= until)

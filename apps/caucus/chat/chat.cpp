@@ -65,7 +65,7 @@ struct options {
   bool allow_remote = false;
 };
 
-// -- the user's token ---------------------------------------------------------
+// -- obtaining the user's token -----------------------------------------------
 
 constexpr std::chrono::seconds login_time{15};
 
@@ -204,7 +204,7 @@ std::string log_in_first(options flags, const std::string& password) {
   }
 }
 
-// -- the loop -----------------------------------------------------------------
+// -- the event loop -----------------------------------------------------------
 
 /// Buffers scripted input from stdin, and splits it into lines.
 class line_source {
@@ -301,7 +301,7 @@ public:
   }
 
 private:
-  // -- client_port
+  // -- implementation of `client_port`
   void connect(const std::string& url) override {
     cut();
     const auto where = parse_target(url);
@@ -327,7 +327,7 @@ private:
     session_.reset();
   }
   void login_needed() override { login_due_ = true; }
-  // -- session_owner
+  // -- implementation of `session_owner`
   void on_open() override { client().on_open(clock::now()); }
   void on_frame(std::string_view frame) override {
     client().on_frame(frame, clock::now());
@@ -513,7 +513,7 @@ int run_chat(options flags) {
                                          + std::to_string(chance()),
                            .random = random_share,
                            .shows_ids = flags.shows_ids};
-  flags.registers = false; // a later login needs no new account
+  flags.registers = false; // do not register again at the next login
   flags.otp.clear();       // a one-time code cannot be reused
   std::vector<std::string> problems;
   if (!flags.plain && ::isatty(STDIN_FILENO) && ::isatty(STDOUT_FILENO)) {

@@ -57,8 +57,8 @@ constexpr std::uint64_t hole_max = 5000;
 /// because the user may have left some.
 constexpr std::size_t unverified_max = 10;
 
-/// Whether a close code (docs/reference/protocol/errors.md) says that the node
-/// cannot read what this client sends, so reconnecting would not help.
+/// Whether a close code (docs/reference/protocol/errors.md) means that the node
+/// cannot parse this client's frames, so reconnecting would not help.
 constexpr bool is_final(std::uint16_t code) noexcept {
   return (code >= 4200 && code < 4300) || code == 1003 || code == 1007
          || code == 1009;
@@ -533,7 +533,7 @@ void client::send_mark(const conversation& conversation, mark_kind kind) {
       });
 }
 
-// -- catching up --------------------------------------------------------------
+// -- syncing missed events ----------------------------------------------------
 
 std::map<std::string, std::uint64_t> client::since(const std::string& after) {
   std::map<std::string, std::uint64_t> result;

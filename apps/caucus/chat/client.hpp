@@ -63,7 +63,7 @@ enum class client_state : std::uint8_t {
   connecting,  // waiting for the `hello` response
   catching_up, // fetching missed conversation events
   online,
-  waiting, // until the next attempt to connect
+  waiting, // waiting for the next connection attempt
 };
 
 struct client_options {
@@ -102,7 +102,7 @@ public:
   client(const client&) = delete;
   client& operator=(const client&) = delete;
 
-  // -- inputs -----------------------------------------------------------------
+  // -- startup, socket events and timers --------------------------------------
 
   void start(clock::time_point now);
   void on_open(clock::time_point now);
@@ -133,7 +133,8 @@ public:
   /// Queues a message. Returns false if the send queue is full.
   [[nodiscard]] bool send(const std::string& conv, const std::string& text,
                           std::uint64_t reply_to = 0);
-  /// Sends a command. Without a connection, `then` gets `disconnected` at once.
+  /// Sends a command. If the client is offline, calls `then` immediately with
+  /// the error `disconnected`.
   void ask(const json& command, answer then);
   /// Returns the unique ID of message `seq`. Commands include it, so that they
   /// cannot affect another message if a restored server has reused `seq`. Empty
@@ -227,7 +228,7 @@ private:
   void schedule_receipt(const std::string& conv, mark_kind kind);
   void send_marks();
   void send_mark(const conversation& conversation, mark_kind kind);
-  // -- catching up
+  // -- syncing missed events
   /// Fetches the changes since the cursor, or all conversations the first time.
   void catch_up();
   /// Schedules `catch_up`, unless it is already scheduled earlier.
@@ -288,7 +289,8 @@ private:
   std::string next_url_; // from `goaway`; empty: use `options_.urls`
   std::uint64_t goaway_delay_ms_ = 0;
   bool has_list_ = false; // whether the conversation list is fully loaded
-  std::string cursor_;    // empty: `sync` must name all conversations
+  // The sync cursor. If empty, a `sync` request must list all conversations.
+  std::string cursor_;
   std::set<std::string> touched_;
   /// Conversation events from earlier connections, used to detect server data
   /// loss.

@@ -67,7 +67,7 @@ std::string take_word(std::string_view& rest) {
 /// Removes a number from `rest`. Returns 0 if there is none.
 std::uint64_t take_number(std::string_view& rest) {
   auto word = take_word(rest);
-  if (word.starts_with('#')) // messages are shown with #
+  if (word.starts_with('#')) // accept `#12`, the form in which seqs are shown
     word.erase(0, 1);
   return parse_number<std::uint64_t>(word).value_or(0);
 }

@@ -57,7 +57,7 @@ struct entry {
   std::string id{};
   std::int64_t ts = 0; // ms since 1970
   std::string from{};
-  // -- messages; edits also have `text`
+  // -- fields of messages; `text` is also set for edits
   std::string cid{};
   std::string text{};       // `body.text`, or else the body as JSON
   bool has_body = false;    // false: the edited message was deleted
@@ -76,10 +76,10 @@ struct entry {
   std::string stream{};
   std::vector<message_button> actions{};
   winning_click decided{};
-  // -- messages with buttons, and clicks
+  // -- fields of messages with buttons, and of button clicks
   bool once = false;
   std::vector<std::uint64_t> counts{};
-  // -- updates to the message `target`
+  // -- fields of events that update the message with seq `target`
   std::uint64_t target = 0;
   std::string reaction{};
   std::string action{}; // empty: a vote was retracted
@@ -87,7 +87,7 @@ struct entry {
   bool on = false;
   // -- system messages
   std::vector<std::string> members{};
-  std::uint64_t remaining = 0; // members of a large group, after a removal
+  std::uint64_t remaining = 0; // a large group's member count after a removal
   std::string role{};          // empty: `title` or `open` changed
   std::string title{};
   std::string topic{}; // set only if it changed
@@ -112,7 +112,7 @@ struct row {
   std::uint64_t read = 0;
   std::uint64_t unread = 0;
   std::uint64_t members = 0;
-  entry last{}; // `seq` 0: there is none
+  entry last{}; // the last message; its `seq` is 0 if there is none
   std::vector<entry> messages{};
   std::uint64_t first_seq = 1;
   /// The seq range that `messages` covers. `from_seq` is 0 if there is no

@@ -49,7 +49,7 @@ public:
   [[nodiscard]] conversation* current();
   [[nodiscard]] chat::client& client() noexcept { return client_; }
 
-  // -- client_watcher
+  // -- implementation of `client_watcher`
   void state_changed() override;
   void joined(conversation& conversation,
               const std::vector<entry>& entries) override;

@@ -217,7 +217,7 @@ std::string state_line(const client& of) {
   return "offline" + because + ": retrying in " + std::to_string(left) + " s";
 }
 
-// -- the view for scripts and simple terminals
+// -- line-based output for scripts and simple terminals
 
 void plain_view::state(client_state state, const std::string& line) {
   if (state == client_state::connecting || state == client_state::catching_up)

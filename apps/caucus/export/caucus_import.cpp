@@ -293,7 +293,7 @@ private:
   /// Imported accounts that have no login method yet and are not disabled. The
   /// import modifies only these.
   std::set<std::string> unused_;
-  std::set<std::string> new_; // had no account before this run
+  std::set<std::string> new_; // users who had no account before this import
 };
 
 // -- conversations ------------------------------------------------------------

@@ -74,7 +74,7 @@ public:
     std::filesystem::create_directory(folder_ / "messages");
     std::filesystem::create_directory(folder_ / "files");
     write_conversations(convs);
-    write_users(); // last, so that no new member is missing
+    write_users(); // last, to include members who joined during the export
     auto head = json_object{}
                   .set("format", "caucus")
                   .set("version", export_format_version);

@@ -69,7 +69,7 @@ struct old_post {
   bool is_pinned = false;
   std::string parent_cid{}; // the thread's root; empty: not a reply
   bool is_in_room = false;  // a reply that was also sent to the channel
-  // -- only for messages with more than text
+  // -- fields that plain text messages leave empty
   std::string body{}; // a JSON object
   std::vector<old_file> files{};
 };

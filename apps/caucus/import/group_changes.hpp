@@ -28,7 +28,7 @@ public:
 private:
   bool has_expired_ = false;
   bool has_settings_ = false;
-  std::set<std::string> users_; // whose role was set, or who have left
+  std::set<std::string> users_; // users whose role changed or who left
 };
 
 /// `owner`, `admin` or `member` for each user.

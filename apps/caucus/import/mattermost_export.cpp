@@ -92,7 +92,7 @@ public:
   }
 
 private:
-  // -- the structure ----------------------------------------------------------
+  // -- first pass: users and conversations ------------------------------------
 
   /// Returns a parse error, or an empty string.
   std::string_view add_line(const std::string& text, std::streamoff offset) {
@@ -218,7 +218,7 @@ private:
                     .origin = make_origin("mattermost", name)});
   }
 
-  // -- messages ---------------------------------------------------------------
+  // -- second pass: messages --------------------------------------------------
 
   void read_thread(json_view thread, const sink& take) {
     const auto first = read_post(thread);
@@ -275,7 +275,7 @@ private:
          at = text.find('@', at + 1)) {
       auto name = text.substr(at + 1, text.find_first_not_of(name_chars, at + 1)
                                         - at - 1);
-      while (name.ends_with('.')) // the end of a sentence
+      while (name.ends_with('.')) // strip a full stop after the mention
         name.pop_back();
       if (people.find(name) != nullptr)
         found.insert(std::move(name));

@@ -224,7 +224,7 @@ private:
   /// when the live system adds or deletes messages.
   void read_members(const std::string& key, const member_sink& take) const {
     std::string from = "-inf";
-    std::size_t seen = 0; // members with the score `from`
+    std::size_t seen = 0; // members with the score `from` already read
     for (std::size_t count = members_in_page; count == members_in_page;) {
       const auto page
         = run_({"ZRANGEBYSCORE", key, from, "+inf", "WITHSCORES", "LIMIT",

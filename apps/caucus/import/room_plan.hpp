@@ -8,7 +8,7 @@ namespace caucus::cli {
 struct room_plan {
   std::string conv{};
   bool is_direct = false;
-  // -- groups only
+  // -- fields that apply only to groups
   std::string title{};
   std::string topic{};
   bool is_open = false;

@@ -168,7 +168,7 @@ private:
     return found;
   }
 
-  // -- lists ------------------------------------------------------------------
+  // -- user and conversation lists --------------------------------------------
 
   /// Returns false if the file is not a user or conversation list.
   bool add_list(std::size_t file) {

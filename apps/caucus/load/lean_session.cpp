@@ -49,7 +49,7 @@ std::string error_text(const char* doing, int error) {
 
 } // namespace
 
-// -- the loop -----------------------------------------------------------------
+// -- the event loop -----------------------------------------------------------
 
 loop::loop(const cli::target& target, dialing how)
   : how_(std::move(how)), poll_(static_cast<int>(checked(
@@ -125,7 +125,7 @@ void loop::wait(clock::time_point until) {
   }
 }
 
-// -- a connection -------------------------------------------------------------
+// -- WebSocket connections ----------------------------------------------------
 
 void lean_session::connect(const loop::endpoint& node) {
   socket_ = fd{static_cast<int>(

@@ -29,7 +29,7 @@ enum class scenario : std::uint8_t {
 /// The properties of a scenario. The numbers are defaults for `load_options`.
 struct scenario_traits {
   const char* name;
-  const char* unit; // what the report divides the CPU time by
+  const char* unit; // the report shows CPU time per this unit of work
   std::size_t connections;
   std::size_t users_max;
   std::size_t members; // 0: no groups
@@ -44,20 +44,22 @@ struct load_options {
   scenario workload = scenario::send;
   std::size_t connections = 0;
   std::size_t users = 0;
-  std::size_t members = 0;    // connections per group
-  std::size_t depth = 10'000; // history: messages to write first
-  std::size_t window = 0;     // total messages in flight
-  double rate = 0;            // total messages per second; 0: use `window`
+  std::size_t members = 0; // connections per group
+  // The number of messages that the `history` scenario writes beforehand.
+  std::size_t depth = 10'000;
+  std::size_t window = 0; // total messages in flight
+  double rate = 0;        // total messages per second; 0: use `window`
   double seconds = 10;
   double speed = 1;          // day: speed-up factor
   std::string key{};         // API key that creates the users
-  std::string user_prefix{}; // of account names; empty: a random one
+  std::string user_prefix{}; // account name prefix; random if empty
   std::vector<int> server{}; // pids of the node; empty: do not measure it
-  std::string conv{};        // history: a conversation with `depth` messages
-  std::string json_file{};   // empty: write no file
-  bool marks = false;        // receivers send `mark.delivered`
-  bool read_back = false;    // read all messages after the run and count them
-  bool scripted = false;     // day: read user actions from stdin
+  // For the `history` scenario: an existing conversation with `depth` messages.
+  std::string conv{};
+  std::string json_file{}; // empty: write no file
+  bool marks = false;      // receivers send `mark.delivered`
+  bool read_back = false;  // read all messages after the run and count them
+  bool scripted = false;   // day: read user actions from stdin
   bool allow_remote = false;
 };
 

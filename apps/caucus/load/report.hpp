@@ -29,7 +29,7 @@ struct usage_span {
 struct load_totals {
   std::uint64_t acked = 0;
   std::uint64_t delivered = 0;  // to recipients
-  std::uint64_t expected = 0;   // deliveries for all acknowledged messages
+  std::uint64_t expected = 0;   // deliveries expected for acknowledged messages
   std::uint64_t heads = 0;      // `heads` events, sent to slow consumers
   std::uint64_t unanswered = 0; // requests without a response
   std::size_t sessions_lost = 0;
@@ -75,7 +75,7 @@ struct load_sample {
 struct load_report {
   load_options options;
   double seconds = 0; // duration of the measurement
-  histogram ack;      // until a message was acknowledged
+  histogram ack;      // latency from send to acknowledgement
   histogram delivery; // until a recipient received the message
   histogram errand;   // other requests; storm: reconnects
   std::uint64_t acked = 0;

@@ -142,7 +142,7 @@ private:
     for (const auto user : planned.users) {
       if (planned.direct && planned.users.size() == 2
           && user == plan.user_of_session[planned.creator])
-        continue; // the caller is always a member
+        continue; // the creator becomes a member automatically
       members += members.empty() ? "\"" : ",\"";
       members += context_.accounts[user].user + '"';
     }
@@ -321,7 +321,7 @@ private:
   bool running_ = false;
 };
 
-// -- the steps of a run -------------------------------------------------------
+// -- phases of a load test ----------------------------------------------------
 
 /// Waits and prints progress. Returns early if a connection is lost.
 void pass_time(load_context& run, double seconds) {

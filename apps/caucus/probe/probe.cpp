@@ -49,7 +49,8 @@ struct probe_options {
   std::size_t bytes = 256; // in each write
   double seconds = 2;
   std::size_t connections = 100; // sockets
-  double rate = 0;               // sockets: rounds per second; 0: no pause
+  // Send rounds per second in the `sockets` probe; 0 means unthrottled.
+  double rate = 0;
   send_method by = send_method::send;
 };
 
@@ -203,7 +204,8 @@ json probe_disk(const probe_options& options) {
 /// One thread sends to `connections` loopback TCP sockets, and another reads
 /// them. The result is a lower bound on the cost of fan-out.
 json probe_sockets(const probe_options& options) {
-  (void)node::raise_file_limit(); // if it is too low, connecting fails
+  // Ignore errors: if the file limit stays too low, connecting will fail.
+  (void)node::raise_file_limit();
   asio::io_context io{1};
   tcp_sockets writers, readers;
   connect_pairs(io, options.connections, writers, readers);

@@ -226,7 +226,7 @@ struct shown_settings {
   }
 };
 
-// -- data ---------------------------------------------------------------------
+// -- backups, purges and erasures ---------------------------------------------
 
 struct backup_result : backup_report {
   void describe(auto& d) const {

@@ -19,7 +19,7 @@ struct api_context {
   /// The user or API key behind a privileged request. The user id is empty for
   /// an operator token.
   auth::claims sender{};
-  caf::scheduled_actor* self = nullptr; // only if `serve` returns a task
+  caf::scheduled_actor* self = nullptr; // set only if `serve` is a coroutine
   /// The request's audit log record, shared by all copies of this context.
   /// Empty until `audit` is called.
   std::shared_ptr<std::optional<audited_request>> audited

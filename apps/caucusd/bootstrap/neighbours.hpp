@@ -23,7 +23,7 @@ namespace caucus::node {
 /// The result of exchanging handshake messages (greetings) with several nodes
 /// in parallel.
 struct greeting_round {
-  std::vector<cluster::greeting> answers{}; // one for each other node
+  std::vector<cluster::greeting> answers{}; // one response per other node
   std::vector<std::string> problems{};      // error messages, with addresses
   /// True if a node accepted the connection but did not identify itself.
   bool has_silent_node = false;

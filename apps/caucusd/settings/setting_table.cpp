@@ -42,7 +42,7 @@ setting_type scalar_type(const char* placeholder, Member member, Parse parse,
           .placeholder = placeholder};
 }
 
-// -- numbers ------------------------------------------------------------------
+// -- numeric settings ---------------------------------------------------------
 
 using unit = std::pair<std::string_view, std::uint64_t>;
 
@@ -125,7 +125,7 @@ setting_type size_type(std::uint64_t Part::*member) {
                      [](auto size) { return with_unit(size, size_units); });
 }
 
-// -- words and lists ----------------------------------------------------------
+// -- enum, boolean and list settings ------------------------------------------
 
 enum class strictest { first, last };
 
@@ -326,7 +326,7 @@ void read_apns(const setting_input& input, parsed_settings& into) {
   into.has_apns = true;
 }
 
-// -- the table ----------------------------------------------------------------
+// -- the table of all settings ------------------------------------------------
 
 const std::vector<setting> setting_table = {
   {"registration",

@@ -39,8 +39,8 @@ export class CatchUp {
   /** Ids of the conversations that have changed since the sync cursor was issued. */
   #touched = new Set();
   /**
-   * Conversations that are not loaded, and whose events were ignored because the next `sync` covers them. Maps conv ->
-   * the seq of the first ignored event, if any.
+   * Conversations that are not loaded yet, and whose live events were ignored because the next `sync` will fetch them.
+   * Maps each conversation id to the seq of the first ignored event, if it had one.
    */
   #deferred = new Map();
   /**
@@ -49,8 +49,8 @@ export class CatchUp {
    */
   #unconfirmed = new Map();
   /**
-   * The newest conversation events received on earlier connections, kept to detect a rollback of the server's data.
-   * Cleared once the server is known to still have one of them.
+   * The newest conversation events received on earlier connections, kept to detect a rollback of the server's data. The
+   * list is cleared once the server confirms that it still has one of these events.
    */
   #unverified = [];
   /** Whether all conversations were loaded before the current full sync began. */
@@ -70,7 +70,7 @@ export class CatchUp {
   #timer = null;
   #dueAt = Infinity;
 
-  /** `options`: {inbox, socket, timers, random, emit}. */
+  /** `options` has the fields `inbox`, `socket`, `timers`, `random` and `emit`. */
   constructor(options) {
     this.#options = options;
     this.#inbox = options.inbox;
@@ -153,13 +153,16 @@ export class CatchUp {
     this.runWithin(limitMs);
   }
 
-  /** Records that a conversation has changed. If many have, schedules a `sync` to advance the sync cursor. */
+  /**
+   * Records that a conversation has changed. Once more than `TOUCHED_MAX` conversations have changed, schedules a
+   * `sync` to advance the sync cursor.
+   */
   touch(conv) {
     if (this.#cursor !== null && this.#touched.size < SINCE_MAX && this.#touched.add(conv).size === TOUCHED_MAX + 1)
       this.#planCheckpoint();
   }
 
-  /** Filters server events. Returns false if the inbox must ignore the event because the next `sync` covers it. */
+  /** Filters live events. Returns false if the event must be ignored because the next `sync` will fetch the change. */
   admits(event) {
     const { ev, conv, seq, user, members } = event;
     const { me, conversations } = this.#inbox;
@@ -169,9 +172,9 @@ export class CatchUp {
     const isListed = conversations.has(conv);
     if (this.#isRunning && (isUnordered || (!isListed && user === me))) this.runWithin();
     if (isListed || this.#cursor === null || ev === "mark" || ev === "conv.removed") return true;
-    // Accept the event only if the conversation is new to the user. Otherwise `sync` must find out which earlier events
-    // were missed. `conv.added` does not prove that a conversation is new: it is also sent when an existing group grows
-    // beyond 100 members.
+    // This conversation is not loaded. Accept its event only if the user has just joined; otherwise `sync` must find
+    // out which earlier events were missed. `conv.added` does not prove that the user has just joined: the server also
+    // sends it when an existing group grows beyond 100 members.
     const isNew = (this.hasAll && !(seq > 1)) || (ev === "conv.member_added" && members.includes(me));
     if (isNew && !this.#isBehind && !this.#isRunning && !this.#deferred.has(conv)) return true;
     this.#deferred.set(conv, this.#deferred.get(conv) ?? (ev === "msg.appended" ? null : seq));
@@ -179,7 +182,7 @@ export class CatchUp {
     return false;
   }
 
-  // -- sync rounds ------------------------------------------------------------
+  // -- scheduling and running syncs -------------------------------------------
 
   #planCheckpoint() {
     if (this.#dueAt === Infinity) this.#runIn(CHECKPOINT_MS * (1 + this.#options.random()));
@@ -259,15 +262,15 @@ export class CatchUp {
     ]);
     if (rolledBack) this.#distrustAll();
     else if (rolledBack === false) this.#unverified = [];
-    // `sync` does not report conversations that were lost in a rollback of the server's data, so check each unreadable
-    // conversation individually.
+    // `sync` does not report conversations that were lost in a rollback of the server's data. If the rollback check
+    // could not read a conversation, ask the server whether it still exists.
     unreadable.forEach(conv => this.#inbox.recheck(conv));
     return synced && !rolledBack;
   }
 
   /**
-   * Invalidates all loaded conversations. After the server's data was restored or rolled back, their seqs may refer to
-   * different events.
+   * Marks all loaded conversations for reloading. After the server's data was rolled back, for example to a backup, the
+   * seqs that the client has stored may refer to different events.
    */
   #distrustAll() {
     this.#cursor = null;
@@ -282,8 +285,8 @@ export class CatchUp {
     let after;
     do {
       const heads = this.#inbox.heads();
-      // `since` reports the latest loaded seq of each changed conversation. The server omits the last message of those
-      // conversations from its response, so leave out any whose summary has not been fetched yet.
+      // The request field `since` holds the latest loaded seq of each changed conversation. The server omits the last
+      // message of every conversation in `since`, so include only those whose summary the client already has.
       const since = touched
         .filter(conv => conversations.get(conv)?.unknown === false)
         .map(conv => [conv, conversations.get(conv).log.seen]);
@@ -330,7 +333,8 @@ export class CatchUp {
   #takeRow(row, head = 0) {
     const { conv } = row;
     const isRestored = row.head < (this.#unconfirmed.get(conv) ?? head);
-    // Resetting a restored conversation also discards the events newer than this summary, so sync again.
+    // If the server was restored from a backup, the client discards its copy of the conversation. That includes live
+    // events that arrived after this summary was read, so another sync must fetch them.
     this.#isBehind ||= isRestored;
     this.#inbox.takeListedRow(row, isRestored);
     this.#unconfirmed.delete(conv);
@@ -385,7 +389,7 @@ export class CatchUp {
 
   #takeList({ conversations, next, partial }) {
     for (const row of conversations) {
-      // How many of its latest events to report as new if this conversation is not loaded yet.
+      // If this conversation is not loaded yet, `news` is the number of its latest events to report as new.
       const news = this.#hadAll
         ? NEW_ENTRIES_MAX
         : Math.max(0, row.head + 1 - (this.#deferred.get(row.conv) ?? Infinity));
@@ -399,9 +403,9 @@ export class CatchUp {
     this.#wantsAll = null;
   }
 
-  // -- the cache --------------------------------------------------------------
+  // -- saving and restoring the sync state for the offline cache --------------
 
-  /** Returns the sync state to cache, or null if no cursor is valid for all loaded conversations. */
+  /** Returns the sync state for the offline cache. Returns null without a sync cursor, or during a full sync. */
   save() {
     return this.#cursor === null || this.#unconfirmed.size > 0
       ? null

@@ -222,7 +222,7 @@ export class Inbox {
     this.#emit("removed", one);
   }
 
-  // -- entries ----------------------------------------------------------------
+  // -- conversation events ----------------------------------------------------
 
   /** Handles an event that is part of a conversation's history, such as a message, an edit or a join. */
   takeEntry(event) {

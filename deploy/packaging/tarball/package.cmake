@@ -1,5 +1,5 @@
 # The self-contained tarball, which depends only on the kernel.
-set(CPACK_GENERATOR TGZ) # scripts/package/tarball.sh turns it into xz
+set(CPACK_GENERATOR TGZ) # scripts/package/tarball.sh recompresses the archive with xz
 set(CPACK_PACKAGE_FILE_NAME "caucus-${VERSION}-linux-${CMAKE_SYSTEM_PROCESSOR}")
 
 install_stripped_programs(libexec)

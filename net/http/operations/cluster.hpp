@@ -169,7 +169,7 @@ struct setting_put {
   }
 };
 
-// -- data ---------------------------------------------------------------------
+// -- backups and data management ----------------------------------------------
 
 struct backup {
   std::string dir;

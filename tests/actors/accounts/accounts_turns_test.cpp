@@ -164,7 +164,7 @@ TEST_CASE_FIXTURE(fixture, "one address cannot fill the queue") {
   log_in("more", "u", {1});
   CHECK(answers.at("more").error == errc::unavailable);
   log_in("b", "bob", {1 << 16});
-  CHECK(answers.size() == 2); // a job of the first address was dropped
+  CHECK(answers.size() == 2); // a login from the first IP address was dropped
   hashed(false);
   hashed(false);
   hashed(true);

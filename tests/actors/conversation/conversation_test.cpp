@@ -43,7 +43,8 @@ TEST_CASE_FIXTURE(
   const auto told = events("message");
   REQUIRE(told.size() == 2);
   CHECK(names(*told[0].users) == std::vector<std::string>{"ann", "bob", "cat"});
-  CHECK(told[0].except.value().empty()); // also to the sender's other devices
+  // The sender's other devices must receive the message too.
+  CHECK(told[0].except.value().empty());
   CHECK(told[1].content.outgoing.kind == net::traffic::message);
   CHECK(told[1].content.outgoing.conv == room);
   CHECK(told[1].content.outgoing.seq == message_seq{2});
@@ -176,7 +177,7 @@ TEST_CASE_FIXTURE(in_a_room, "two members cannot fill a conversation") {
     run();
   };
   flood("ann");
-  CHECK(answers->empty()); // a lone sender is not refused
+  CHECK(answers->empty()); // a single sender is not throttled
   flood("bob");
   REQUIRE(answers->size() > limits::user_in_flight_max / 2);
   CHECK(answers->front().error == errc::rate_limited);

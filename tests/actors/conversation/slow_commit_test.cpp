@@ -1,4 +1,4 @@
-// Tests commits that take longer than the caller waits.
+// Tests commits that complete after the caller has timed out.
 #include "actors/accounts/accounts.hpp"
 #include "tests/fixtures/actors/account_request.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"

@@ -1,4 +1,4 @@
-// Tests the encoding of messages between nodes, with correct and wrong bytes.
+// Tests the encoding of messages between nodes, with valid and malformed input.
 #include "actors/cluster/link/link_items.hpp"
 #include "tests/fixtures/cluster/wire_samples.hpp"
 

@@ -1,4 +1,4 @@
-// Tests which actors learn that a disk is slow or full.
+// Tests which actors are notified when a disk is slow or full.
 #include "actors/replica/disk_writers.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "model/limits.hpp"

@@ -65,7 +65,8 @@ TEST_CASE("new tables replace the old ones once the applier is idle") {
   CHECK(tables.install() == nullptr); // Raft has not accepted the snapshot yet
   tables.take();
   tables.accept(meta(50));
-  CHECK_FALSE(tables.entry_due()); // no more entries for the old tables
+  // No more log entries are applied to tables that the snapshot will replace.
+  CHECK_FALSE(tables.entry_due());
   CHECK_FALSE(tables.taken(log_index{10}));
   CHECK(tables.install() == nullptr); // entry 11 is still being applied
   tables.finish(log_index{11});

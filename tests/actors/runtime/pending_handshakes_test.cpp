@@ -1,4 +1,4 @@
-// Tests the limit on sockets whose peer has not shown a certificate yet.
+// Tests the limit on connections that have not completed the TLS handshake.
 #include "actors/runtime/transport/pending_handshakes.hpp"
 
 #include <doctest/doctest.h>

@@ -72,7 +72,7 @@ function listMisfits() {
     range.selectNode(node);
     for (let box = parent; box; box = box.matches("dialog, [popover]") ? null : box.parentElement) {
       const { overflowX, display } = getComputedStyle(box);
-      if (box.matches("nav") && overflowX === "auto") break; // a row of tabs scrolls
+      if (box.matches("nav") && overflowX === "auto") break; // tab bars may scroll sideways
       if (display !== "contents" && isOutside(range.getBoundingClientRect(), box.getBoundingClientRect())) {
         misfits.push(`"${node.data}" in ${box.localName}.${box.className}`);
         break;

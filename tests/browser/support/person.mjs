@@ -214,7 +214,7 @@ export class Person {
     await this.page.locator(".notice").getByText(text, { exact: true }).waitFor();
   }
 
-  // -- the group --------------------------------------------------------------
+  // -- the group dialog -------------------------------------------------------
 
   async openGroup() {
     await this.page.getByRole("button", { name: "Group info" }).click();

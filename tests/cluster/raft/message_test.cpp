@@ -14,7 +14,7 @@ using namespace caucus::replication;
 
 namespace caucus::test {
 
-std::uint64_t seed(); // in tests/main.cpp: `--seed`, or 1
+std::uint64_t seed(); // defined in tests/main.cpp; `--seed`, default 1
 
 } // namespace caucus::test
 

@@ -12,7 +12,7 @@ using namespace caucus::test;
 
 namespace caucus::test {
 
-std::uint64_t seed(); // in tests/main.cpp: `--seed`, or 1
+std::uint64_t seed(); // defined in tests/main.cpp; `--seed`, default 1
 
 } // namespace caucus::test
 

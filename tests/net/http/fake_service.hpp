@@ -43,7 +43,7 @@ public:
   std::string text; // the error message
   std::string body = R"({"token":"t.ok"})";
   bool is_ready = true;
-  bool hold = false; // whether answers wait in `held`
+  bool hold = false; // whether to queue responses in `held`
   std::vector<std::shared_ptr<const http_ops::call>> calls;
   std::vector<std::function<void()>> held;
 };

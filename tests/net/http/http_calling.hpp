@@ -26,7 +26,8 @@ inline http_request request(http_method method, std::string_view target,
   return result;
 }
 
-/// Returns the command of a request. The request must have one.
+/// Returns the protocol command that an HTTP request maps to. The request must
+/// be valid.
 inline json text_of(const http_request& request) {
   const auto asked = read_http_command(request);
   REQUIRE(asked.command);

@@ -1,4 +1,4 @@
-// Tests the answers to HTTP requests that are not commands.
+// Tests the responses to HTTP requests that are not protocol commands.
 #include "net/http/http_message.hpp"
 #include "net/http/http_router.hpp"
 #include "tests/net/http/fake_service.hpp"

@@ -197,7 +197,7 @@ TEST_CASE_FIXTURE(phones, "an expired or refused token is requested again") {
   ask(account.send_url);
   answer_next(200, token_text);
   answer_next(401);
-  CHECK(heard == std::vector{0}); // the caller will try again
+  CHECK(heard == std::vector{0}); // status 0 makes the caller retry
   ask(account.send_url);
   CHECK(answer_next(200, token_text).url == "https://token/");
   answer_next(200);

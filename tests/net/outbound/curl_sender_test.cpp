@@ -1,4 +1,4 @@
-// Tests requests that libcurl refuses or that nobody answers.
+// Tests requests that libcurl rejects or that get no response.
 #include "net/outbound/sender.hpp"
 
 #include <doctest/doctest.h>

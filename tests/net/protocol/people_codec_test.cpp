@@ -1,4 +1,4 @@
-// Tests commands and answers about presence, contacts and notifications.
+// Tests commands and responses for presence, contacts and notifications.
 #include "model/limits.hpp"
 #include "tests/net/protocol/decoded.hpp"
 

@@ -102,7 +102,7 @@ test("neither an operator's password nor the role can come from an API key", asy
   assert.equal(await statusAt(body, "admin/keys"), 200);
 });
 
-// -- reset links --------------------------------------------------------------
+// -- password reset links -----------------------------------------------------
 
 test("a reset link works once, logs out everywhere, and shows who created it", async () => {
   const [admin, person] = [await newPerson({ role: "admin" }), await newPerson()];

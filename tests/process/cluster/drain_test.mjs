@@ -13,7 +13,7 @@ const waitMs = 1000; // an election takes longer
 const attempts = 3;
 // The client timeout in ms, long enough that clients switch nodes only when a `goaway` event redirects them.
 const patience = 20000;
-const listenersCount = 20; // in addition to the clients that write
+const listenersCount = 20; // receive-only clients, in addition to the senders
 const goingAway = 4000; // close code
 // A draining node redirects its clients in batches, 250 ms apart. `goaway` events within this time
 // count as one batch.

@@ -210,7 +210,7 @@ test("when all clients have left, nobody is online", async () => {
   }
   writers.forEach(writer => writer.close());
   watcher.terminate();
-  let left; // includes the connections of this test's own requests
+  let left; // connections still open, including those of this test's HTTP requests
   // `fetch` closes its idle connections only after 4 s.
   await until(
     () => `sessions to be gone: ${left} connections`,

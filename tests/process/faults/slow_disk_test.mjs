@@ -7,7 +7,7 @@ import { SlowDisks } from "../lib/faults/slow_disk.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
-const firstSyncMs = 12000; // longer than any message may wait
+const firstSyncMs = 12000; // the delay of the first fsync, which exceeds the allowed message latency
 const writableMs = 9000;
 const syncMs = 5000; // the delay of each later fsync
 const patience = 20000; // ms; long enough that no client tries another node

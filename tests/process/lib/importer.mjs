@@ -1,5 +1,4 @@
-// Runs `caucus import` against a node of its own, with the inputs in
-// tests/exports/cases.
+// Runs `caucus import` against a dedicated node, with the inputs in tests/exports/cases.
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -62,7 +62,7 @@ export class Receiver {
     return this.got.filter(one => one.path === `/${device}` && one.status < 300).map(one => one.notification);
   }
 
-  /// Returns the first notification that `fits`. Waits if there is none yet.
+  /// Returns the first notification that matches the predicate `fits`. Waits if there is none yet.
   hears(what, fits, device = "hook") {
     return until(
       () => `${what}; it got ${JSON.stringify(this.got)}`,

@@ -15,7 +15,7 @@ import { parallel, rest, until } from "../lib/wait.mjs";
 
 const STUCK = 100; // sockets
 const STAY = 10; // sockets that stay stalled until the node closes them
-const USERS = 30; // the users of these sockets
+const USERS = 30; // the number of users who own the stalled sockets
 const HEALTHY = 8; // clients that read
 const PROBES = 60; // messages whose latency is measured
 // The memory budget. WRITE_QUEUE is per client: limits::write_queue_pause_bytes plus pending data.

@@ -27,7 +27,7 @@ test("a client with a full write queue gets conv.added and conv.removed", async 
 
   const blocked = await Client.open(node, account);
   blocked.pause();
-  await shop.sendMany("a:busy", 600, () => "x".repeat(15000)); // more than the kernel buffers
+  await shop.sendMany("a:busy", 600, () => "x".repeat(15000)); // overflows the socket buffers
   const witness = await Client.open(node, account);
   await shop.ask("conv.remove", { conv: "a:left", members });
   await shop.ask("conv.delete", { conv: "a:deleted" });

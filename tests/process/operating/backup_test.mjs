@@ -1,5 +1,4 @@
-// Backs up five nodes under load, none of which has all data, and starts a new
-// cluster from the backup.
+// Backs up a five-node cluster under load, in which no node holds all shards, and starts a new cluster from the backup.
 import assert from "node:assert/strict";
 import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -9,7 +9,7 @@ import { Node } from "../lib/node.mjs";
 import { within } from "../lib/wait.mjs";
 
 const SCENARIOS = fileURLToPath(new URL("../third_party/scenarios.py", import.meta.url));
-const SCENARIO_MS = 300_000; // the scenario has a shorter limit of its own
+const SCENARIO_MS = 300_000; // a fallback: each scenario has its own, shorter timeout
 
 let node;
 before(async () => {

@@ -22,8 +22,8 @@ const body = { text: "x".repeat(16000), more: 1 }; // worst case: the text of su
 
 let redis;
 let free; // a process without rate limits
-let account, client; // Eve, who is in 900 rooms
-let conv; // has 5000 members and 100 long messages
+let account, client; // the account and connection of Eve, who is in 900 rooms
+let conv; // a room with 5000 members and 100 long messages
 
 const group = (members = []) => ({ kind: "group", title: '"'.repeat(256), members, cid: randomUUID() });
 

@@ -13,7 +13,7 @@ import { Wiretap } from "../lib/traffic/wiretap.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
 const NODES = 4;
-const FOREIGN = 64 - (64 * 3) / NODES; // shards without a replica on one node
+const FOREIGN = 64 - (64 * 3) / NODES; // the number of shards that a given node holds no replica of
 const LARGE = 101; // limits::small_group_members_max + 1
 const TEXT = "nothing for bystanders";
 

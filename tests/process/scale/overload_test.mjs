@@ -19,7 +19,7 @@ import { rest, until } from "../lib/wait.mjs";
 
 const LISTENERS = 2000; // connections that only read
 const HEAVY_SESSIONS = 8; // connections of the sender whose rejections are checked
-const FRAME_COMMANDS = 64; // the most that the protocol allows
+const FRAME_COMMANDS = 64; // the protocol's maximum number of commands per frame
 const LOAD_MS = 4000;
 const QUIET_MS = 1000; // latency limit for the two low-traffic users
 const GROWTH = 64 << 20; // allowed memory growth in the second half of the run
@@ -39,7 +39,7 @@ let runs = 0;
 before(async () => {
   // Cluster startup is mostly idle time, so the single-node tests run meanwhile.
   startingCluster = Cluster.start(2, { args });
-  startingCluster.catch(() => {}); // its test reports the error
+  startingCluster.catch(() => {}); // the test that awaits the cluster reports the error
   single = await Node.start({ args });
 });
 after(() =>

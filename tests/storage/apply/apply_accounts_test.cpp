@@ -65,7 +65,7 @@ using names = std::vector<std::string>;
 
 } // namespace
 
-// -- claims -------------------------------------------------------------------
+// -- claiming an account (setting up its first login method) ------------------
 
 TEST_CASE_FIXTURE(of_ann, "only the first claim of an account succeeds") {
   put({.name = "Ann B.", .role = user_role::admin});
@@ -128,7 +128,7 @@ TEST_CASE_FIXTURE(of_ann, "after the removal of a password, only a newer "
   CHECK(by_activation(41) == errc::user_exists);
 }
 
-// -- origins ------------------------------------------------------------------
+// -- account origins, which decide whether an import may change an account ----
 
 TEST_CASE_FIXTURE(of_ann, "an import changes no account of another origin") {
   SUBCASE("registered") {

@@ -20,7 +20,7 @@ namespace {
 const user_id ann{"ann"};
 const user_id bob{"bob"};
 const user_id cat{"cat"};
-const user_id shop{"shop"}; // a service, in no conversation
+const user_id shop{"shop"}; // a service account that is in no conversation
 using people = std::vector<user_id>;
 
 struct conversation : test::machine_fixture {

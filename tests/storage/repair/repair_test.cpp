@@ -97,7 +97,7 @@ struct damaged_node : test::folder {
       bytes[at] ^= 1;
       ++records;
     }
-    REQUIRE(records >= 2); // in the log, and in the tables
+    REQUIRE(records >= 2); // one copy in the Raft log, one in the tables
     std::ofstream{file, std::ios::binary} << bytes;
   }
 

@@ -1,4 +1,4 @@
-// Tests the deletion of ranges of rows against a plain map.
+// Tests range deletion by comparing the results with those of a plain map.
 #include "tests/fixtures/map_rows.hpp"
 
 #include <doctest/doctest.h>

@@ -1,4 +1,4 @@
-// Tests the node that sends a snapshot.
+// Tests the sending side of a Raft snapshot transfer.
 #include "model/limits.hpp"
 #include "tests/storage/rocks/snapshot_sides.hpp"
 

@@ -51,7 +51,7 @@ struct shard_story {
   std::vector<log_entry> log{}; // log[0] has Raft index 1
   /// For each Raft log index, every payload that was ever written there.
   std::map<std::uint64_t, std::vector<std::string>> versions{};
-  std::uint64_t certain = 0; // synced up to here, and not truncated since
+  std::uint64_t certain = 0; // the last log index known to be durable
   std::uint64_t applied = 0;
   std::uint64_t applied_certain = 0;
 

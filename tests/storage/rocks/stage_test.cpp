@@ -1,4 +1,4 @@
-// Tests the node that receives a snapshot.
+// Tests the receiving side of a Raft snapshot transfer.
 #include "tests/fixtures/results.hpp"
 #include "tests/storage/rocks/snapshot_sides.hpp"
 

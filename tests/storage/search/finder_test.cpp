@@ -334,7 +334,7 @@ TEST_CASE_FIXTURE(rig, "short edits do not index a later long one again") {
   CHECK(find("北") == seqs{1});
 }
 
-// -- against a naive search ---------------------------------------------------
+// -- comparison with a naive search implementation ----------------------------
 
 /// A text is a list of tokens, and each row lists the spellings of one token.
 /// No token is a substring of another, so the oracle needs no Unicode handling

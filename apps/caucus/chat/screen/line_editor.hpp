@@ -64,7 +64,8 @@ private:
   std::u32string text_;
   std::size_t at_ = 0; // the cursor is before this code point
   std::deque<std::u32string> past_;
-  std::size_t recalled_ = 0; // past_.size(): the line being typed
+  // The index in `past_` of the line shown, or `past_.size()` for a new line.
+  std::size_t recalled_ = 0;
   std::u32string unfinished_;
 };
 

@@ -27,7 +27,7 @@ struct pane_size {
 /// The visible text of the message pane.
 struct pane_rows {
   std::vector<std::string> rows{}; // from top to bottom
-  std::size_t scroll = 0;          // limited to the oldest row
+  std::size_t scroll = 0;          // scroll offset, clamped at the oldest row
 };
 
 /// Returns the screen rows to show: messages with local status lines (remarks)
@@ -59,7 +59,7 @@ public:
   void resize();
   void draw();
 
-  // -- view
+  // -- implementation of `view`
   void state(client_state, const std::string& line) override { state_ = line; }
   void notice(const std::string& text) override { remember(text); }
   void problem(const std::string& text) override { remember("! " + text); }

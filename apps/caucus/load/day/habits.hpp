@@ -17,7 +17,7 @@ inline constexpr std::size_t company_size = 300;
 /// A kind of conversation in the simulated workload, with its size and traffic.
 struct circle {
   std::size_t members;
-  double share;        // of all messages, in percent
+  double share;        // percentage of all messages sent
   std::size_t history; // messages that exist before the run
 };
 

@@ -192,7 +192,7 @@ void web_page::skip_wait() {
     catch_up();
 }
 
-// -- SDK behaviour ------------------------------------------------------------
+// -- simulated SDK behaviour --------------------------------------------------
 
 void web_page::on_open() {
   const auto fields = fmt::format(
@@ -464,7 +464,7 @@ void web_page::send_mark(chat& shown, own_mark& mark) {
                });
 }
 
-// -- web client behaviour -----------------------------------------------------
+// -- simulated web client behaviour -------------------------------------------
 
 void web_page::on_ready() {
   presence_.mark_unverified(~people_set{});

@@ -366,7 +366,7 @@ class Inbox:
         size = 0
         named = self._touched & self._seen.keys() if self._cursor else self._seen.keys()
         for conv in sorted(conv for conv in named if conv > after)[:_SINCE_MAX]:
-            size += len(conv) + 20  # quotes, colon, comma and digits
+            size += len(conv) + 20  # 20 bytes for the seq and JSON punctuation
             if size > _SINCE_BYTES_MAX:
                 break
             since[conv] = self._seen[conv]

@@ -28,7 +28,7 @@ TEST_CASE_FIXTURE(controller_node,
   REQUIRE(admit(11) == node_id{1});
   auto known = wish(11);
   known.wanted = node_id{1};
-  auto stranger = wish(12); // another node has this number
+  auto stranger = wish(12); // requests a node id that is already taken
   stranger.wanted = node_id{1};
   REQUIRE(answer_to(*this, stranger) == errc::node_taken);
   const auto before = written_by(*this);

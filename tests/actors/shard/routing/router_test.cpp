@@ -272,7 +272,7 @@ TEST_CASE_FIXTURE(
   CHECK(ask<frame::reply>(router, call));
 }
 
-// -- histories
+// -- message history requests
 
 namespace {
 

@@ -1,4 +1,4 @@
-// Tests which roles a second import sets.
+// Tests which group roles are set when an import is repeated.
 #include "apps/caucus/import/group_changes.hpp"
 
 #include <doctest/doctest.h>
@@ -7,8 +7,8 @@ namespace group_changes_test {
 
 using namespace caucus::cli;
 
-/// Whether a second import makes the member Ann an owner. The node answers each
-/// command with `fields`.
+/// Whether repeating an import promotes the member Ann to owner. The fake node
+/// responds to each command with `fields`.
 bool promotes_ann(const std::string& fields) {
   const node_api node{.run = [&](const std::string&) {
     return R"([{"ok":{"members":[{"user":"ann","role":"member"}],)" + fields

@@ -14,7 +14,7 @@ const LARGE = "a:large";
 const SIX = oneOfEachShard("a:six").find(conv => shardOf(conv) === shardOf(LARGE));
 const PAIR = "a:pair";
 const ADDED = 100; // the most members that one command can add (`limits::people_change_max`)
-const COUNTED = 200; // messages whose bytes are counted
+const COUNTED = 200; // the number of messages sent while network traffic is measured
 const MESSAGES = 10; // sent to all members, both before and during the failover
 const UNLIMITED = [
   "commands-per-second",

@@ -30,8 +30,7 @@ export class Roamer {
     this.patience = patience;
   }
 
-  /// Returns the open client. Connects if there is none, until `close` is
-  /// called.
+  /// Returns the connected client, reconnecting if necessary. Stops reconnecting once `close` is called.
   async client() {
     if (this.#client && !this.#client.closed) return this.#client;
     this.#opening ??= this.#open().finally(() => (this.#opening = null));
