@@ -42,33 +42,34 @@ export type StreamStatus = "open" | "done" | "cancelled" | "failed";
 
 /** A button attached to a message. */
 export interface Action {
-  /** Identifies the button. Click entries retain this id even after the message is deleted. */
+  /** Identifies the button. Stored click events keep this id even after the message is deleted. */
   id: string;
   label: string;
 }
 
-/** How the deciding click was authenticated: a password or SSO `login`, a `token` from a
- * backend or an external issuer, or an API `key`. */
+/** How the user who decided the approval was authenticated: a password or SSO `login`, a
+ * `token` from a backend or an external issuer, or an API `key`. */
 export type CredentialKind = "login" | "token" | "key";
 
-/** The first click on an approval (a message with `once`), which decides the outcome. */
+/** The outcome of an approval request (a message with `once`), decided by the first button
+ * click. */
 export interface Decision<B = Body> {
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   by: string;
-  /** The `id` of a button. An empty string retracts the vote. */
+  /** The `id` of a button. An empty string retracts the caller's vote in a poll. */
   action: string;
   /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
-  /** How the deciding click was authenticated: a password or SSO `login`, a `token` from a
-   * backend or an external issuer, or an API `key`. */
+  /** How the user who decided the approval was authenticated: a password or SSO `login`, a
+   * `token` from a backend or an external issuer, or an API `key`. */
   credential?: CredentialKind;
-  /** The API key or service that sent the deciding click, or that issued the token used for the
-   * click. */
+  /** The API key or service through which the approval was decided: it either sent the button
+   * click or issued the token used for it. */
   key?: string;
-  /** The message's `edited` timestamp at the time of the deciding click. */
+  /** The message's `edited` timestamp when a button click decided the approval. */
   edited?: number;
-  /** The message body at the time of the decision. Present only if the message was edited
-   * afterwards. */
+  /** The message body when a button click decided the approval. Present only if the message was
+   * edited afterwards. */
   body?: B;
 }
 
@@ -79,8 +80,8 @@ export interface MessageEvent<B = Body> {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -117,22 +118,23 @@ export interface MessageEvent<B = Body> {
   pinned?: true;
   /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** If true, the message is an approval: only the first click succeeds. */
+  /** If true, the message is an approval request: only the first button click succeeds. */
   once?: true;
   /** The users who may click a button. Defaults to all members. */
   for?: string[];
   /** The vote count for each button in `actions`. Omitted until the first vote. */
   counts?: number[];
-  /** The first click on an approval (a message with `once`), which decides the outcome. */
+  /** The outcome of an approval request (a message with `once`), decided by the first button
+   * click. */
   decided?: Decision<B>;
   /** The button that the caller voted for. Omitted in search results, mention lists and
    * reports. */
   chosen?: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   reply_to?: number;
   /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
-   * if the author is `from`. */
+   * if the sender replied to their own message. */
   reply_to_user?: string;
   /** The seq of the thread's root message. */
   thread?: number;
@@ -151,8 +153,8 @@ export interface MessageEditedEvent<B = Body> {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -160,8 +162,8 @@ export interface MessageEditedEvent<B = Body> {
   ts: number;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   target: number;
   /** The current message body. Omitted if the message has since been deleted. */
   body?: B;
@@ -180,8 +182,8 @@ export interface MessageDeletedEvent {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -189,8 +191,8 @@ export interface MessageDeletedEvent {
   ts: number;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   target: number;
 }
 
@@ -201,8 +203,8 @@ export interface MessageReactionEvent {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -210,8 +212,8 @@ export interface MessageReactionEvent {
   ts: number;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   target: number;
   /** A reaction, usually an emoji. Strings without visible characters are rejected. */
   reaction: string;
@@ -225,8 +227,8 @@ export interface MessagePinnedEvent {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -234,8 +236,8 @@ export interface MessagePinnedEvent {
   ts: number;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   target: number;
   on: boolean;
 }
@@ -247,8 +249,8 @@ export interface ConvMemberAddedEvent {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -266,8 +268,8 @@ export interface ConvMemberRemovedEvent {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -305,8 +307,8 @@ export interface ConvUpdatedEvent {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -349,8 +351,8 @@ export interface ConvMemberMutedEvent {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -359,7 +361,8 @@ export interface ConvMemberMutedEvent {
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
   members: string[];
-  /** When the member's timeout ends, in Unix milliseconds. 0 lifts the timeout immediately. */
+  /** When a timed-out (muted) member may write again, in Unix milliseconds. 0 lifts the timeout
+   * immediately. */
   until: number;
 }
 
@@ -370,8 +373,8 @@ export interface MessageActedEvent {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -379,20 +382,20 @@ export interface MessageActedEvent {
   ts: number;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   target: number;
-  /** The `id` of a button. An empty string retracts the vote. */
+  /** The `id` of a button. An empty string retracts the caller's vote in a poll. */
   action: string;
   /** True if this click decided an approval (a message with `once`). */
   once?: true;
-  /** How the deciding click was authenticated: a password or SSO `login`, a `token` from a
-   * backend or an external issuer, or an API `key`. */
+  /** How the user who decided the approval was authenticated: a password or SSO `login`, a
+   * `token` from a backend or an external issuer, or an API `key`. */
   credential?: CredentialKind;
-  /** The API key or service that sent the deciding click, or that issued the token used for the
-   * click. */
+  /** The API key or service through which the approval was decided: it either sent the button
+   * click or issued the token used for it. */
   key?: string;
-  /** The message's `edited` timestamp at the time of the deciding click. */
+  /** The message's `edited` timestamp when a button click decided the approval. */
   edited?: number;
   /** The poll's current vote counts. Omitted if the poll no longer exists. */
   counts?: number[];
@@ -408,8 +411,8 @@ export interface MessageClosedEvent<B = Body> {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -417,8 +420,8 @@ export interface MessageClosedEvent<B = Body> {
   ts: number;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   target: number;
   /** The current message body. Omitted if the message has since been deleted. */
   body?: B;
@@ -551,9 +554,9 @@ export interface GoawayEvent {
 /** A machine-readable error code. */
 export type ErrorCode = "bad_request" | "unknown_op" | "hello_required" | "already_hello" | "bad_token" | "token_expired" | "bad_credentials" | "user_exists" | "user_not_found" | "conv_not_found" | "not_member" | "conflict" | "too_large" | "rate_limited" | "too_many_in_flight" | "timeout" | "unavailable" | "internal" | "shutting_down" | "too_many_members" | "forbidden" | "node_not_found" | "message_not_found" | "quota_exceeded" | "cursor_expired" | "upgrade_pending" | "refused" | "gap" | "closed" | "otp_required" | "bad_otp" | "second_factor_required";
 
-/** A machine-readable refinement of the error code. `login_too_old` and `muted` refine
- * `forbidden`, `bad_new_otp` refines `bad_otp`, and the others refine `bad_token`. Ignore
- * unknown values. */
+/** A machine-readable error subcode. `login_too_old` and `muted` accompany `forbidden`,
+ * `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore unknown
+ * values. */
 export type TokenReason = "password_reset" | "removal_pending" | "account_removed" | "login_too_old" | "muted" | "bad_new_otp";
 
 /** A command without a request id (`rid`) was rejected. */
@@ -563,9 +566,9 @@ export interface ErrorEvent {
   cursor?: string;
   /** A machine-readable error code. */
   code: ErrorCode;
-  /** A machine-readable refinement of the error code. `login_too_old` and `muted` refine
-   * `forbidden`, `bad_new_otp` refines `bad_otp`, and the others refine `bad_token`. Ignore
-   * unknown values. */
+  /** A machine-readable error subcode. `login_too_old` and `muted` accompany `forbidden`,
+   * `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore unknown
+   * values. */
   reason?: TokenReason;
   /** A human-readable message. The wording may change, so use `code` and `reason` to handle
    * errors. */
@@ -601,7 +604,7 @@ export interface Presence {
   last_seen: number;
 }
 
-/** Presence changes in a watched group. */
+/** Presence changes of a group's members. */
 export interface PresenceBatchEvent {
   ev: "presence.batch";
   /** A position in the event feed. Only events delivered through the feed have a cursor. */
@@ -648,7 +651,8 @@ export interface UserChangedEvent {
   /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
    * a bot or backend, and may also act on behalf of other users. */
   role: UserRole;
-  /** True if the user is an operator as well as an admin. */
+  /** True if the user is an operator: an admin who can also manage API keys, webhooks and the
+   * cluster. */
   operator?: true;
   /** If true, the user cannot log in. */
   disabled: boolean;
@@ -698,15 +702,16 @@ export interface Notify {
 
 /** An unread reply in a thread that the caller participates in. */
 export interface UnreadReply {
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   thread: number;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** The seq of the edited reply, if `seq` refers to an edit that added the mention. */
+  /** The seq of the edited reply. Present if an edit added the mention, in which case `seq`
+   * identifies that edit. */
   target?: number;
   /** True if the reply mentions the caller. */
   mention?: true;
@@ -727,8 +732,8 @@ export interface ConvPreferencesEvent {
   /** A conversation's notification setting. `level` applies until the time `until`, and `then`
    * applies afterwards. */
   notify?: Notify;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   unread_from?: number;
   unread: number;
   unread_replies?: UnreadReply[];
@@ -766,7 +771,7 @@ export interface ProfileEvent {
   disabled?: true;
 }
 
-/** Old entries were deleted by the retention policy. */
+/** A conversation's old messages and events were deleted by the retention policy. */
 export interface ConvExpiredEvent {
   ev: "conv.expired";
   /** A position in the event feed. Only events delivered through the feed have a cursor. */
@@ -784,8 +789,8 @@ export interface MsgAppendedEvent {
   cursor?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** The position of the appended text, in UTF-8 bytes. */
   offset: number;
@@ -854,7 +859,7 @@ export interface Limits {
  * profiles. */
 export type DirectoryMode = "all" | "shared" | "off";
 
-/** The server's upload limits, or `off` if uploads are disabled. */
+/** The server's upload limits. If uploads are disabled, the `off` field gives the reason. */
 export interface UploadTerms {
   /** The reason why uploads are disabled. */
   off?: string;
@@ -910,11 +915,12 @@ export interface Hello {
   /** The groups that new users join automatically. Present only if the user has the `find`
    * permission. */
   default_groups?: string[];
-  /** The server's upload limits, or `off` if uploads are disabled. */
+  /** The server's upload limits. If uploads are disabled, the `off` field gives the reason. */
   uploads?: UploadTerms;
   /** True if message search (`msg.search`) is enabled. */
   search?: true;
-  /** True if the user is an operator as well as an admin. */
+  /** True if the user is an operator: an admin who can also manage API keys, webhooks and the
+   * cluster. */
   operator?: true;
   /** Present if the password was changed through a reset link in the last 30 days. Inform the
    * user. */
@@ -949,8 +955,8 @@ export interface TokenRenewed {
 
 /** Returns the conversations that changed since the client last synced. */
 export interface SyncFields {
-  /** Maps each conversation to the seq up to which the client has all entries, or to 0 if the
-   * client has none. */
+  /** Maps each conversation to the seq up to which the client has all messages and events, or
+   * to 0 if the client has none. */
   since?: Record<string, number>;
   /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
@@ -961,12 +967,13 @@ export interface SyncFields {
 
 /** An unread message that mentions the caller. */
 export interface Mention {
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   from: string;
-  /** The seq of the edited message, if `seq` refers to an edit that added the mention. */
+  /** The seq of the edited message. Present if an edit added the mention, in which case `seq`
+   * identifies that edit. */
   target?: number;
 }
 
@@ -974,8 +981,8 @@ export interface Mention {
 export interface Message<B = Body> {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -1012,22 +1019,23 @@ export interface Message<B = Body> {
   pinned?: true;
   /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** If true, the message is an approval: only the first click succeeds. */
+  /** If true, the message is an approval request: only the first button click succeeds. */
   once?: true;
   /** The users who may click a button. Defaults to all members. */
   for?: string[];
   /** The vote count for each button in `actions`. Omitted until the first vote. */
   counts?: number[];
-  /** The first click on an approval (a message with `once`), which decides the outcome. */
+  /** The outcome of an approval request (a message with `once`), decided by the first button
+   * click. */
   decided?: Decision<B>;
   /** The button that the caller voted for. Omitted in search results, mention lists and
    * reports. */
   chosen?: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   reply_to?: number;
   /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
-   * if the author is `from`. */
+   * if the sender replied to their own message. */
   reply_to_user?: string;
   /** The seq of the thread's root message. */
   thread?: number;
@@ -1039,11 +1047,13 @@ export interface Message<B = Body> {
   replies?: number;
 }
 
-/** An item in `messages`: either a message in its current state (without `ev`), or another
- * conversation entry, in the format of the event named by `ev`. */
+/** An item in a conversation's history (`messages`). An item without `ev` is a message in its
+ * current state. An item with `ev` is a stored event of that type, such as an edit or a
+ * membership change. */
 export type Entry<B = Body> = Message<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B>;
 
-/** The changes to one conversation, covering the entries from `from_seq` to `to_seq`. */
+/** The changes to one conversation, covering the messages and events from `from_seq` to
+ * `to_seq`. */
 export interface SyncRow<B = Body> {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
@@ -1061,10 +1071,10 @@ export interface SyncRow<B = Body> {
   public?: true;
   /** A member's role in a group. */
   role?: MemberRole;
-  /** Present if the id was reused after a conversation was deleted. Entries before this seq
-   * belonged to the deleted conversation. */
+  /** Present if the id was reused after a conversation was deleted. Sequence numbers below this
+   * value belonged to the deleted conversation. */
   start?: number;
-  /** The seq after which the caller became a member. */
+  /** The conversation's latest seq just before the caller became a member. */
   joined_after?: number;
   /** The oldest seq that is still available in the conversation. */
   first_seq: number;
@@ -1120,15 +1130,16 @@ export interface SyncRow<B = Body> {
   messages: Entry<B>[];
   /** See the field of the same name in the response to `msg.history`. */
   changed?: Message<B>[];
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   from_seq: number;
   /** A sequence number, or 0 for none. */
   to_seq: number;
-  /** True if the result covers all entries after `since`, up to the latest seq (`head`). */
+  /** True if the result covers all messages and events after `since`, up to the latest seq
+   * (`head`). */
   complete: boolean;
-  /** Messages that are still streaming and are in neither `messages` nor `changed`, with their
-   * text so far. */
+  /** Messages that are still streaming, with their text so far. Excludes those already listed
+   * in `messages` or `changed`. */
   unfinished?: Message<B>[];
   /** True if `unfinished` was truncated. */
   more_unfinished?: true;
@@ -1273,7 +1284,7 @@ export interface MsgSendFields<B = Body> {
   stream?: boolean;
   /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** If true, the message is an approval: only the first click succeeds. */
+  /** If true, the message is an approval request: only the first button click succeeds. */
   once?: boolean;
   /** The users who may click a button. Defaults to all members. */
   for?: string[];
@@ -1283,8 +1294,8 @@ export interface MsgSendFields<B = Body> {
 export interface Ack {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -1298,8 +1309,8 @@ export interface Ack {
 export interface MsgEditFields<B = Body> {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
    * `message_not_found`. Requires cluster version 4. */
@@ -1316,14 +1327,15 @@ export interface MsgEditFields<B = Body> {
   mentions_all?: MentionScope;
 }
 
-/** The response to a command that adds an entry to the conversation. */
+/** The response to a command that stores an event, such as an edit, in the conversation's
+ * history. */
 export interface Entered {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   /** False if there was nothing to change. */
   changed: boolean;
-  /** The seq of the new entry. `seq`, `id` and `ts` are omitted if nothing changed, or if
-   * members were added to a large group. */
+  /** The seq of the event that the command stored. `seq`, `id` and `ts` are omitted if nothing
+   * changed, or if members were added to a large group. */
   seq?: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id?: string;
@@ -1335,8 +1347,8 @@ export interface Entered {
 export interface MsgDeleteFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
    * `message_not_found`. Requires cluster version 4. */
@@ -1347,8 +1359,8 @@ export interface MsgDeleteFields {
 export interface MsgReactFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
    * `message_not_found`. Requires cluster version 4. */
@@ -1364,8 +1376,8 @@ export interface MsgReactFields {
 export interface MsgPinFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
    * `message_not_found`. Requires cluster version 4. */
@@ -1396,18 +1408,20 @@ export interface MsgHistoryFields {
   thread?: number;
 }
 
-/** The response to `msg.history`. It covers the entries from `from_seq` to `to_seq`. */
+/** The response to `msg.history`. It covers the messages and events from `from_seq` to
+ * `to_seq`. */
 export interface Page<B = Body> {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   /** Messages in their current state, and system messages, in ascending seq order. With
    * `entries`, also includes edits, deletions, reactions, pins and button clicks. */
   messages: Entry<B>[];
-  /** The current state of messages before `from_seq` that were changed by entries in this
-   * page's range, in ascending seq order. Present only when catching up. */
+  /** Older messages (before `from_seq`) that were modified by events in this page's range. They
+   * are returned in their current state, in ascending seq order. Present only when reading
+   * forward with `after`. */
   changed?: Message<B>[];
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   from_seq: number;
   /** A sequence number, or 0 for none. */
   to_seq: number;
@@ -1474,8 +1488,8 @@ export interface TypingFields {
 export interface MsgAppendFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
    * `message_not_found`. Requires cluster version 4. */
@@ -1498,8 +1512,8 @@ export interface StreamLength {
 export interface MsgCloseFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
    * `message_not_found`. Requires cluster version 4. */
@@ -1525,13 +1539,13 @@ export interface StreamClosed {
 export interface MsgActFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
    * `message_not_found`. Requires cluster version 4. */
   id?: string;
-  /** The `id` of a button. An empty string retracts the vote. */
+  /** The `id` of a button. An empty string retracts the caller's vote in a poll. */
   action: string;
   /** A client-generated idempotency key for a message. */
   cid: string;
@@ -1642,10 +1656,10 @@ export interface ConversationRow<B = Body> {
   public?: true;
   /** A member's role in a group. */
   role?: MemberRole;
-  /** Present if the id was reused after a conversation was deleted. Entries before this seq
-   * belonged to the deleted conversation. */
+  /** Present if the id was reused after a conversation was deleted. Sequence numbers below this
+   * value belonged to the deleted conversation. */
   start?: number;
-  /** The seq after which the caller became a member. */
+  /** The conversation's latest seq just before the caller became a member. */
   joined_after?: number;
   /** The oldest seq that is still available in the conversation. */
   first_seq: number;
@@ -1772,13 +1786,15 @@ export interface MemberPage {
   next?: string;
 }
 
-/** Times out a member, who then cannot write until the given time. */
+/** Times out (mutes) a member, who then cannot write in the conversation until the given
+ * time. */
 export interface ConvMuteFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** When the member's timeout ends, in Unix milliseconds. 0 lifts the timeout immediately. */
+  /** When a timed-out (muted) member may write again, in Unix milliseconds. 0 lifts the timeout
+   * immediately. */
   until: number;
 }
 
@@ -1797,7 +1813,8 @@ export interface ConvBansFields {
 export interface Ban {
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  /** True if an admin removed the user. Such a ban remains after a timeout ends. */
+  /** True if an admin removed the user from the group. The user then stays banned even after
+   * any timeout ends. */
   removed?: true;
   /** Unix time in milliseconds. */
   muted_until?: number;
@@ -2069,8 +2086,8 @@ export interface Match {
 export interface MatchedMessage<B = Body> {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -2107,22 +2124,23 @@ export interface MatchedMessage<B = Body> {
   pinned?: true;
   /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** If true, the message is an approval: only the first click succeeds. */
+  /** If true, the message is an approval request: only the first button click succeeds. */
   once?: true;
   /** The users who may click a button. Defaults to all members. */
   for?: string[];
   /** The vote count for each button in `actions`. Omitted until the first vote. */
   counts?: number[];
-  /** The first click on an approval (a message with `once`), which decides the outcome. */
+  /** The outcome of an approval request (a message with `once`), decided by the first button
+   * click. */
   decided?: Decision<B>;
   /** The button that the caller voted for. Omitted in search results, mention lists and
    * reports. */
   chosen?: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   reply_to?: number;
   /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
-   * if the author is `from`. */
+   * if the sender replied to their own message. */
   reply_to_user?: string;
   /** The seq of the thread's root message. */
   thread?: number;
@@ -2158,8 +2176,8 @@ export interface MentionListFields {
 export interface ListedMessage<B = Body> {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A 64-bit id as a decimal string. Within a conversation, message ids increase with `seq`. */
   id: string;
@@ -2196,22 +2214,23 @@ export interface ListedMessage<B = Body> {
   pinned?: true;
   /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** If true, the message is an approval: only the first click succeeds. */
+  /** If true, the message is an approval request: only the first button click succeeds. */
   once?: true;
   /** The users who may click a button. Defaults to all members. */
   for?: string[];
   /** The vote count for each button in `actions`. Omitted until the first vote. */
   counts?: number[];
-  /** The first click on an approval (a message with `once`), which decides the outcome. */
+  /** The outcome of an approval request (a message with `once`), decided by the first button
+   * click. */
   decided?: Decision<B>;
   /** The button that the caller voted for. Omitted in search results, mention lists and
    * reports. */
   chosen?: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   reply_to?: number;
   /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
-   * if the author is `from`. */
+   * if the sender replied to their own message. */
   reply_to_user?: string;
   /** The seq of the thread's root message. */
   thread?: number;
@@ -2252,7 +2271,7 @@ export interface UploadState {
   user: string;
   /** The conversation that the file was uploaded to. Omitted for the owner's avatar. */
   conv?: string;
-  /** The seq of the entry that the file is attached to. */
+  /** The seq of the message or other conversation event that uses the file. */
   seq?: number;
   name?: string;
   /** The file size in bytes. */
@@ -2403,7 +2422,8 @@ export interface Hook {
   active: boolean;
   /** Unix time in milliseconds. */
   refused?: number;
-  /** The error message of the most recently rejected post. `refused` holds its timestamp. */
+  /** The error message from the last time that a post to this webhook was rejected. The
+   * `refused` field holds that time. */
   refusal?: string;
 }
 
@@ -2429,8 +2449,8 @@ export interface HookRevokeFields {
 export interface MsgReportFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
    * `message_not_found`. Requires cluster version 4. */
@@ -2451,8 +2471,8 @@ export interface ReportListFields {
 export interface Report<B = Body> {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** A group's title. */
   title?: string;
@@ -2487,8 +2507,8 @@ export interface ReportCount {
 export interface ReportCloseFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
    * `message_not_found`. Requires cluster version 4. */
@@ -2519,7 +2539,8 @@ export interface UserInfo {
   /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
    * a bot or backend, and may also act on behalf of other users. */
   role: UserRole;
-  /** True if the user is an operator as well as an admin. */
+  /** True if the user is an operator: an admin who can also manage API keys, webhooks and the
+   * cluster. */
   operator?: true;
   /** If true, the user cannot log in. */
   disabled: boolean;
@@ -2575,8 +2596,8 @@ export interface UserPutFields {
   restricted?: boolean;
   /** Grants (`true`) or denies (`false`) permissions. `null` restores the default. */
   rights?: RightsPatch;
-  /** Whether the user is an operator. True also assigns the `admin` role. Only operators may
-   * set this field. */
+  /** Whether the user is an operator, who can manage API keys, webhooks and the cluster. True
+   * also assigns the `admin` role. Only operators may set this field. */
   operator?: boolean;
   /** An Argon2id hash such as `$argon2id$v=19$m=65536,t=2,p=1$...`. An empty string removes the
    * password. */
@@ -2617,7 +2638,8 @@ export interface User {
   /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
    * a bot or backend, and may also act on behalf of other users. */
   role: UserRole;
-  /** True if the user is an operator as well as an admin. */
+  /** True if the user is an operator: an admin who can also manage API keys, webhooks and the
+   * cluster. */
   operator?: true;
   /** If true, the user cannot log in. */
   disabled: boolean;
@@ -2702,8 +2724,8 @@ export interface ConvPutFields {
   members?: string[];
   /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
   data?: Record<string, unknown> | null;
-  /** If true, any user can find and join the group while `open` is set. Applies only when the
-   * group is created. */
+  /** If true, the group is listed in the group directory, and any user can join it, as long as
+   * `open` is also true. Applies only when the group is created. */
   public?: boolean;
   /** Allows creating a group with a `g:...` id, to restore an export. Only services may set
    * this field. */
@@ -2774,8 +2796,8 @@ export interface ImportedMessage<B = Body> {
   mentions_all?: MentionScope;
   /** When the message was originally sent, in Unix milliseconds. */
   ts: number;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   reply_to?: number;
   /** If true, the reply appears only in its thread. Ignored without `reply_to`. */
   thread_only?: boolean;
@@ -2794,13 +2816,14 @@ export interface ImportedMessage<B = Body> {
   hook_creator?: string;
   /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
   actions?: Action[];
-  /** If true, the message is an approval: only the first click succeeds. */
+  /** If true, the message is an approval request: only the first button click succeeds. */
   once?: boolean;
   /** The users who may click a button. Defaults to all members. */
   for?: string[];
   /** The vote count for each button in `actions`. Omitted until the first vote. */
   counts?: number[];
-  /** The first click on an approval (a message with `once`), which decides the outcome. */
+  /** The outcome of an approval request (a message with `once`), decided by the first button
+   * click. */
   decided?: Decision<B>;
 }
 
@@ -2870,10 +2893,11 @@ export interface AccountRegisterFields {
   /** The code from the setup link. Registers the user as an operator, regardless of the
    * registration mode. */
   setup?: string;
-  /** The code from an invite link. An invite cannot be used to claim an existing account. */
+  /** The code from an invite link. An invite cannot be used to set the password of an existing
+   * account. */
   invite?: string;
-  /** The activation link that an operator created for this username. It can also claim an
-   * existing account that has no login method yet. */
+  /** The activation link that an operator created for this username. It can also set the
+   * password of an existing account that has no login method yet. */
   activation?: string;
 }
 
@@ -2937,15 +2961,15 @@ export interface ListedLogin {
   began_ms?: number;
   /** When the session's latest token was issued. */
   renewed_ms?: number;
-  /** When the session expires. An expired session is listed only while it has a push device
-   * (`pushes`). */
+  /** When the session expires. An expired session is listed only while it still has a device
+   * registered for push notifications (`pushes`). */
   expires_ms: number;
   /** The IPv4 address or IPv6 /64 prefix that requested the latest token. */
   address?: string;
   /** The `User-Agent` header of the latest token request. The value is client-supplied and
    * unverified. */
   agent?: string;
-  /** True if the session has registered a push device. */
+  /** True if the session has registered a device for push notifications. */
   pushes?: true;
 }
 
@@ -3026,7 +3050,8 @@ export interface OidcFinishFields {
   code: string;
   /** The code from an invite link. */
   invite?: string;
-  /** An activation link, which selects the account on the user's first login. */
+  /** An activation link from an operator. On the user's first SSO login, the link determines
+   * which account they get. */
   activation?: string;
 }
 
@@ -3063,7 +3088,7 @@ export interface ClusterStatusFields {
  * shard keeps an up-to-date quorum. */
 export interface Survives {
   nodes: number;
-  /** Absent if no node has a zone. */
+  /** How many more zones can fail. Absent if no node has a zone. */
   zones?: number;
 }
 
@@ -3094,7 +3119,7 @@ export interface Node {
   lag: number;
   /** The number of shards from which the node has yet to purge deleted data. */
   purging: number;
-  /** Absent while the node is down. */
+  /** The cluster versions that the node supports. Absent while the node is down. */
   versions?: Versions;
   /** The file store error that the node reports. */
   files_problem?: string;
@@ -3147,7 +3172,8 @@ export interface Cluster {
   /** The active cluster version, which determines the commands and fields that nodes may use. */
   cluster_version: number;
   shards: number;
-  /** Increases with each change to the cluster map. */
+  /** Increases with each change to the cluster map (the list of nodes and the placement of
+   * shards). */
   map_version: number;
   /** The node that leads the control group. If absent, the response shows only the responding
    * node's view: all Raft groups count as `unsettled`, and clients, lag and jobs are unknown. */
@@ -3190,7 +3216,8 @@ export interface StopCheck {
   may_stop: boolean;
   /** Human-readable reasons why stopping the node is unsafe. */
   obstacles: string[];
-  /** Only replicas that synced a probe write were counted. Absent if the node runs 1.0.0. */
+  /** Whether the check counted only replicas that synced a test write to disk. Absent if the
+   * node runs 1.0.0. */
   probed?: true;
 }
 
@@ -3220,11 +3247,11 @@ export interface Setting {
   /** The nodes whose startup option differs from the setting and is ignored. Lists all nodes if
    * the setting is `undecided`. */
   options: NodeOption[];
-  /** Why this node cannot use the value. */
+  /** Why this node cannot use the setting's value. */
   problem?: string;
 }
 
-/** All settings after the request. */
+/** The current cluster-wide settings. */
 export interface Settings {
   settings: Setting[];
 }
@@ -3272,7 +3299,8 @@ export interface FilesMoveFields {
   key_id?: string;
   /** The secret access key. Required with `key_id`. */
   secret?: string;
-  /** If true, uses the file store even if it is a copy or belongs to another cluster. */
+  /** If true, this cluster takes ownership of the destination, even if it is a copy of a file
+   * store or belongs to another cluster. */
   take_over?: boolean;
 }
 
@@ -3343,7 +3371,7 @@ export interface ActivityPoint {
   duration_s: number;
   /** The minimum number of nodes that were up. */
   nodes: number;
-  /** Messages stored. */
+  /** The number of messages stored during the interval. */
   messages: number;
   /** Commands that failed with `internal`, `timeout` or `unavailable`. */
   errors: number;
@@ -3351,7 +3379,7 @@ export interface ActivityPoint {
   connections: number;
   /** The minimum free disk space on any node. */
   free_bytes: number;
-  /** Absent if no message was delivered. */
+  /** Message delivery latency. Absent if no message was delivered. */
   delivery_ms?: DeliveryTimes;
 }
 
@@ -3360,7 +3388,7 @@ export interface ActivityPoint {
 export interface Activity {
   /** The responding node. */
   node: number;
-  /** Seconds from one point to the next. */
+  /** The interval between data points, in seconds. */
   step_s: number;
   points: ActivityPoint[];
 }
@@ -3404,7 +3432,7 @@ export interface MemberDelivery {
   notify: NotifyLevel;
   /** The member is timed out and cannot send messages. */
   muted: boolean;
-  /** Why the message should notify the member. */
+  /** Why the member should be notified of the message. */
   attention: "none" | "message" | "thread" | "mention";
   /** The push notification status. `sent` means that the message is unread, and a notification
    * was sent for it or for a later message. */
@@ -3425,8 +3453,8 @@ export interface MemberDelivery {
 export interface Delivery {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** A sequence number: the position of an entry, such as a message or an edit, in its
-   * conversation. */
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
   seq: number;
   /** `no_message` means that the seq belongs to a system message or to a change such as an
    * edit. An `expired` message has no `from` and no `ts`. */
@@ -3480,7 +3508,7 @@ export interface ServiceKey {
   old_secrets?: number;
 }
 
-/** All API keys after the request, sorted by name. */
+/** The current API keys, sorted by name. */
 export interface ServiceKeys {
   keys: ServiceKey[];
 }
@@ -3550,7 +3578,8 @@ export interface TracedAccount {
   devices: string[];
 }
 
-/** One page of what an API key has created. Only the first page lists webhooks. */
+/** One page of the credentials and other access that an API key has created. Only the first
+ * page lists webhooks. */
 export interface KeyTrace {
   webhooks: TracedWebhook[];
   accounts: TracedAccount[];
@@ -3558,7 +3587,8 @@ export interface KeyTrace {
   next?: string;
 }
 
-/** Deletes an API key and revokes the access granted through it, one page per call. */
+/** Deletes an API key and revokes the access granted through it. Each call revokes one page
+ * of grants. */
 export interface KeyRevokeFields {
   name: string;
   /** The pagination cursor: the `next` value from the previous page. */
@@ -3567,8 +3597,8 @@ export interface KeyRevokeFields {
 
 /** Rotates the token signing key on all nodes. */
 export interface TokenKeyRotateFields {
-  /** If true, revokes the previous keys immediately, which invalidates their tokens and closes
-   * the connections that use those tokens. */
+  /** If true, revokes the previous signing keys immediately, which invalidates their tokens and
+   * closes the connections that use those tokens. */
   now?: boolean;
 }
 
@@ -3584,7 +3614,7 @@ export interface ResetCreateFields {
   user: string;
 }
 
-/** The response of `user.reset`, plus a password reset link to this node's web client. */
+/** The response to `user.reset`, plus a password reset link to this node's web client. */
 export interface ResetLink {
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
@@ -3624,7 +3654,7 @@ export interface Webhook {
   old_secrets?: number;
 }
 
-/** All webhooks after the request. */
+/** The current list of webhooks. */
 export interface Webhooks {
   webhooks: Webhook[];
 }
@@ -3920,14 +3950,14 @@ export interface Events<B = Body> {
 export interface Methods<B = Body> {
   /** Returns the conversations that changed since the client last synced.
    *
-   * Results are sorted bytewise by `conv`, and each conversation appears at most once. A
-   * conversation that neither `cursor` nor `since` covers is returned with up to 50 of its
-   * latest messages.
+   * Results are sorted bytewise by `conv`, and each conversation appears at most once. If
+   * neither `cursor` nor `since` gives a position for a conversation, up to 50 of its latest
+   * messages are returned.
    *
-   * Fails with `cursor_expired`: The cursor predates a restore or an upgrade. Discard all
-   * cached state, and sync again without a cursor.
-   * @param since Maps each conversation to the seq up to which the client has all entries, or
-   * to 0 if the client has none. */
+   * Fails with `cursor_expired`: The cursor predates a restore from backup or a server
+   * upgrade. Discard all cached state, and sync again without a cursor.
+   * @param since Maps each conversation to the seq up to which the client has all messages and
+   * events, or to 0 if the client has none. */
   sync(since?: Record<string, number>, options?: {
     /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
@@ -4028,7 +4058,7 @@ export interface Methods<B = Body> {
     stream?: boolean;
     /** Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll. */
     actions?: Action[];
-    /** If true, the message is an approval: only the first click succeeds. */
+    /** If true, the message is an approval request: only the first button click succeeds. */
     once?: boolean;
     /** The users who may click a button. Defaults to all members. */
     for?: string[];
@@ -4042,8 +4072,8 @@ export interface Methods<B = Body> {
    * is still streaming.
    * Fails with `refused`: The conversation's moderation webhook rejected the content.
    * @param conv A conversation id. Clients must treat it as opaque.
-   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
-   * its conversation.
+   * @param seq A sequence number: the position of a message or other stored event, such as an
+   * edit, in its conversation.
    * @param body The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed
    * or imported. The server stores it byte for byte. */
   edit(conv: string, seq: number, body: B, options?: {
@@ -4064,8 +4094,8 @@ export interface Methods<B = Body> {
    *
    * Fails with `message_not_found`: The message does not exist.
    * @param conv A conversation id. Clients must treat it as opaque.
-   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
-   * its conversation. */
+   * @param seq A sequence number: the position of a message or other stored event, such as an
+   * edit, in its conversation. */
   deleteMessage(conv: string, seq: number, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
      * `message_not_found`. Requires cluster version 4. */
@@ -4078,8 +4108,8 @@ export interface Methods<B = Body> {
    * Fails with `refused`: The conversation's moderation webhook rejected the content.
    * Fails with `conflict`: The `cid` was already used for a different request.
    * @param conv A conversation id. Clients must treat it as opaque.
-   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
-   * its conversation.
+   * @param seq A sequence number: the position of a message or other stored event, such as an
+   * edit, in its conversation.
    * @param reaction A reaction, usually an emoji. Strings without visible characters are
    * rejected. */
   react(conv: string, seq: number, reaction: string, on?: boolean, options?: {
@@ -4097,8 +4127,8 @@ export interface Methods<B = Body> {
    * Fails with `message_not_found`: The message does not exist.
    * Fails with `too_large`: The conversation has reached the pin limit.
    * @param conv A conversation id. Clients must treat it as opaque.
-   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
-   * its conversation. */
+   * @param seq A sequence number: the position of a message or other stored event, such as an
+   * edit, in its conversation. */
   pin(conv: string, seq: number, on?: boolean, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
      * `message_not_found`. Requires cluster version 4. */
@@ -4147,13 +4177,15 @@ export interface Methods<B = Body> {
   }): Promise<MessageList<B>>;
   /** Sends a delivery receipt, which advances the caller's delivery position.
    *
-   * Positions only move forward, and never beyond the conversation's latest seq.
+   * A read or delivery position only moves forward, and never beyond the conversation's latest
+   * seq.
    * @param conv A conversation id. Clients must treat it as opaque.
    * @param seq A sequence number, or 0 for none. */
   markDelivered(conv: string, seq: number): Promise<Empty>;
   /** Sends a read receipt, which advances the caller's read and delivery positions.
    *
-   * Positions only move forward, and never beyond the conversation's latest seq.
+   * A read or delivery position only moves forward, and never beyond the conversation's latest
+   * seq.
    * @param conv A conversation id. Clients must treat it as opaque.
    * @param seq A sequence number, or 0 for none. */
   markRead(conv: string, seq: number): Promise<Empty>;
@@ -4173,8 +4205,8 @@ export interface Methods<B = Body> {
    * Fails with `too_large`: The appended text or the resulting message body is too large.
    * Fails with `message_not_found`: The message does not exist.
    * @param conv A conversation id. Clients must treat it as opaque.
-   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
-   * its conversation.
+   * @param seq A sequence number: the position of a message or other stored event, such as an
+   * edit, in its conversation.
    * @param text The text to append, at most 16 KiB. */
   append(conv: string, seq: number, offset: number, text: string, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
@@ -4186,15 +4218,15 @@ export interface Methods<B = Body> {
   }): Promise<StreamLength>;
   /** Closes a streamed message.
    *
-   * Only the first close takes effect. Members other than the author may only cancel the
-   * stream.
+   * Closing an already closed message has no effect. Members other than the author may only
+   * cancel the stream.
    *
    * Fails with `message_not_found`: The message does not exist.
    * Fails with `conflict`: The message was not streamed, or its text length differs from
    * `length`.
    * @param conv A conversation id. Clients must treat it as opaque.
-   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
-   * its conversation.
+   * @param seq A sequence number: the position of a message or other stored event, such as an
+   * edit, in its conversation.
    * @param status The final status of a streamed message. */
   closeMessage(conv: string, seq: number, status?: ClosedStatus, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
@@ -4213,11 +4245,12 @@ export interface Methods<B = Body> {
    *
    * Fails with `message_not_found`: The message does not exist.
    * Fails with `conflict`: The approval was already decided, the message has since been
-   * edited, its stream is not `done`, or the `cid` was used for a different request.
+   * edited, it is a streamed message whose status is not `done`, or the `cid` was used for a
+   * different request.
    * @param conv A conversation id. Clients must treat it as opaque.
-   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
-   * its conversation.
-   * @param action The `id` of a button. An empty string retracts the vote. */
+   * @param seq A sequence number: the position of a message or other stored event, such as an
+   * edit, in its conversation.
+   * @param action The `id` of a button. An empty string retracts the caller's vote in a poll. */
   act(conv: string, seq: number, action: string, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
      * `message_not_found`. Requires cluster version 4. */
@@ -4236,7 +4269,8 @@ export interface Methods<B = Body> {
    *
    * Fails with `user_not_found`: A user in `members` does not exist.
    * Fails with `too_many_members`: The group would exceed the member limit.
-   * Fails with `too_large`: A user in `members` has reached the conversation limit. */
+   * Fails with `too_large`: A user in `members` already belongs to the maximum number of
+   * conversations. */
   create(options: {
     /** The conversation type. */
     kind: Kind;
@@ -4258,7 +4292,8 @@ export interface Methods<B = Body> {
    *
    * Fails with `user_not_found`: A user in `members` does not exist.
    * Fails with `too_many_members`: The group would exceed the member limit.
-   * Fails with `too_large`: A user in `members` has reached the conversation limit.
+   * Fails with `too_large`: A user in `members` already belongs to the maximum number of
+   * conversations.
    * @param conv A conversation id. Clients must treat it as opaque. */
   addMembers(conv: string, members: string[]): Promise<Entered>;
   /** Removes members from a group.
@@ -4266,13 +4301,14 @@ export interface Methods<B = Body> {
    * Requires the owner or admin role. Only owners may remove owners and admins.
    *
    * Fails with `conflict`: The group would be left without an owner.
-   * Fails with `not_member`: The group has no record of any user in `members`.
+   * Fails with `not_member`: None of the users in `members` is a current or known former
+   * member of the group.
    * @param conv A conversation id. Clients must treat it as opaque. */
   removeMembers(conv: string, members: string[]): Promise<Entered>;
   /** Joins a public (`open`) group.
    *
    * Fails with `too_many_members`: The group is full.
-   * Fails with `too_large`: The caller has reached the conversation limit.
+   * Fails with `too_large`: The caller already belongs to the maximum number of conversations.
    * @param conv A conversation id. Clients must treat it as opaque. */
   join(conv: string): Promise<Entered>;
   /** Leaves a group.
@@ -4353,16 +4389,17 @@ export interface Methods<B = Body> {
     /** Returns only members with these user ids. */
     users?: string[];
   }): Promise<MemberPage>;
-  /** Times out a member, who then cannot write until the given time.
+  /** Times out (mutes) a member, who then cannot write in the conversation until the given
+   * time.
    *
    * Admins may time out regular members. Owners may time out any other member.
    *
-   * Fails with `not_member`: The user is not in this direct conversation. A group accepts
-   * non-members too.
+   * Fails with `not_member`: The user is not in this direct conversation. In a group,
+   * non-members can also be timed out.
    * @param conv A conversation id. Clients must treat it as opaque.
    * @param user A case-sensitive user id. `.` and `..` are not allowed.
-   * @param until When the member's timeout ends, in Unix milliseconds. 0 lifts the timeout
-   * immediately. */
+   * @param until When a timed-out (muted) member may write again, in Unix milliseconds. 0
+   * lifts the timeout immediately. */
   mute(conv: string, user: string, until: number): Promise<Entered>;
   /** Lists the users who are banned from a group.
    *
@@ -4496,7 +4533,7 @@ export interface Methods<B = Body> {
   }): Promise<GroupPage>;
   /** Searches messages by text, author, time or attachments.
    *
-   * A search without any of these criteria returns no results.
+   * A search without a text, author, time or attachment filter returns no results.
    *
    * Fails with `forbidden`: Search is disabled on this server. */
   searchMessages(options?: {
@@ -4615,8 +4652,8 @@ export interface Methods<B = Body> {
    *
    * Fails with `message_not_found`: The message does not exist.
    * @param conv A conversation id. Clients must treat it as opaque.
-   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
-   * its conversation. */
+   * @param seq A sequence number: the position of a message or other stored event, such as an
+   * edit, in its conversation. */
   report(conv: string, seq: number, reason?: string, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
      * `message_not_found`. Requires cluster version 4. */
@@ -4636,8 +4673,8 @@ export interface Methods<B = Body> {
    *
    * Fails with `message_not_found`: The reported message has a different `id`.
    * @param conv A conversation id. Clients must treat it as opaque.
-   * @param seq A sequence number: the position of an entry, such as a message or an edit, in
-   * its conversation. */
+   * @param seq A sequence number: the position of a message or other stored event, such as an
+   * edit, in its conversation. */
   closeReport(conv: string, seq: number, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
      * `message_not_found`. Requires cluster version 4. */
@@ -4657,8 +4694,8 @@ export interface Methods<B = Body> {
   }): Promise<UserInfo>;
   /** Permanently deletes the caller's account.
    *
-   * Requires a login within the last 2 minutes, unless a service calls it with `as`. The
-   * server closes all of the user's connections after responding. */
+   * The user must have logged in within the last 2 minutes, unless a service acts on their
+   * behalf with `as`. The server closes all of the user's connections after responding. */
   removeAccount(options: {
     /** Whether a deleted user's messages are kept or erased. */
     messages: RemovalMode;
@@ -4686,8 +4723,8 @@ export interface Methods<B = Body> {
     restricted?: boolean;
     /** Grants (`true`) or denies (`false`) permissions. `null` restores the default. */
     rights?: RightsPatch;
-    /** Whether the user is an operator. True also assigns the `admin` role. Only operators may
-     * set this field. */
+    /** Whether the user is an operator, who can manage API keys, webhooks and the cluster. True
+     * also assigns the `admin` role. Only operators may set this field. */
     operator?: boolean;
     /** An Argon2id hash such as `$argon2id$v=19$m=65536,t=2,p=1$...`. An empty string removes the
      * password. */
@@ -4754,8 +4791,8 @@ export interface Methods<B = Body> {
     members?: string[];
     /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
     data?: Record<string, unknown> | null;
-    /** If true, any user can find and join the group while `open` is set. Applies only when the
-     * group is created. */
+    /** If true, the group is listed in the group directory, and any user can join it, as long as
+     * `open` is also true. Applies only when the group is created. */
     public?: boolean;
     /** Allows creating a group with a `g:...` id, to restore an export. Only services may set
      * this field. */

@@ -492,7 +492,7 @@ channels:
   check:
     address: null
     title: A POST request to a moderation webhook
-    description: Respond with status 200. Otherwise the server applies `on_failure`.
+    description: Respond with status 200. Otherwise the `on_failure` option of the webhook decides whether the message is stored.
     messages:
       check.request:
         $ref: "#/components/messages/check.request"
@@ -625,9 +625,9 @@ operations:
       $ref: "#/channels/client"
     summary: Returns the conversations that changed since the client last synced.
     description: |-
-      Results are sorted bytewise by `conv`, and each conversation appears at most once. A conversation that neither `cursor` nor `since` covers is returned with up to 50 of its latest messages.
+      Results are sorted bytewise by `conv`, and each conversation appears at most once. If neither `cursor` nor `since` gives a position for a conversation, up to 50 of its latest messages are returned.
 
-      - `cursor_expired`: The cursor predates a restore or an upgrade. Discard all cached state, and sync again without a cursor.
+      - `cursor_expired`: The cursor predates a restore from backup or a server upgrade. Discard all cached state, and sync again without a cursor.
     x-errors:
       - cursor_expired
     messages:
@@ -881,7 +881,7 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Sends a delivery receipt, which advances the caller's delivery position.
-    description: Positions only move forward, and never beyond the conversation's latest seq.
+    description: A read or delivery position only moves forward, and never beyond the conversation's latest seq.
     x-errors: []
     messages:
       - $ref: "#/channels/client/messages/command.mark.delivered"
@@ -896,7 +896,7 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Sends a read receipt, which advances the caller's read and delivery positions.
-    description: Positions only move forward, and never beyond the conversation's latest seq.
+    description: A read or delivery position only moves forward, and never beyond the conversation's latest seq.
     x-errors: []
     messages:
       - $ref: "#/channels/client/messages/command.mark.read"
@@ -954,7 +954,7 @@ operations:
       $ref: "#/channels/client"
     summary: Closes a streamed message.
     description: |-
-      Only the first close takes effect. Members other than the author may only cancel the stream.
+      Closing an already closed message has no effect. Members other than the author may only cancel the stream.
 
       - `message_not_found`: The message does not exist.
       - `conflict`: The message was not streamed, or its text length differs from `length`.
@@ -978,7 +978,7 @@ operations:
       If the message has `once`, only the first click succeeds. Otherwise the click replaces the caller's previous vote. A retry with the same `cid` returns the original response.
 
       - `message_not_found`: The message does not exist.
-      - `conflict`: The approval was already decided, the message has since been edited, its stream is not `done`, or the `cid` was used for a different request.
+      - `conflict`: The approval was already decided, the message has since been edited, it is a streamed message whose status is not `done`, or the `cid` was used for a different request.
     x-errors:
       - message_not_found
       - conflict
@@ -1000,7 +1000,7 @@ operations:
 
       - `user_not_found`: A user in `members` does not exist.
       - `too_many_members`: The group would exceed the member limit.
-      - `too_large`: A user in `members` has reached the conversation limit.
+      - `too_large`: A user in `members` already belongs to the maximum number of conversations.
     x-errors:
       - user_not_found
       - too_many_members
@@ -1023,7 +1023,7 @@ operations:
 
       - `user_not_found`: A user in `members` does not exist.
       - `too_many_members`: The group would exceed the member limit.
-      - `too_large`: A user in `members` has reached the conversation limit.
+      - `too_large`: A user in `members` already belongs to the maximum number of conversations.
     x-errors:
       - user_not_found
       - too_many_members
@@ -1045,7 +1045,7 @@ operations:
       Requires the owner or admin role. Only owners may remove owners and admins.
 
       - `conflict`: The group would be left without an owner.
-      - `not_member`: The group has no record of any user in `members`.
+      - `not_member`: None of the users in `members` is a current or known former member of the group.
     x-errors:
       - conflict
       - not_member
@@ -1064,7 +1064,7 @@ operations:
     summary: Joins a public (`open`) group.
     description: |-
       - `too_many_members`: The group is full.
-      - `too_large`: The caller has reached the conversation limit.
+      - `too_large`: The caller already belongs to the maximum number of conversations.
     x-errors:
       - too_many_members
       - too_large
@@ -1165,11 +1165,11 @@ operations:
     action: receive
     channel:
       $ref: "#/channels/client"
-    summary: Times out a member, who then cannot write until the given time.
+    summary: Times out (mutes) a member, who then cannot write in the conversation until the given time.
     description: |-
       Admins may time out regular members. Owners may time out any other member.
 
-      - `not_member`: The user is not in this direct conversation. A group accepts non-members too.
+      - `not_member`: The user is not in this direct conversation. In a group, non-members can also be timed out.
     x-errors:
       - not_member
     messages:
@@ -1490,7 +1490,7 @@ operations:
       $ref: "#/channels/client"
     summary: Searches messages by text, author, time or attachments.
     description: |-
-      A search without any of these criteria returns no results.
+      A search without a text, author, time or attachment filter returns no results.
 
       - `forbidden`: Search is disabled on this server.
     x-errors:
@@ -1796,7 +1796,7 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Permanently deletes the caller's account.
-    description: Requires a login within the last 2 minutes, unless a service calls it with `as`. The server closes all of the user's connections after responding.
+    description: The user must have logged in within the last 2 minutes, unless a service acts on their behalf with `as`. The server closes all of the user's connections after responding.
     x-errors: []
     messages:
       - $ref: "#/channels/client/messages/command.account.remove"
@@ -2901,7 +2901,7 @@ components:
         $ref: "#/components/schemas/MessagePinnedEvent"
     event.conv.member_added:
       summary: Members were added to a group.
-      description: If `members` contains only `from`, that user joined the group. Not emitted in groups of more than 100 members.
+      description: If `members` contains only `from`, that user joined the group on their own. Not emitted in groups of more than 100 members.
       payload:
         $ref: "#/components/schemas/ConvMemberAddedEvent"
     event.conv.member_removed:
@@ -2911,7 +2911,7 @@ components:
         $ref: "#/components/schemas/ConvMemberRemovedEvent"
     event.conv.updated:
       summary: A group's settings or member roles changed.
-      description: The event contains either `members` and `role`, or all of the group's settings.
+      description: A role change contains `members` and `role`. A settings change contains all of the group's settings.
       payload:
         $ref: "#/components/schemas/ConvUpdatedEvent"
     event.conv.member_muted:
@@ -2958,12 +2958,12 @@ components:
         $ref: "#/components/schemas/HeadsEvent"
     event.resync:
       summary: The client may have missed events.
-      description: Call `sync` after a random delay, up to the time given in the event.
+      description: Call `sync` after a random delay of at most `within_ms`.
       payload:
         $ref: "#/components/schemas/ResyncEvent"
     event.goaway:
       summary: The node is shutting down.
-      description: Reconnect after the given delay. If `url` is present, connect to that node. The URL has the same format as in the response to `GET /api/v1/route`.
+      description: Reconnect after `delay_ms`. If `url` is present, connect to that node. The URL has the same format as in the response to `GET /api/v1/route`.
       payload:
         $ref: "#/components/schemas/GoawayEvent"
     event.error:
@@ -2976,7 +2976,7 @@ components:
       payload:
         $ref: "#/components/schemas/ConvRemovedEvent"
     event.presence.batch:
-      summary: Presence changes in a watched group.
+      summary: Presence changes of a group's members.
       description: Sent at most once per second for each group that the connection subscribed to with `presence.watch`.
       payload:
         $ref: "#/components/schemas/PresenceBatchEvent"
@@ -2999,7 +2999,7 @@ components:
       payload:
         $ref: "#/components/schemas/ProfileEvent"
     event.conv.expired:
-      summary: Old entries were deleted by the retention policy.
+      summary: A conversation's old messages and events were deleted by the retention policy.
       description: This event may be lost. Conversation objects and history pages also contain `first_seq`.
       payload:
         $ref: "#/components/schemas/ConvExpiredEvent"
@@ -3082,7 +3082,7 @@ components:
           minLength: 1
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
-          description: Identifies the button. Click entries retain this id even after the message is deleted.
+          description: Identifies the button. Stored click events keep this id even after the message is deleted.
         label:
           type: string
           minLength: 1
@@ -3091,7 +3091,7 @@ components:
       type: string
       maxLength: 64
       pattern: ^[^\u0000-\u001f\u007f]*$
-      description: The `id` of a button. An empty string retracts the vote.
+      description: The `id` of a button. An empty string retracts the caller's vote in a poll.
     As:
       type: string
       minLength: 1
@@ -3120,7 +3120,7 @@ components:
         removed:
           type: boolean
           const: true
-          description: True if an admin removed the user. Such a ban remains after a timeout ends.
+          description: True if an admin removed the user from the group. The user then stays banned even after any timeout ends.
         muted_until:
           $ref: "#/components/schemas/Time"
     BanPage:
@@ -3715,7 +3715,7 @@ components:
           $ref: "#/components/schemas/Empty"
     ConvExpiredEvent:
       type: object
-      description: Old entries were deleted by the retention policy.
+      description: A conversation's old messages and events were deleted by the retention policy.
       required:
         - ev
         - conv
@@ -4046,7 +4046,7 @@ components:
           $ref: "#/components/schemas/Empty"
     ConvMuteCommand:
       type: object
-      description: Times out a member, who then cannot write until the given time.
+      description: Times out (mutes) a member, who then cannot write in the conversation until the given time.
       required:
         - op
         - conv
@@ -4201,7 +4201,7 @@ components:
         public:
           type: boolean
           default: false
-          description: If true, any user can find and join the group while `open` is set. Applies only when the group is created.
+          description: If true, the group is listed in the group directory, and any user can join it, as long as `open` is also true. Applies only when the group is created.
         restore:
           type: boolean
           default: false
@@ -4509,10 +4509,10 @@ components:
           $ref: "#/components/schemas/MemberRole"
         start:
           $ref: "#/components/schemas/Seq"
-          description: Present if the id was reused after a conversation was deleted. Entries before this seq belonged to the deleted conversation.
+          description: Present if the id was reused after a conversation was deleted. Sequence numbers below this value belonged to the deleted conversation.
         joined_after:
           $ref: "#/components/schemas/Seq"
-          description: The seq after which the caller became a member.
+          description: The conversation's latest seq just before the caller became a member.
         first_seq:
           $ref: "#/components/schemas/FirstSeq"
         head:
@@ -4612,7 +4612,7 @@ components:
         - login
         - token
         - key
-      description: "How the deciding click was authenticated: a password or SSO `login`, a `token` from a backend or an external issuer, or an API `key`."
+      description: "How the user who decided the approval was authenticated: a password or SSO `login`, a `token` from a backend or an external issuer, or an API `key`."
     Cursor:
       type: string
       maxLength: 2048
@@ -4624,7 +4624,7 @@ components:
       description: "Custom application data: a JSON object of at most 4 KiB."
     Decision:
       type: object
-      description: The first click on an approval (a message with `once`), which decides the outcome.
+      description: The outcome of an approval request (a message with `once`), decided by the first button click.
       required:
         - by
         - action
@@ -4640,13 +4640,13 @@ components:
           $ref: "#/components/schemas/CredentialKind"
         key:
           $ref: "#/components/schemas/UserId"
-          description: The API key or service that sent the deciding click, or that issued the token used for the click.
+          description: "The API key or service through which the approval was decided: it either sent the button click or issued the token used for it."
         edited:
           $ref: "#/components/schemas/SentTime"
-          description: The message's `edited` timestamp at the time of the deciding click.
+          description: The message's `edited` timestamp when a button click decided the approval.
         body:
           $ref: "#/components/schemas/Body"
-          description: The message body at the time of the decision. Present only if the message was edited afterwards.
+          description: The message body when a button click decided the approval. Present only if the message was edited afterwards.
     DirectoryMode:
       type: string
       enum:
@@ -4664,7 +4664,7 @@ components:
       properties: {}
     Entered:
       type: object
-      description: The response to a command that adds an entry to the conversation.
+      description: The response to a command that stores an event, such as an edit, in the conversation's history.
       required:
         - conv
         - changed
@@ -4676,13 +4676,13 @@ components:
           description: False if there was nothing to change.
         seq:
           $ref: "#/components/schemas/Seq"
-          description: The seq of the new entry. `seq`, `id` and `ts` are omitted if nothing changed, or if members were added to a large group.
+          description: The seq of the event that the command stored. `seq`, `id` and `ts` are omitted if nothing changed, or if members were added to a large group.
         id:
           $ref: "#/components/schemas/Id"
         ts:
           $ref: "#/components/schemas/Time"
     Entry:
-      description: "An item in `messages`: either a message in its current state (without `ev`), or another conversation entry, in the format of the event named by `ev`."
+      description: An item in a conversation's history (`messages`). An item without `ev` is a message in its current state. An item with `ev` is a stored event of that type, such as an edit or a membership change.
       oneOf:
         - $ref: "#/components/schemas/Message"
         - $ref: "#/components/schemas/MessageEditedEvent"
@@ -5388,7 +5388,7 @@ components:
         operator:
           type: boolean
           const: true
-          description: True if the user is an operator as well as an admin.
+          description: "True if the user is an operator: an admin who can also manage API keys, webhooks and the cluster."
         password_reset:
           $ref: "#/components/schemas/PasswordReset"
         cluster_version:
@@ -5476,7 +5476,7 @@ components:
           $ref: "#/components/schemas/Time"
         refusal:
           type: string
-          description: The error message of the most recently rejected post. `refused` holds its timestamp.
+          description: The error message from the last time that a post to this webhook was rejected. The `refused` field holds that time.
     HookCreateCommand:
       type: object
       description: Creates an incoming webhook.
@@ -5662,7 +5662,7 @@ components:
         once:
           type: boolean
           default: false
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -6169,7 +6169,7 @@ components:
         once:
           type: boolean
           const: true
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -6194,7 +6194,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the author is `from`.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -6494,7 +6494,7 @@ components:
         once:
           type: boolean
           const: true
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -6519,7 +6519,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the author is `from`.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -6630,7 +6630,7 @@ components:
           $ref: "#/components/schemas/UserId"
         target:
           $ref: "#/components/schemas/Seq"
-          description: The seq of the edited message, if `seq` refers to an edit that added the mention.
+          description: The seq of the edited message. Present if an edit added the mention, in which case `seq` identifies that edit.
     MentionListCommand:
       type: object
       description: Lists messages that mention or reply to the caller.
@@ -6762,7 +6762,7 @@ components:
         once:
           type: boolean
           const: true
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -6787,7 +6787,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the author is `from`.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -6869,10 +6869,10 @@ components:
           $ref: "#/components/schemas/CredentialKind"
         key:
           $ref: "#/components/schemas/UserId"
-          description: The API key or service that sent the deciding click, or that issued the token used for the click.
+          description: "The API key or service through which the approval was decided: it either sent the button click or issued the token used for it."
         edited:
           $ref: "#/components/schemas/SentTime"
-          description: The message's `edited` timestamp at the time of the deciding click.
+          description: The message's `edited` timestamp when a button click decided the approval.
         counts:
           type: array
           minItems: 1
@@ -7151,7 +7151,7 @@ components:
         once:
           type: boolean
           const: true
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -7176,7 +7176,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the author is `from`.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -7883,7 +7883,7 @@ components:
         once:
           type: boolean
           default: false
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -7905,7 +7905,7 @@ components:
       type: integer
       minimum: 0
       maximum: 4398046511104
-      description: When the member's timeout ends, in Unix milliseconds. 0 lifts the timeout immediately.
+      description: When a timed-out (muted) member may write again, in Unix milliseconds. 0 lifts the timeout immediately.
       allOf:
         - anyOf:
             - const: 0
@@ -8025,7 +8025,7 @@ components:
       description: The presence status that a user sets. Other users see `invisible` as `offline`.
     Page:
       type: object
-      description: The response to `msg.history`. It covers the entries from `from_seq` to `to_seq`.
+      description: The response to `msg.history`. It covers the messages and events from `from_seq` to `to_seq`.
       required:
         - conv
         - messages
@@ -8045,7 +8045,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Message"
-          description: The current state of messages before `from_seq` that were changed by entries in this page's range, in ascending seq order. Present only when catching up.
+          description: Older messages (before `from_seq`) that were modified by events in this page's range. They are returned in their current state, in ascending seq order. Present only when reading forward with `after`.
         from_seq:
           $ref: "#/components/schemas/Seq"
         to_seq:
@@ -8082,7 +8082,7 @@ components:
           $ref: "#/components/schemas/LastSeen"
     PresenceBatchEvent:
       type: object
-      description: Presence changes in a watched group.
+      description: Presence changes of a group's members.
       required:
         - ev
         - conv
@@ -8433,7 +8433,7 @@ components:
       description: The push service that delivers notifications to the device.
     PushNotification:
       oneOf:
-        - description: The latest unread message in a conversation that matches the user's notification level.
+        - description: A notification about the latest unread message in a conversation. Only messages that match the notification level count.
           type: object
           required:
             - type
@@ -8460,7 +8460,7 @@ components:
               $ref: "#/components/schemas/Seq"
             cause:
               $ref: "#/components/schemas/Seq"
-              description: The entry that triggered the notification, if it closed a stream or was an edit that added a mention.
+              description: The seq of the event that triggered the notification. Present if that event ended a streamed message, or was an edit that added a mention.
             thread:
               $ref: "#/components/schemas/Seq"
             reason:
@@ -9003,7 +9003,7 @@ components:
     Seq:
       type: integer
       minimum: 1
-      description: "A sequence number: the position of an entry, such as a message or an edit, in its conversation."
+      description: "A sequence number: the position of a message or other stored event, such as an edit, in its conversation."
     SessionSetCommand:
       type: object
       description: Reports whether the user is actively using this connection.
@@ -9087,7 +9087,7 @@ components:
             $ref: "#/components/schemas/ConvId"
           additionalProperties:
             $ref: "#/components/schemas/Head"
-          description: Maps each conversation to the seq up to which the client has all entries, or to 0 if the client has none.
+          description: Maps each conversation to the seq up to which the client has all messages and events, or to 0 if the client has none.
         after:
           type: string
           maxLength: 160
@@ -9158,7 +9158,7 @@ components:
           $ref: "#/components/schemas/SyncPage"
     SyncRow:
       type: object
-      description: The changes to one conversation, covering the entries from `from_seq` to `to_seq`.
+      description: The changes to one conversation, covering the messages and events from `from_seq` to `to_seq`.
       required:
         - conv
         - kind
@@ -9197,10 +9197,10 @@ components:
           $ref: "#/components/schemas/MemberRole"
         start:
           $ref: "#/components/schemas/Seq"
-          description: Present if the id was reused after a conversation was deleted. Entries before this seq belonged to the deleted conversation.
+          description: Present if the id was reused after a conversation was deleted. Sequence numbers below this value belonged to the deleted conversation.
         joined_after:
           $ref: "#/components/schemas/Seq"
-          description: The seq after which the caller became a member.
+          description: The conversation's latest seq just before the caller became a member.
         first_seq:
           $ref: "#/components/schemas/FirstSeq"
         head:
@@ -9276,12 +9276,12 @@ components:
           $ref: "#/components/schemas/Head"
         complete:
           type: boolean
-          description: True if the result covers all entries after `since`, up to the latest seq (`head`).
+          description: True if the result covers all messages and events after `since`, up to the latest seq (`head`).
         unfinished:
           type: array
           items:
             $ref: "#/components/schemas/Message"
-          description: Messages that are still streaming and are in neither `messages` nor `changed`, with their text so far.
+          description: Messages that are still streaming, with their text so far. Excludes those already listed in `messages` or `changed`.
         more_unfinished:
           type: boolean
           const: true
@@ -9356,7 +9356,7 @@ components:
         - login_too_old
         - muted
         - bad_new_otp
-      description: A machine-readable refinement of the error code. `login_too_old` and `muted` refine `forbidden`, `bad_new_otp` refines `bad_otp`, and the others refine `bad_token`. Ignore unknown values.
+      description: A machine-readable error subcode. `login_too_old` and `muted` accompany `forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore unknown values.
     TokenRenewCommand:
       type: object
       description: Replaces the connection's access token.
@@ -9477,7 +9477,7 @@ components:
           $ref: "#/components/schemas/UserId"
         target:
           $ref: "#/components/schemas/Seq"
-          description: The seq of the edited reply, if `seq` refers to an edit that added the mention.
+          description: The seq of the edited reply. Present if an edit added the mention, in which case `seq` identifies that edit.
         mention:
           type: boolean
           const: true
@@ -9513,7 +9513,7 @@ components:
           description: The conversation that the file was uploaded to. Omitted for the owner's avatar.
         seq:
           $ref: "#/components/schemas/Seq"
-          description: The seq of the entry that the file is attached to.
+          description: The seq of the message or other conversation event that uses the file.
         name:
           type: string
           maxLength: 4096
@@ -9527,7 +9527,7 @@ components:
           $ref: "#/components/schemas/Time"
     UploadTerms:
       type: object
-      description: The server's upload limits, or `off` if uploads are disabled.
+      description: The server's upload limits. If uploads are disabled, the `off` field gives the reason.
       properties:
         "off":
           type: string
@@ -9612,7 +9612,7 @@ components:
         operator:
           type: boolean
           const: true
-          description: True if the user is an operator as well as an admin.
+          description: "True if the user is an operator: an admin who can also manage API keys, webhooks and the cluster."
         disabled:
           type: boolean
           description: If true, the user cannot log in.
@@ -9670,7 +9670,7 @@ components:
         operator:
           type: boolean
           const: true
-          description: True if the user is an operator as well as an admin.
+          description: "True if the user is an operator: an admin who can also manage API keys, webhooks and the cluster."
         disabled:
           type: boolean
           description: If true, the user cannot log in.
@@ -9728,7 +9728,7 @@ components:
         operator:
           type: boolean
           const: true
-          description: True if the user is an operator as well as an admin.
+          description: "True if the user is an operator: an admin who can also manage API keys, webhooks and the cluster."
         disabled:
           type: boolean
           description: If true, the user cannot log in.
@@ -9888,7 +9888,7 @@ components:
           $ref: "#/components/schemas/RightsPatch"
         operator:
           type: boolean
-          description: Whether the user is an operator. True also assigns the `admin` role. Only operators may set this field.
+          description: Whether the user is an operator, who can manage API keys, webhooks and the cluster. True also assigns the `admin` role. Only operators may set this field.
         password_hash:
           type: string
           maxLength: 127

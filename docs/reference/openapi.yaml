@@ -16,7 +16,7 @@ info:
     Any request can return these errors:
 
     - 403: the request's origin is not allowed, or the caller lacks permission.
-    - 404 and 405: problem documents under `/api/`, plain text elsewhere. 405 includes an `Allow` header.
+    - 404 and 405: the body is JSON (RFC 9457) under `/api/`, and plain text elsewhere. 405 includes an `Allow` header.
     - 429, possibly without a body: too many connections or requests from the caller's IP address.
 servers:
   - url: /
@@ -80,7 +80,7 @@ paths:
       operationId: describeUploads
       tags:
         - files
-      summary: Returns the server's tus capabilities
+      summary: Returns the supported versions and extensions of the tus upload protocol
       responses:
         "204":
           description: See `Tus-Version`, `Tus-Extension` and `Tus-Max-Size`.
@@ -400,16 +400,16 @@ paths:
         - commands
       summary: Returns the conversations that changed since the client last synced.
       description: |-
-        Results are sorted bytewise by `conv`, and each conversation appears at most once. A conversation that neither `cursor` nor `since` covers is returned with up to 50 of its latest messages.
+        Results are sorted bytewise by `conv`, and each conversation appears at most once. If neither `cursor` nor `since` gives a position for a conversation, up to 50 of its latest messages are returned.
 
-        - `cursor_expired`: The cursor predates a restore or an upgrade. Discard all cached state, and sync again without a cursor.
+        - `cursor_expired`: The cursor predates a restore from backup or a server upgrade. Discard all cached state, and sync again without a cursor.
       security:
         - session: []
       parameters:
         - name: since
           in: query
           required: false
-          description: Maps each conversation to the seq up to which the client has all entries, or to 0 if the client has none.
+          description: Maps each conversation to the seq up to which the client has all messages and events, or to 0 if the client has none.
           content:
             application/json:
               schema:
@@ -419,7 +419,7 @@ paths:
                   $ref: "#/components/schemas/ConvId"
                 additionalProperties:
                   $ref: "#/components/schemas/Head"
-                description: Maps each conversation to the seq up to which the client has all entries, or to 0 if the client has none.
+                description: Maps each conversation to the seq up to which the client has all messages and events, or to 0 if the client has none.
         - name: after
           in: query
           required: false
@@ -478,9 +478,9 @@ paths:
         - commands
       summary: Returns the conversations that changed since the client last synced.
       description: |-
-        Results are sorted bytewise by `conv`, and each conversation appears at most once. A conversation that neither `cursor` nor `since` covers is returned with up to 50 of its latest messages.
+        Results are sorted bytewise by `conv`, and each conversation appears at most once. If neither `cursor` nor `since` gives a position for a conversation, up to 50 of its latest messages are returned.
 
-        - `cursor_expired`: The cursor predates a restore or an upgrade. Discard all cached state, and sync again without a cursor.
+        - `cursor_expired`: The cursor predates a restore from backup or a server upgrade. Discard all cached state, and sync again without a cursor.
       security:
         - session: []
       parameters:
@@ -684,7 +684,7 @@ paths:
 
         - `user_not_found`: A user in `members` does not exist.
         - `too_many_members`: The group would exceed the member limit.
-        - `too_large`: A user in `members` has reached the conversation limit.
+        - `too_large`: A user in `members` already belongs to the maximum number of conversations.
       security:
         - session: []
       parameters:
@@ -737,7 +737,7 @@ paths:
         Requires the owner or admin role. Only owners may remove owners and admins.
 
         - `conflict`: The group would be left without an owner.
-        - `not_member`: The group has no record of any user in `members`.
+        - `not_member`: None of the users in `members` is a current or known former member of the group.
       security:
         - session: []
       parameters:
@@ -3116,7 +3116,7 @@ paths:
       operationId: revokeKey
       tags:
         - operators
-      summary: Deletes an API key and revokes the access granted through it, one page per call.
+      summary: Deletes an API key and revokes the access granted through it. Each call revokes one page of grants.
       description: |-
         `after` may also be passed as a query parameter.
 
@@ -3179,7 +3179,7 @@ paths:
       tags:
         - operators
       summary: Rotates the token signing key on all nodes.
-      description: Previous keys remain valid for `session-lifetime`, and for at least 7 days, so no user is logged out.
+      description: Previous signing keys remain valid for `session-lifetime`, and for at least 7 days, so no user is logged out.
       security:
         - operator: []
       x-caucus:
@@ -3916,7 +3916,7 @@ paths:
       summary: Removes 2FA from a user's account and revokes the user's tokens.
       description: |-
         - `user_not_found`: The user does not exist.
-        - `forbidden`: The account is the caller's own.
+        - `forbidden`: The caller tried to remove 2FA from their own account.
       security:
         - operator: []
       x-caucus:
@@ -4113,7 +4113,7 @@ components:
           minLength: 1
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
-          description: Identifies the button. Click entries retain this id even after the message is deleted.
+          description: Identifies the button. Stored click events keep this id even after the message is deleted.
         label:
           type: string
           minLength: 1
@@ -4122,7 +4122,7 @@ components:
       type: string
       maxLength: 64
       pattern: ^[^\u0000-\u001f\u007f]*$
-      description: The `id` of a button. An empty string retracts the vote.
+      description: The `id` of a button. An empty string retracts the caller's vote in a poll.
     Activity:
       type: object
       description: A time series of cluster activity, oldest point first. Intervals without samples are omitted.
@@ -4139,7 +4139,7 @@ components:
         step_s:
           type: integer
           minimum: 0
-          description: Seconds from one point to the next.
+          description: The interval between data points, in seconds.
           format: int64
         points:
           type: array
@@ -4173,7 +4173,7 @@ components:
         messages:
           type: integer
           minimum: 0
-          description: Messages stored.
+          description: The number of messages stored during the interval.
           format: int64
         errors:
           type: integer
@@ -4192,7 +4192,7 @@ components:
           format: int64
         delivery_ms:
           $ref: "#/components/schemas/DeliveryTimes"
-          description: Absent if no message was delivered.
+          description: Message delivery latency. Absent if no message was delivered.
     AddKeyRequest:
       type: object
       required:
@@ -4225,7 +4225,7 @@ components:
         url:
           type: string
     Answer:
-      description: "`ok` or `err`, as on the WebSocket."
+      description: "The response to one command: `ok` on success or `err` on failure, as in the WebSocket API."
       type: object
       properties:
         re:
@@ -4473,7 +4473,7 @@ components:
         map_version:
           type: integer
           minimum: 0
-          description: Increases with each change to the cluster map.
+          description: Increases with each change to the cluster map (the list of nodes and the placement of shards).
           format: int64
         controller:
           type: integer
@@ -4904,7 +4904,7 @@ components:
           $ref: "#/components/schemas/Draft"
     ConvExpiredEvent:
       type: object
-      description: Old entries were deleted by the retention policy.
+      description: A conversation's old messages and events were deleted by the retention policy.
       required:
         - ev
         - conv
@@ -5176,7 +5176,7 @@ components:
           $ref: "#/components/schemas/Folder"
     ConvMuteCommand:
       type: object
-      description: Times out a member, who then cannot write until the given time.
+      description: Times out (mutes) a member, who then cannot write in the conversation until the given time.
       required:
         - op
         - conv
@@ -5303,7 +5303,7 @@ components:
         public:
           type: boolean
           default: false
-          description: If true, any user can find and join the group while `open` is set. Applies only when the group is created.
+          description: If true, the group is listed in the group directory, and any user can join it, as long as `open` is also true. Applies only when the group is created.
         restore:
           type: boolean
           default: false
@@ -5492,10 +5492,10 @@ components:
           $ref: "#/components/schemas/MemberRole"
         start:
           $ref: "#/components/schemas/Seq"
-          description: Present if the id was reused after a conversation was deleted. Entries before this seq belonged to the deleted conversation.
+          description: Present if the id was reused after a conversation was deleted. Sequence numbers below this value belonged to the deleted conversation.
         joined_after:
           $ref: "#/components/schemas/Seq"
-          description: The seq after which the caller became a member.
+          description: The conversation's latest seq just before the caller became a member.
         first_seq:
           $ref: "#/components/schemas/FirstSeq"
         head:
@@ -5563,7 +5563,7 @@ components:
         - login
         - token
         - key
-      description: "How the deciding click was authenticated: a password or SSO `login`, a `token` from a backend or an external issuer, or an API `key`."
+      description: "How the user who decided the approval was authenticated: a password or SSO `login`, a `token` from a backend or an external issuer, or an API `key`."
     Cursor:
       type: string
       maxLength: 2048
@@ -5608,7 +5608,7 @@ components:
             $ref: "#/components/schemas/DeadPush"
     Decision:
       type: object
-      description: The first click on an approval (a message with `once`), which decides the outcome.
+      description: The outcome of an approval request (a message with `once`), decided by the first button click.
       required:
         - by
         - action
@@ -5624,13 +5624,13 @@ components:
           $ref: "#/components/schemas/CredentialKind"
         key:
           $ref: "#/components/schemas/UserId"
-          description: The API key or service that sent the deciding click, or that issued the token used for the click.
+          description: "The API key or service through which the approval was decided: it either sent the button click or issued the token used for it."
         edited:
           $ref: "#/components/schemas/SentTime"
-          description: The message's `edited` timestamp at the time of the deciding click.
+          description: The message's `edited` timestamp when a button click decided the approval.
         body:
           $ref: "#/components/schemas/Body"
-          description: The message body at the time of the decision. Present only if the message was edited afterwards.
+          description: The message body when a button click decided the approval. Present only if the message was edited afterwards.
     Delivery:
       type: object
       description: The delivery status of a message, for a page of up to 100 members sorted by user id.
@@ -5772,7 +5772,7 @@ components:
           description: Single-use recovery codes, which are accepted as `otp`.
     Entered:
       type: object
-      description: The response to a command that adds an entry to the conversation.
+      description: The response to a command that stores an event, such as an edit, in the conversation's history.
       required:
         - conv
         - changed
@@ -5784,13 +5784,13 @@ components:
           description: False if there was nothing to change.
         seq:
           $ref: "#/components/schemas/Seq"
-          description: The seq of the new entry. `seq`, `id` and `ts` are omitted if nothing changed, or if members were added to a large group.
+          description: The seq of the event that the command stored. `seq`, `id` and `ts` are omitted if nothing changed, or if members were added to a large group.
         id:
           $ref: "#/components/schemas/Id"
         ts:
           $ref: "#/components/schemas/Time"
     Entry:
-      description: "An item in `messages`: either a message in its current state (without `ev`), or another conversation entry, in the format of the event named by `ev`."
+      description: An item in a conversation's history (`messages`). An item without `ev` is a message in its current state. An item with `ev` is a stored event of that type, such as an edit or a membership change.
       type: object
       properties:
         conv:
@@ -5858,7 +5858,7 @@ components:
           description: Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll.
         once:
           type: boolean
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -5884,7 +5884,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the author is `from`.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -5958,7 +5958,7 @@ components:
           $ref: "#/components/schemas/CredentialKind"
         key:
           $ref: "#/components/schemas/UserId"
-          description: The API key or service that sent the deciding click, or that issued the token used for the click.
+          description: "The API key or service through which the approval was decided: it either sent the button click or issued the token used for it."
       required:
         - conv
         - seq
@@ -6428,7 +6428,7 @@ components:
         activation:
           type: string
           maxLength: 4096
-          description: An activation link, which selects the account on the user's first login.
+          description: An activation link from an operator. On the user's first SSO login, the link determines which account they get.
     FirstSeq:
       type: integer
       minimum: 1
@@ -6667,7 +6667,7 @@ components:
         once:
           type: boolean
           default: false
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -6858,7 +6858,7 @@ components:
       format: int64
     KeyTrace:
       type: object
-      description: One page of what an API key has created. Only the first page lists webhooks.
+      description: One page of the credentials and other access that an API key has created. Only the first page lists webhooks.
       required:
         - webhooks
         - accounts
@@ -6966,7 +6966,7 @@ components:
           description: When the session's latest token was issued.
         expires_ms:
           $ref: "#/components/schemas/Time"
-          description: When the session expires. An expired session is listed only while it has a push device (`pushes`).
+          description: When the session expires. An expired session is listed only while it still has a device registered for push notifications (`pushes`).
         address:
           type: string
           description: The IPv4 address or IPv6 /64 prefix that requested the latest token.
@@ -6975,7 +6975,7 @@ components:
           description: The `User-Agent` header of the latest token request. The value is client-supplied and unverified.
         pushes:
           type: boolean
-          description: True if the session has registered a push device.
+          description: True if the session has registered a device for push notifications.
     Login:
       type: object
       description: An access token and its expiry time.
@@ -7169,7 +7169,7 @@ components:
             - message
             - thread
             - mention
-          description: Why the message should notify the member.
+          description: Why the member should be notified of the message.
         push:
           type: string
           enum:
@@ -7219,7 +7219,7 @@ components:
           $ref: "#/components/schemas/UserId"
         target:
           $ref: "#/components/schemas/Seq"
-          description: The seq of the edited message, if `seq` refers to an edit that added the mention.
+          description: The seq of the edited message. Present if an edit added the mention, in which case `seq` identifies that edit.
     MentionListCommand:
       type: object
       description: Lists messages that mention or reply to the caller.
@@ -7323,7 +7323,7 @@ components:
           description: Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll.
         once:
           type: boolean
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -7349,7 +7349,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the author is `from`.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -7408,10 +7408,10 @@ components:
           $ref: "#/components/schemas/CredentialKind"
         key:
           $ref: "#/components/schemas/UserId"
-          description: The API key or service that sent the deciding click, or that issued the token used for the click.
+          description: "The API key or service through which the approval was decided: it either sent the button click or issued the token used for it."
         edited:
           $ref: "#/components/schemas/SentTime"
-          description: The message's `edited` timestamp at the time of the deciding click.
+          description: The message's `edited` timestamp when a button click decided the approval.
         counts:
           type: array
           minItems: 1
@@ -7621,7 +7621,7 @@ components:
           description: Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll.
         once:
           type: boolean
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -7647,7 +7647,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the author is `from`.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -7760,7 +7760,7 @@ components:
         take_over:
           type: boolean
           default: false
-          description: If true, uses the file store even if it is a copy or belongs to another cluster.
+          description: If true, this cluster takes ownership of the destination, even if it is a copy of a file store or belongs to another cluster.
     MsgActCommand:
       type: object
       description: Clicks a button on a message.
@@ -8220,7 +8220,7 @@ components:
         once:
           type: boolean
           default: false
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -8232,7 +8232,7 @@ components:
       type: integer
       minimum: 0
       maximum: 4398046511104
-      description: When the member's timeout ends, in Unix milliseconds. 0 lifts the timeout immediately.
+      description: When a timed-out (muted) member may write again, in Unix milliseconds. 0 lifts the timeout immediately.
       format: int64
     Name:
       type: string
@@ -8365,7 +8365,7 @@ components:
           format: int64
         versions:
           $ref: "#/components/schemas/Versions"
-          description: Absent while the node is down.
+          description: The cluster versions that the node supports. Absent while the node is down.
         files_problem:
           type: string
           description: The file store error that the node reports.
@@ -8481,7 +8481,7 @@ components:
       description: The presence status that a user sets. Other users see `invisible` as `offline`.
     Page:
       type: object
-      description: The response to `msg.history`. It covers the entries from `from_seq` to `to_seq`.
+      description: The response to `msg.history`. It covers the messages and events from `from_seq` to `to_seq`.
       required:
         - conv
         - messages
@@ -8501,7 +8501,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Message"
-          description: The current state of messages before `from_seq` that were changed by entries in this page's range, in ascending seq order. Present only when catching up.
+          description: Older messages (before `from_seq`) that were modified by events in this page's range. They are returned in their current state, in ascending seq order. Present only when reading forward with `after`.
         from_seq:
           $ref: "#/components/schemas/Seq"
         to_seq:
@@ -8542,7 +8542,7 @@ components:
           $ref: "#/components/schemas/LastSeen"
     PresenceBatchEvent:
       type: object
-      description: Presence changes in a watched group.
+      description: Presence changes of a group's members.
       required:
         - ev
         - conv
@@ -8626,7 +8626,7 @@ components:
         status:
           $ref: "#/components/schemas/OwnStatus"
     Problem:
-      description: A problem document (RFC 9457).
+      description: An error response in the Problem Details format (RFC 9457).
       type: object
       required:
         - type
@@ -8879,7 +8879,7 @@ components:
         public:
           type: boolean
           default: false
-          description: If true, any user can find and join the group while `open` is set. Applies only when the group is created.
+          description: If true, the group is listed in the group directory, and any user can join it, as long as `open` is also true. Applies only when the group is created.
         restore:
           type: boolean
           default: false
@@ -8939,7 +8939,7 @@ components:
           $ref: "#/components/schemas/RightsPatch"
         operator:
           type: boolean
-          description: Whether the user is an operator. True also assigns the `admin` role. Only operators may set this field.
+          description: Whether the user is an operator, who can manage API keys, webhooks and the cluster. True also assigns the `admin` role. Only operators may set this field.
         password_hash:
           type: string
           maxLength: 127
@@ -9047,11 +9047,11 @@ components:
         invite:
           type: string
           maxLength: 4096
-          description: The code from an invite link. An invite cannot be used to claim an existing account.
+          description: The code from an invite link. An invite cannot be used to set the password of an existing account.
         activation:
           type: string
           maxLength: 4096
-          description: The activation link that an operator created for this username. It can also claim an existing account that has no login method yet.
+          description: The activation link that an operator created for this username. It can also set the password of an existing account that has no login method yet.
     Registration:
       type: object
       description: The registration and login options to offer on a login page.
@@ -9210,7 +9210,7 @@ components:
         - op
     ResetLink:
       type: object
-      description: The response of `user.reset`, plus a password reset link to this node's web client.
+      description: The response to `user.reset`, plus a password reset link to this node's web client.
       required:
         - user
         - code
@@ -9351,7 +9351,7 @@ components:
         now:
           type: boolean
           default: false
-          description: If true, revokes the previous keys immediately, which invalidates their tokens and closes the connections that use those tokens.
+          description: If true, revokes the previous signing keys immediately, which invalidates their tokens and closes the connections that use those tokens.
     SearchText:
       type: string
       maxLength: 256
@@ -9466,7 +9466,7 @@ components:
         once:
           type: boolean
           default: false
-          description: "If true, the message is an approval: only the first click succeeds."
+          description: "If true, the message is an approval request: only the first button click succeeds."
         for:
           type: array
           minItems: 1
@@ -9483,7 +9483,7 @@ components:
     Seq:
       type: integer
       minimum: 1
-      description: "A sequence number: the position of an entry, such as a message or an edit, in its conversation."
+      description: "A sequence number: the position of a message or other stored event, such as an edit, in its conversation."
       format: int64
     ServiceKey:
       type: object
@@ -9515,7 +9515,7 @@ components:
           format: int64
     ServiceKeys:
       type: object
-      description: All API keys after the request, sorted by name.
+      description: The current API keys, sorted by name.
       required:
         - keys
       properties:
@@ -9565,7 +9565,7 @@ components:
           description: The nodes whose startup option differs from the setting and is ignored. Lists all nodes if the setting is `undecided`.
         problem:
           type: string
-          description: Why this node cannot use the value.
+          description: Why this node cannot use the setting's value.
     SettingFile:
       type: object
       description: The content of a file that a setting refers to.
@@ -9578,7 +9578,7 @@ components:
           maxLength: 131072
     Settings:
       type: object
-      description: All settings after the request.
+      description: The current cluster-wide settings.
       required:
         - settings
       properties:
@@ -9650,7 +9650,7 @@ components:
           description: Human-readable reasons why stopping the node is unsafe.
         probed:
           type: boolean
-          description: Only replicas that synced a probe write were counted. Absent if the node runs 1.0.0.
+          description: Whether the check counted only replicas that synced a test write to disk. Absent if the node runs 1.0.0.
     StreamStatus:
       type: string
       enum:
@@ -9672,7 +9672,7 @@ components:
         zones:
           type: integer
           minimum: 0
-          description: Absent if no node has a zone.
+          description: How many more zones can fail. Absent if no node has a zone.
           format: int64
     SyncCommand:
       type: object
@@ -9692,7 +9692,7 @@ components:
             $ref: "#/components/schemas/ConvId"
           additionalProperties:
             $ref: "#/components/schemas/Head"
-          description: Maps each conversation to the seq up to which the client has all entries, or to 0 if the client has none.
+          description: Maps each conversation to the seq up to which the client has all messages and events, or to 0 if the client has none.
         after:
           type: string
           maxLength: 160
@@ -9717,7 +9717,7 @@ components:
             $ref: "#/components/schemas/ConvId"
           additionalProperties:
             $ref: "#/components/schemas/Head"
-          description: Maps each conversation to the seq up to which the client has all entries, or to 0 if the client has none.
+          description: Maps each conversation to the seq up to which the client has all messages and events, or to 0 if the client has none.
         after:
           type: string
           maxLength: 160
@@ -9759,7 +9759,7 @@ components:
           description: True if the results are incomplete because a shard did not respond. Call `sync` again soon.
     SyncRow:
       type: object
-      description: The changes to one conversation, covering the entries from `from_seq` to `to_seq`.
+      description: The changes to one conversation, covering the messages and events from `from_seq` to `to_seq`.
       required:
         - conv
         - kind
@@ -9797,10 +9797,10 @@ components:
           $ref: "#/components/schemas/MemberRole"
         start:
           $ref: "#/components/schemas/Seq"
-          description: Present if the id was reused after a conversation was deleted. Entries before this seq belonged to the deleted conversation.
+          description: Present if the id was reused after a conversation was deleted. Sequence numbers below this value belonged to the deleted conversation.
         joined_after:
           $ref: "#/components/schemas/Seq"
-          description: The seq after which the caller became a member.
+          description: The conversation's latest seq just before the caller became a member.
         first_seq:
           $ref: "#/components/schemas/FirstSeq"
         head:
@@ -9878,12 +9878,12 @@ components:
           $ref: "#/components/schemas/Head"
         complete:
           type: boolean
-          description: True if the result covers all entries after `since`, up to the latest seq (`head`).
+          description: True if the result covers all messages and events after `since`, up to the latest seq (`head`).
         unfinished:
           type: array
           items:
             $ref: "#/components/schemas/Message"
-          description: Messages that are still streaming and are in neither `messages` nor `changed`, with their text so far.
+          description: Messages that are still streaming, with their text so far. Excludes those already listed in `messages` or `changed`.
         more_unfinished:
           type: boolean
           description: True if `unfinished` was truncated.
@@ -9923,7 +9923,7 @@ components:
         - login_too_old
         - muted
         - bad_new_otp
-      description: A machine-readable refinement of the error code. `login_too_old` and `muted` refine `forbidden`, `bad_new_otp` refines `bad_otp`, and the others refine `bad_token`. Ignore unknown values.
+      description: A machine-readable error subcode. `login_too_old` and `muted` accompany `forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore unknown values.
     Topic:
       type: string
       maxLength: 250
@@ -10032,7 +10032,7 @@ components:
           $ref: "#/components/schemas/UserId"
         target:
           $ref: "#/components/schemas/Seq"
-          description: The seq of the edited reply, if `seq` refers to an edit that added the mention.
+          description: The seq of the edited reply. Present if an edit added the mention, in which case `seq` identifies that edit.
         mention:
           type: boolean
           description: True if the reply mentions the caller.
@@ -10107,7 +10107,7 @@ components:
           $ref: "#/components/schemas/UserRole"
         operator:
           type: boolean
-          description: True if the user is an operator as well as an admin.
+          description: "True if the user is an operator: an admin who can also manage API keys, webhooks and the cluster."
         disabled:
           type: boolean
           description: If true, the user cannot log in.
@@ -10162,7 +10162,7 @@ components:
           $ref: "#/components/schemas/UserRole"
         operator:
           type: boolean
-          description: True if the user is an operator as well as an admin.
+          description: "True if the user is an operator: an admin who can also manage API keys, webhooks and the cluster."
         disabled:
           type: boolean
           description: If true, the user cannot log in.
@@ -10217,7 +10217,7 @@ components:
           $ref: "#/components/schemas/UserRole"
         operator:
           type: boolean
-          description: True if the user is an operator as well as an admin.
+          description: "True if the user is an operator: an admin who can also manage API keys, webhooks and the cluster."
         disabled:
           type: boolean
           description: If true, the user cannot log in.
@@ -10344,7 +10344,7 @@ components:
           $ref: "#/components/schemas/RightsPatch"
         operator:
           type: boolean
-          description: Whether the user is an operator. True also assigns the `admin` role. Only operators may set this field.
+          description: Whether the user is an operator, who can manage API keys, webhooks and the cluster. True also assigns the `admin` role. Only operators may set this field.
         password_hash:
           type: string
           maxLength: 127
@@ -10505,7 +10505,7 @@ components:
           format: int64
     Webhooks:
       type: object
-      description: All webhooks after the request.
+      description: The current list of webhooks.
       required:
         - webhooks
       properties:

@@ -29,15 +29,15 @@ class Commands(Sender):
     ) -> types.SyncPage:
         """Returns the conversations that changed since the client last synced.
 
-        Results are sorted bytewise by `conv`, and each conversation appears at most once. A
-        conversation that neither `cursor` nor `since` covers is returned with up to 50 of
-        its latest messages.
+        Results are sorted bytewise by `conv`, and each conversation appears at most once.
+        If neither `cursor` nor `since` gives a position for a conversation, up to 50 of its
+        latest messages are returned.
 
-        Fails with `cursor_expired`: The cursor predates a restore or an upgrade. Discard
-        all cached state, and sync again without a cursor.
+        Fails with `cursor_expired`: The cursor predates a restore from backup or a server
+        upgrade. Discard all cached state, and sync again without a cursor.
 
-        `since`: Maps each conversation to the seq up to which the client has all entries,
-        or to 0 if the client has none.
+        `since`: Maps each conversation to the seq up to which the client has all messages
+        and events, or to 0 if the client has none.
         `after`: The pagination cursor: the `next` value from the previous page.
         `cursor`: An opaque cursor that records which changes a client has received, across
         all conversations. Pass the most recent cursor to `sync`."""
@@ -194,7 +194,8 @@ class Commands(Sender):
         `stream`: Starts a streamed message, which stays open for `msg.append`.
         `actions`: Buttons that users can click with `msg.act`. Without `once`, the buttons
         form a poll.
-        `once`: If true, the message is an approval: only the first click succeeds.
+        `once`: If true, the message is an approval request: only the first button click
+        succeeds.
         `for_`: The users who may click a button. Defaults to all members."""
         return cast(types.Ack, await self._persist("msg.send", **{
             "conv": conv,
@@ -235,8 +236,8 @@ class Commands(Sender):
         Fails with `refused`: The conversation's moderation webhook rejected the content.
 
         `conv`: A conversation id. Clients must treat it as opaque.
-        `seq`: A sequence number: the position of an entry, such as a message or an edit, in
-        its conversation.
+        `seq`: A sequence number: the position of a message or other stored event, such as
+        an edit, in its conversation.
         `body`: The message content: any JSON object of at most 16 KiB, or 64 KiB if
         streamed or imported. The server stores it byte for byte.
         `id`: The expected `id` of the referenced message. If the id differs, the command
@@ -269,8 +270,8 @@ class Commands(Sender):
         Fails with `message_not_found`: The message does not exist.
 
         `conv`: A conversation id. Clients must treat it as opaque.
-        `seq`: A sequence number: the position of an entry, such as a message or an edit, in
-        its conversation.
+        `seq`: A sequence number: the position of a message or other stored event, such as
+        an edit, in its conversation.
         `id`: The expected `id` of the referenced message. If the id differs, the command
         fails with `message_not_found`. Requires cluster version 4."""
         return cast(types.Entered, await self._persist("msg.delete", **{
@@ -297,8 +298,8 @@ class Commands(Sender):
         Fails with `conflict`: The `cid` was already used for a different request.
 
         `conv`: A conversation id. Clients must treat it as opaque.
-        `seq`: A sequence number: the position of an entry, such as a message or an edit, in
-        its conversation.
+        `seq`: A sequence number: the position of a message or other stored event, such as
+        an edit, in its conversation.
         `reaction`: A reaction, usually an emoji. Strings without visible characters are
         rejected.
         `id`: The expected `id` of the referenced message. If the id differs, the command
@@ -330,8 +331,8 @@ class Commands(Sender):
         Fails with `too_large`: The conversation has reached the pin limit.
 
         `conv`: A conversation id. Clients must treat it as opaque.
-        `seq`: A sequence number: the position of an entry, such as a message or an edit, in
-        its conversation.
+        `seq`: A sequence number: the position of a message or other stored event, such as
+        an edit, in its conversation.
         `id`: The expected `id` of the referenced message. If the id differs, the command
         fails with `message_not_found`. Requires cluster version 4."""
         return cast(types.Entered, await self._persist("msg.pin", **{
@@ -387,7 +388,8 @@ class Commands(Sender):
     ) -> types.Empty:
         """Sends a delivery receipt, which advances the caller's delivery position.
 
-        Positions only move forward, and never beyond the conversation's latest seq.
+        A read or delivery position only moves forward, and never beyond the conversation's
+        latest seq.
 
         `conv`: A conversation id. Clients must treat it as opaque.
         `seq`: A sequence number, or 0 for none."""
@@ -403,7 +405,8 @@ class Commands(Sender):
     ) -> types.Empty:
         """Sends a read receipt, which advances the caller's read and delivery positions.
 
-        Positions only move forward, and never beyond the conversation's latest seq.
+        A read or delivery position only moves forward, and never beyond the conversation's
+        latest seq.
 
         `conv`: A conversation id. Clients must treat it as opaque.
         `seq`: A sequence number, or 0 for none."""
@@ -450,8 +453,8 @@ class Commands(Sender):
         Fails with `message_not_found`: The message does not exist.
 
         `conv`: A conversation id. Clients must treat it as opaque.
-        `seq`: A sequence number: the position of an entry, such as a message or an edit, in
-        its conversation.
+        `seq`: A sequence number: the position of a message or other stored event, such as
+        an edit, in its conversation.
         `text`: The text to append, at most 16 KiB.
         `id`: The expected `id` of the referenced message. If the id differs, the command
         fails with `message_not_found`. Requires cluster version 4.
@@ -478,16 +481,16 @@ class Commands(Sender):
     ) -> types.StreamClosed:
         """Closes a streamed message.
 
-        Only the first close takes effect. Members other than the author may only cancel the
-        stream.
+        Closing an already closed message has no effect. Members other than the author may
+        only cancel the stream.
 
         Fails with `message_not_found`: The message does not exist.
         Fails with `conflict`: The message was not streamed, or its text length differs from
         `length`.
 
         `conv`: A conversation id. Clients must treat it as opaque.
-        `seq`: A sequence number: the position of an entry, such as a message or an edit, in
-        its conversation.
+        `seq`: A sequence number: the position of a message or other stored event, such as
+        an edit, in its conversation.
         `status`: The final status of a streamed message.
         `id`: The expected `id` of the referenced message. If the id differs, the command
         fails with `message_not_found`. Requires cluster version 4.
@@ -522,12 +525,14 @@ class Commands(Sender):
 
         Fails with `message_not_found`: The message does not exist.
         Fails with `conflict`: The approval was already decided, the message has since been
-        edited, its stream is not `done`, or the `cid` was used for a different request.
+        edited, it is a streamed message whose status is not `done`, or the `cid` was used
+        for a different request.
 
         `conv`: A conversation id. Clients must treat it as opaque.
-        `seq`: A sequence number: the position of an entry, such as a message or an edit, in
-        its conversation.
-        `action`: The `id` of a button. An empty string retracts the vote.
+        `seq`: A sequence number: the position of a message or other stored event, such as
+        an edit, in its conversation.
+        `action`: The `id` of a button. An empty string retracts the caller's vote in a
+        poll.
         `id`: The expected `id` of the referenced message. If the id differs, the command
         fails with `message_not_found`. Requires cluster version 4.
         `cid`: A client-generated idempotency key for a message.
@@ -561,7 +566,8 @@ class Commands(Sender):
 
         Fails with `user_not_found`: A user in `members` does not exist.
         Fails with `too_many_members`: The group would exceed the member limit.
-        Fails with `too_large`: A user in `members` has reached the conversation limit.
+        Fails with `too_large`: A user in `members` already belongs to the maximum number of
+        conversations.
 
         `kind`: The conversation type.
         `title`: A group's title.
@@ -593,7 +599,8 @@ class Commands(Sender):
 
         Fails with `user_not_found`: A user in `members` does not exist.
         Fails with `too_many_members`: The group would exceed the member limit.
-        Fails with `too_large`: A user in `members` has reached the conversation limit.
+        Fails with `too_large`: A user in `members` already belongs to the maximum number of
+        conversations.
 
         `conv`: A conversation id. Clients must treat it as opaque."""
         return cast(types.Entered, await self._persist("conv.add", **{
@@ -611,7 +618,8 @@ class Commands(Sender):
         Requires the owner or admin role. Only owners may remove owners and admins.
 
         Fails with `conflict`: The group would be left without an owner.
-        Fails with `not_member`: The group has no record of any user in `members`.
+        Fails with `not_member`: None of the users in `members` is a current or known former
+        member of the group.
 
         `conv`: A conversation id. Clients must treat it as opaque."""
         return cast(types.Entered, await self._persist("conv.remove", **{
@@ -626,7 +634,8 @@ class Commands(Sender):
         """Joins a public (`open`) group.
 
         Fails with `too_many_members`: The group is full.
-        Fails with `too_large`: The caller has reached the conversation limit.
+        Fails with `too_large`: The caller already belongs to the maximum number of
+        conversations.
 
         `conv`: A conversation id. Clients must treat it as opaque."""
         return cast(types.Entered, await self._persist("conv.join", **{
@@ -775,17 +784,18 @@ class Commands(Sender):
         user: str,
         until: int,
     ) -> types.Entered:
-        """Times out a member, who then cannot write until the given time.
+        """Times out (mutes) a member, who then cannot write in the conversation until the
+        given time.
 
         Admins may time out regular members. Owners may time out any other member.
 
-        Fails with `not_member`: The user is not in this direct conversation. A group
-        accepts non-members too.
+        Fails with `not_member`: The user is not in this direct conversation. In a group,
+        non-members can also be timed out.
 
         `conv`: A conversation id. Clients must treat it as opaque.
         `user`: A case-sensitive user id. `.` and `..` are not allowed.
-        `until`: When the member's timeout ends, in Unix milliseconds. 0 lifts the timeout
-        immediately."""
+        `until`: When a timed-out (muted) member may write again, in Unix milliseconds. 0
+        lifts the timeout immediately."""
         return cast(types.Entered, await self._persist("conv.mute", **{
             "conv": conv,
             "user": user,
@@ -1070,7 +1080,7 @@ class Commands(Sender):
     ) -> types.MatchPage:
         """Searches messages by text, author, time or attachments.
 
-        A search without any of these criteria returns no results.
+        A search without a text, author, time or attachment filter returns no results.
 
         Fails with `forbidden`: Search is disabled on this server.
 
@@ -1302,8 +1312,8 @@ class Commands(Sender):
         Fails with `message_not_found`: The message does not exist.
 
         `conv`: A conversation id. Clients must treat it as opaque.
-        `seq`: A sequence number: the position of an entry, such as a message or an edit, in
-        its conversation.
+        `seq`: A sequence number: the position of a message or other stored event, such as
+        an edit, in its conversation.
         `id`: The expected `id` of the referenced message. If the id differs, the command
         fails with `message_not_found`. Requires cluster version 4."""
         return cast(types.Empty, await self._persist("msg.report", **{
@@ -1342,8 +1352,8 @@ class Commands(Sender):
         Fails with `message_not_found`: The reported message has a different `id`.
 
         `conv`: A conversation id. Clients must treat it as opaque.
-        `seq`: A sequence number: the position of an entry, such as a message or an edit, in
-        its conversation.
+        `seq`: A sequence number: the position of a message or other stored event, such as
+        an edit, in its conversation.
         `id`: The expected `id` of the referenced message. If the id differs, the command
         fails with `message_not_found`. Requires cluster version 4.
         `delete_message`: If true, also deletes the message, provided that it has an open
@@ -1381,8 +1391,9 @@ class Commands(Sender):
     ) -> types.UserInfo:
         """Permanently deletes the caller's account.
 
-        Requires a login within the last 2 minutes, unless a service calls it with `as`. The
-        server closes all of the user's connections after responding.
+        The user must have logged in within the last 2 minutes, unless a service acts on
+        their behalf with `as`. The server closes all of the user's connections after
+        responding.
 
         `messages`: Whether a deleted user's messages are kept or erased."""
         return cast(types.UserInfo, await self._persist("account.remove", **{
@@ -1422,8 +1433,8 @@ class Commands(Sender):
         hidden from the user directory.
         `rights`: Grants (`true`) or denies (`false`) permissions. `null` restores the
         default.
-        `operator`: Whether the user is an operator. True also assigns the `admin` role.
-        Only operators may set this field.
+        `operator`: Whether the user is an operator, who can manage API keys, webhooks and
+        the cluster. True also assigns the `admin` role. Only operators may set this field.
         `password_hash`: An Argon2id hash such as `$argon2id$v=19$m=65536,t=2,p=1$...`. An
         empty string removes the password.
         `origin`: A label for the system that created the account. If set, `user.put`
@@ -1553,8 +1564,8 @@ class Commands(Sender):
         `d:ann:bob`, by sending no other fields.
         `data`: Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null`
         to clear it.
-        `public`: If true, any user can find and join the group while `open` is set. Applies
-        only when the group is created.
+        `public`: If true, the group is listed in the group directory, and any user can join
+        it, as long as `open` is also true. Applies only when the group is created.
         `restore`: Allows creating a group with a `g:...` id, to restore an export. Only
         services may set this field.
         `title`: A group's title.

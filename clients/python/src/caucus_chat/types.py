@@ -53,12 +53,12 @@ Action = TypedDict("Action", {
 })
 """A button attached to a message.
 
-`id`: Identifies the button. Click entries retain this id even after the message is
-deleted."""
+`id`: Identifies the button. Stored click events keep this id even after the message
+is deleted."""
 
 CredentialKind = Literal["login", "token", "key"]
-"""How the deciding click was authenticated: a password or SSO `login`, a `token` from
-a backend or an external issuer, or an API `key`."""
+"""How the user who decided the approval was authenticated: a password or SSO `login`,
+a `token` from a backend or an external issuer, or an API `key`."""
 
 Decision = TypedDict("Decision", {
     "by": str,
@@ -69,18 +69,20 @@ Decision = TypedDict("Decision", {
     "edited": NotRequired[int],
     "body": NotRequired[Body],
 })
-"""The first click on an approval (a message with `once`), which decides the outcome.
+"""The outcome of an approval request (a message with `once`), decided by the first
+button click.
 
 `by`: A case-sensitive user id. `.` and `..` are not allowed.
-`action`: The `id` of a button. An empty string retracts the vote.
+`action`: The `id` of a button. An empty string retracts the caller's vote in a
+poll.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
-`credential`: How the deciding click was authenticated: a password or SSO `login`, a
-`token` from a backend or an external issuer, or an API `key`.
-`key`: The API key or service that sent the deciding click, or that issued the token
-used for the click.
-`edited`: The message's `edited` timestamp at the time of the deciding click.
-`body`: The message body at the time of the decision. Present only if the message
-was edited afterwards."""
+`credential`: How the user who decided the approval was authenticated: a password or
+SSO `login`, a `token` from a backend or an external issuer, or an API `key`.
+`key`: The API key or service through which the approval was decided: it either sent
+the button click or issued the token used for it.
+`edited`: The message's `edited` timestamp when a button click decided the approval.
+`body`: The message body when a button click decided the approval. Present only if
+the message was edited afterwards."""
 
 MessageEvent = TypedDict("MessageEvent", {
     "ev": Literal["message"],
@@ -123,8 +125,8 @@ MessageEvent = TypedDict("MessageEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
@@ -148,17 +150,18 @@ reactions, pin, buttons or link preview.
 distinct reactions.
 `actions`: Buttons that users can click with `msg.act`. Without `once`, the buttons
 form a poll.
-`once`: If true, the message is an approval: only the first click succeeds.
+`once`: If true, the message is an approval request: only the first button click
+succeeds.
 `for`: The users who may click a button. Defaults to all members.
 `counts`: The vote count for each button in `actions`. Omitted until the first vote.
-`decided`: The first click on an approval (a message with `once`), which decides the
-outcome.
+`decided`: The outcome of an approval request (a message with `once`), decided by
+the first button click.
 `chosen`: The button that the caller voted for. Omitted in search results, mention
 lists and reports.
-`reply_to`: A sequence number: the position of an entry, such as a message or an
-edit, in its conversation.
+`reply_to`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
 `reply_to_user`: The author of the `reply_to` message. The reply counts as a mention
-of that user. Omitted if the author is `from`.
+of that user. Omitted if the sender replied to their own message.
 `thread`: The seq of the thread's root message.
 `thread_only`: If true, display the reply only in its thread.
 `participants`: The thread's participants at the time of this reply. Present only
@@ -183,14 +186,14 @@ MessageEditedEvent = TypedDict("MessageEditedEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
 `from`: A case-sensitive user id. `.` and `..` are not allowed.
-`target`: A sequence number: the position of an entry, such as a message or an edit,
-in its conversation.
+`target`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
 `body`: The current message body. Omitted if the message has since been deleted.
 `mentions`: If present, `mentions` and `mentions_all` replace the message's previous
 values.
@@ -213,14 +216,14 @@ MessageDeletedEvent = TypedDict("MessageDeletedEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
 `from`: A case-sensitive user id. `.` and `..` are not allowed.
-`target`: A sequence number: the position of an entry, such as a message or an edit,
-in its conversation."""
+`target`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation."""
 
 MessageReactionEvent = TypedDict("MessageReactionEvent", {
     "ev": Literal["message.reaction"],
@@ -239,14 +242,14 @@ MessageReactionEvent = TypedDict("MessageReactionEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
 `from`: A case-sensitive user id. `.` and `..` are not allowed.
-`target`: A sequence number: the position of an entry, such as a message or an edit,
-in its conversation.
+`target`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
 `reaction`: A reaction, usually an emoji. Strings without visible characters are
 rejected."""
 
@@ -266,14 +269,14 @@ MessagePinnedEvent = TypedDict("MessagePinnedEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
 `from`: A case-sensitive user id. `.` and `..` are not allowed.
-`target`: A sequence number: the position of an entry, such as a message or an edit,
-in its conversation."""
+`target`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation."""
 
 ConvMemberAddedEvent = TypedDict("ConvMemberAddedEvent", {
     "ev": Literal["conv.member_added"],
@@ -290,8 +293,8 @@ ConvMemberAddedEvent = TypedDict("ConvMemberAddedEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
@@ -313,8 +316,8 @@ ConvMemberRemovedEvent = TypedDict("ConvMemberRemovedEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
@@ -366,8 +369,8 @@ ConvUpdatedEvent = TypedDict("ConvUpdatedEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
@@ -406,14 +409,14 @@ ConvMemberMutedEvent = TypedDict("ConvMemberMutedEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
 `from`: A case-sensitive user id. `.` and `..` are not allowed.
-`until`: When the member's timeout ends, in Unix milliseconds. 0 lifts the timeout
-immediately."""
+`until`: When a timed-out (muted) member may write again, in Unix milliseconds. 0
+lifts the timeout immediately."""
 
 MessageActedEvent = TypedDict("MessageActedEvent", {
     "ev": Literal["message.acted"],
@@ -436,21 +439,22 @@ MessageActedEvent = TypedDict("MessageActedEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
 `from`: A case-sensitive user id. `.` and `..` are not allowed.
-`target`: A sequence number: the position of an entry, such as a message or an edit,
-in its conversation.
-`action`: The `id` of a button. An empty string retracts the vote.
+`target`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
+`action`: The `id` of a button. An empty string retracts the caller's vote in a
+poll.
 `once`: True if this click decided an approval (a message with `once`).
-`credential`: How the deciding click was authenticated: a password or SSO `login`, a
-`token` from a backend or an external issuer, or an API `key`.
-`key`: The API key or service that sent the deciding click, or that issued the token
-used for the click.
-`edited`: The message's `edited` timestamp at the time of the deciding click.
+`credential`: How the user who decided the approval was authenticated: a password or
+SSO `login`, a `token` from a backend or an external issuer, or an API `key`.
+`key`: The API key or service through which the approval was decided: it either sent
+the button click or issued the token used for it.
+`edited`: The message's `edited` timestamp when a button click decided the approval.
 `counts`: The poll's current vote counts. Omitted if the poll no longer exists."""
 
 ClosedStatus = Literal["done", "cancelled", "failed"]
@@ -476,14 +480,14 @@ MessageClosedEvent = TypedDict("MessageClosedEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
 `from`: A case-sensitive user id. `.` and `..` are not allowed.
-`target`: A sequence number: the position of an entry, such as a message or an edit,
-in its conversation.
+`target`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
 `body`: The current message body. Omitted if the message has since been deleted.
 `stream`: The final status of a streamed message.
 `mentions`: If present, `mentions` and `mentions_all` replace the message's previous
@@ -632,9 +636,9 @@ ErrorCode = Literal["bad_request", "unknown_op", "hello_required", "already_hell
 """A machine-readable error code."""
 
 TokenReason = Literal["password_reset", "removal_pending", "account_removed", "login_too_old", "muted", "bad_new_otp"]
-"""A machine-readable refinement of the error code. `login_too_old` and `muted` refine
-`forbidden`, `bad_new_otp` refines `bad_otp`, and the others refine `bad_token`.
-Ignore unknown values."""
+"""A machine-readable error subcode. `login_too_old` and `muted` accompany `forbidden`,
+`bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore
+unknown values."""
 
 ErrorEvent = TypedDict("ErrorEvent", {
     "ev": Literal["error"],
@@ -652,8 +656,8 @@ ErrorEvent = TypedDict("ErrorEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `code`: A machine-readable error code.
-`reason`: A machine-readable refinement of the error code. `login_too_old` and
-`muted` refine `forbidden`, `bad_new_otp` refines `bad_otp`, and the others refine
+`reason`: A machine-readable error subcode. `login_too_old` and `muted` accompany
+`forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany
 `bad_token`. Ignore unknown values.
 `text`: A human-readable message. The wording may change, so use `code` and `reason`
 to handle errors.
@@ -693,7 +697,7 @@ PresenceBatchEvent = TypedDict("PresenceBatchEvent", {
     "conv": str,
     "presence": list[Presence],
 })
-"""Presence changes in a watched group.
+"""Presence changes of a group's members.
 
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
@@ -752,7 +756,8 @@ a cursor.
 empty string removes the avatar.
 `role`: A user's server-wide role. An `admin` has owner permissions in every group.
 A `service` is a bot or backend, and may also act on behalf of other users.
-`operator`: True if the user is an operator as well as an admin.
+`operator`: True if the user is an operator: an admin who can also manage API keys,
+webhooks and the cluster.
 `disabled`: If true, the user cannot log in.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
@@ -800,13 +805,13 @@ UnreadReply = TypedDict("UnreadReply", {
 })
 """An unread reply in a thread that the caller participates in.
 
-`thread`: A sequence number: the position of an entry, such as a message or an edit,
-in its conversation.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`thread`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `from`: A case-sensitive user id. `.` and `..` are not allowed.
-`target`: The seq of the edited reply, if `seq` refers to an edit that added the
-mention.
+`target`: The seq of the edited reply. Present if an edit added the mention, in
+which case `seq` identifies that edit.
 `mention`: True if the reply mentions the caller."""
 
 ConvPreferencesEvent = TypedDict("ConvPreferencesEvent", {
@@ -832,8 +837,8 @@ Defaults to `main`.
 `draft`: The user's unsent draft: any JSON object of at most 8 KiB.
 `notify`: A conversation's notification setting. `level` applies until the time
 `until`, and `then` applies afterwards.
-`unread_from`: A sequence number: the position of an entry, such as a message or an
-edit, in its conversation.
+`unread_from`: A sequence number: the position of a message or other stored event,
+such as an edit, in its conversation.
 `head`: A sequence number, or 0 for none."""
 
 BlockEvent = TypedDict("BlockEvent", {
@@ -876,7 +881,7 @@ ConvExpiredEvent = TypedDict("ConvExpiredEvent", {
     "conv": str,
     "first_seq": int,
 })
-"""Old entries were deleted by the retention policy.
+"""A conversation's old messages and events were deleted by the retention policy.
 
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
@@ -896,8 +901,8 @@ MsgAppendedEvent = TypedDict("MsgAppendedEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `offset`: The position of the appended text, in UTF-8 bytes."""
 
 ConvJoinedEvent = TypedDict("ConvJoinedEvent", {
@@ -997,8 +1002,8 @@ ImportedMessage = TypedDict("ImportedMessage", {
 streamed or imported. The server stores it byte for byte.
 `mentions_all`: Mentions all members. `here` does not trigger push notifications.
 `ts`: When the message was originally sent, in Unix milliseconds.
-`reply_to`: A sequence number: the position of an entry, such as a message or an
-edit, in its conversation.
+`reply_to`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
 `thread_only`: If true, the reply appears only in its thread. Ignored without
 `reply_to`.
 `edited`: Unix time in milliseconds. Imported messages keep their original
@@ -1009,11 +1014,12 @@ timestamps.
 `hook_creator`: A case-sensitive user id. `.` and `..` are not allowed.
 `actions`: Buttons that users can click with `msg.act`. Without `once`, the buttons
 form a poll.
-`once`: If true, the message is an approval: only the first click succeeds.
+`once`: If true, the message is an approval request: only the first button click
+succeeds.
 `for`: The users who may click a button. Defaults to all members.
 `counts`: The vote count for each button in `actions`. Omitted until the first vote.
-`decided`: The first click on an approval (a message with `once`), which decides the
-outcome."""
+`decided`: The outcome of an approval request (a message with `once`), decided by
+the first button click."""
 
 SettingFile = TypedDict("SettingFile", {
     "base64": str,
@@ -1066,7 +1072,8 @@ UploadTerms = TypedDict("UploadTerms", {
     "quota": NotRequired[int],
     "thumbnails": NotRequired[bool],
 })
-"""The server's upload limits, or `off` if uploads are disabled.
+"""The server's upload limits. If uploads are disabled, the `off` field gives the
+reason.
 
 `off`: The reason why uploads are disabled.
 `max_file`: The maximum file size in bytes.
@@ -1128,9 +1135,11 @@ deleted. In `conv.update`, 0 removes the group's own retention period.
 `server_name`: A display name.
 `default_groups`: The groups that new users join automatically. Present only if the
 user has the `find` permission.
-`uploads`: The server's upload limits, or `off` if uploads are disabled.
+`uploads`: The server's upload limits. If uploads are disabled, the `off` field
+gives the reason.
 `search`: True if message search (`msg.search`) is enabled.
-`operator`: True if the user is an operator as well as an admin.
+`operator`: True if the user is an operator: an admin who can also manage API keys,
+webhooks and the cluster.
 `password_reset`: Present if the password was changed through a reset link in the
 last 30 days. Inform the user.
 `cluster_version`: The cluster version, which determines the accepted commands and
@@ -1157,11 +1166,11 @@ Mention = TypedDict("Mention", {
 })
 """An unread message that mentions the caller.
 
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `from`: A case-sensitive user id. `.` and `..` are not allowed.
-`target`: The seq of the edited message, if `seq` refers to an edit that added the
-mention."""
+`target`: The seq of the edited message. Present if an edit added the mention, in
+which case `seq` identifies that edit."""
 
 Message = TypedDict("Message", {
     "conv": str,
@@ -1200,8 +1209,8 @@ Message = TypedDict("Message", {
 """A message in its current state, with all edits applied.
 
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
@@ -1225,25 +1234,27 @@ reactions, pin, buttons or link preview.
 distinct reactions.
 `actions`: Buttons that users can click with `msg.act`. Without `once`, the buttons
 form a poll.
-`once`: If true, the message is an approval: only the first click succeeds.
+`once`: If true, the message is an approval request: only the first button click
+succeeds.
 `for`: The users who may click a button. Defaults to all members.
 `counts`: The vote count for each button in `actions`. Omitted until the first vote.
-`decided`: The first click on an approval (a message with `once`), which decides the
-outcome.
+`decided`: The outcome of an approval request (a message with `once`), decided by
+the first button click.
 `chosen`: The button that the caller voted for. Omitted in search results, mention
 lists and reports.
-`reply_to`: A sequence number: the position of an entry, such as a message or an
-edit, in its conversation.
+`reply_to`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
 `reply_to_user`: The author of the `reply_to` message. The reply counts as a mention
-of that user. Omitted if the author is `from`.
+of that user. Omitted if the sender replied to their own message.
 `thread`: The seq of the thread's root message.
 `thread_only`: If true, display the reply only in its thread.
 `participants`: The thread's participants at the time of this reply. Present only
 with `thread_only`."""
 
 Entry = Union[Message, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageActedEvent, MessageClosedEvent]
-"""An item in `messages`: either a message in its current state (without `ev`), or
-another conversation entry, in the format of the event named by `ev`."""
+"""An item in a conversation's history (`messages`). An item without `ev` is a message
+in its current state. An item with `ev` is a stored event of that type, such as an
+edit or a membership change."""
 
 SyncRow = TypedDict("SyncRow", {
     "conv": str,
@@ -1288,7 +1299,8 @@ SyncRow = TypedDict("SyncRow", {
     "more_unfinished": NotRequired[Literal[True]],
     "marks_changed": NotRequired[Literal[True]],
 })
-"""The changes to one conversation, covering the entries from `from_seq` to `to_seq`.
+"""The changes to one conversation, covering the messages and events from `from_seq` to
+`to_seq`.
 
 `conv`: A conversation id. Clients must treat it as opaque.
 `kind`: The conversation type.
@@ -1299,9 +1311,10 @@ the topic.
 `open`: If true, any user who knows the group's id may join.
 `public`: True if the group was created with `public`. See `conv.put`.
 `role`: A member's role in a group.
-`start`: Present if the id was reused after a conversation was deleted. Entries
-before this seq belonged to the deleted conversation.
-`joined_after`: The seq after which the caller became a member.
+`start`: Present if the id was reused after a conversation was deleted. Sequence
+numbers below this value belonged to the deleted conversation.
+`joined_after`: The conversation's latest seq just before the caller became a
+member.
 `first_seq`: The oldest seq that is still available in the conversation.
 `head`: A sequence number, or 0 for none.
 `delivered`: A sequence number, or 0 for none.
@@ -1337,13 +1350,13 @@ empty string removes the avatar.
 client may not have it yet.
 `messages`: See the field of the same name in the response to `msg.history`.
 `changed`: See the field of the same name in the response to `msg.history`.
-`from_seq`: A sequence number: the position of an entry, such as a message or an
-edit, in its conversation.
+`from_seq`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
 `to_seq`: A sequence number, or 0 for none.
-`complete`: True if the result covers all entries after `since`, up to the latest
-seq (`head`).
-`unfinished`: Messages that are still streaming and are in neither `messages` nor
-`changed`, with their text so far.
+`complete`: True if the result covers all messages and events after `since`, up to
+the latest seq (`head`).
+`unfinished`: Messages that are still streaming, with their text so far. Excludes
+those already listed in `messages` or `changed`.
 `more_unfinished`: True if `unfinished` was truncated.
 `marks_changed`: True if members' read or delivery positions changed since the
 cursor. Call `conv.members` to refresh them."""
@@ -1389,8 +1402,8 @@ Ack = TypedDict("Ack", {
 """The response to `msg.send`.
 
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds.
@@ -1403,12 +1416,13 @@ Entered = TypedDict("Entered", {
     "id": NotRequired[str],
     "ts": NotRequired[int],
 })
-"""The response to a command that adds an entry to the conversation.
+"""The response to a command that stores an event, such as an edit, in the
+conversation's history.
 
 `conv`: A conversation id. Clients must treat it as opaque.
 `changed`: False if there was nothing to change.
-`seq`: The seq of the new entry. `seq`, `id` and `ts` are omitted if nothing
-changed, or if members were added to a large group.
+`seq`: The seq of the event that the command stored. `seq`, `id` and `ts` are
+omitted if nothing changed, or if members were added to a large group.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds."""
@@ -1422,16 +1436,18 @@ Page = TypedDict("Page", {
     "first_seq": int,
     "more": bool,
 })
-"""The response to `msg.history`. It covers the entries from `from_seq` to `to_seq`.
+"""The response to `msg.history`. It covers the messages and events from `from_seq` to
+`to_seq`.
 
 `conv`: A conversation id. Clients must treat it as opaque.
 `messages`: Messages in their current state, and system messages, in ascending seq
 order. With `entries`, also includes edits, deletions, reactions, pins and button
 clicks.
-`changed`: The current state of messages before `from_seq` that were changed by
-entries in this page's range, in ascending seq order. Present only when catching up.
-`from_seq`: A sequence number: the position of an entry, such as a message or an
-edit, in its conversation.
+`changed`: Older messages (before `from_seq`) that were modified by events in this
+page's range. They are returned in their current state, in ascending seq order.
+Present only when reading forward with `after`.
+`from_seq`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
 `to_seq`: A sequence number, or 0 for none.
 `first_seq`: The oldest seq that is still available in the conversation.
 `more`: True if more messages exist in the requested direction."""
@@ -1517,9 +1533,10 @@ the topic.
 `open`: If true, any user who knows the group's id may join.
 `public`: True if the group was created with `public`. See `conv.put`.
 `role`: A member's role in a group.
-`start`: Present if the id was reused after a conversation was deleted. Entries
-before this seq belonged to the deleted conversation.
-`joined_after`: The seq after which the caller became a member.
+`start`: Present if the id was reused after a conversation was deleted. Sequence
+numbers below this value belonged to the deleted conversation.
+`joined_after`: The conversation's latest seq just before the caller became a
+member.
 `first_seq`: The oldest seq that is still available in the conversation.
 `head`: A sequence number, or 0 for none.
 `delivered`: A sequence number, or 0 for none.
@@ -1607,8 +1624,8 @@ Ban = TypedDict("Ban", {
 """A banned user, who cannot rejoin the group unless an admin adds them.
 
 `user`: A case-sensitive user id. `.` and `..` are not allowed.
-`removed`: True if an admin removed the user. Such a ban remains after a timeout
-ends.
+`removed`: True if an admin removed the user from the group. The user then stays
+banned even after any timeout ends.
 `muted_until`: Unix time in milliseconds."""
 
 BanPage = TypedDict("BanPage", {
@@ -1742,8 +1759,8 @@ MatchedMessage = TypedDict("MatchedMessage", {
 """A search result from `msg.search`.
 
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
@@ -1767,17 +1784,18 @@ reactions, pin, buttons or link preview.
 distinct reactions.
 `actions`: Buttons that users can click with `msg.act`. Without `once`, the buttons
 form a poll.
-`once`: If true, the message is an approval: only the first click succeeds.
+`once`: If true, the message is an approval request: only the first button click
+succeeds.
 `for`: The users who may click a button. Defaults to all members.
 `counts`: The vote count for each button in `actions`. Omitted until the first vote.
-`decided`: The first click on an approval (a message with `once`), which decides the
-outcome.
+`decided`: The outcome of an approval request (a message with `once`), decided by
+the first button click.
 `chosen`: The button that the caller voted for. Omitted in search results, mention
 lists and reports.
-`reply_to`: A sequence number: the position of an entry, such as a message or an
-edit, in its conversation.
+`reply_to`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
 `reply_to_user`: The author of the `reply_to` message. The reply counts as a mention
-of that user. Omitted if the author is `from`.
+of that user. Omitted if the sender replied to their own message.
 `thread`: The seq of the thread's root message.
 `thread_only`: If true, display the reply only in its thread.
 `participants`: The thread's participants at the time of this reply. Present only
@@ -1832,8 +1850,8 @@ ListedMessage = TypedDict("ListedMessage", {
 """A message in a list that spans conversations.
 
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
@@ -1857,17 +1875,18 @@ reactions, pin, buttons or link preview.
 distinct reactions.
 `actions`: Buttons that users can click with `msg.act`. Without `once`, the buttons
 form a poll.
-`once`: If true, the message is an approval: only the first click succeeds.
+`once`: If true, the message is an approval request: only the first button click
+succeeds.
 `for`: The users who may click a button. Defaults to all members.
 `counts`: The vote count for each button in `actions`. Omitted until the first vote.
-`decided`: The first click on an approval (a message with `once`), which decides the
-outcome.
+`decided`: The outcome of an approval request (a message with `once`), decided by
+the first button click.
 `chosen`: The button that the caller voted for. Omitted in search results, mention
 lists and reports.
-`reply_to`: A sequence number: the position of an entry, such as a message or an
-edit, in its conversation.
+`reply_to`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation.
 `reply_to_user`: The author of the `reply_to` message. The reply counts as a mention
-of that user. Omitted if the author is `from`.
+of that user. Omitted if the sender replied to their own message.
 `thread`: The seq of the thread's root message.
 `thread_only`: If true, display the reply only in its thread.
 `participants`: The thread's participants at the time of this reply. Present only
@@ -1898,7 +1917,7 @@ UploadState = TypedDict("UploadState", {
 `user`: A case-sensitive user id. `.` and `..` are not allowed.
 `conv`: The conversation that the file was uploaded to. Omitted for the owner's
 avatar.
-`seq`: The seq of the entry that the file is attached to.
+`seq`: The seq of the message or other conversation event that uses the file.
 `size`: The file size in bytes.
 `expires`: Unix time in milliseconds."""
 
@@ -1987,8 +2006,8 @@ Hook = TypedDict("Hook", {
 `active`: False if the creator no longer has the permissions that the webhook
 requires.
 `refused`: Unix time in milliseconds.
-`refusal`: The error message of the most recently rejected post. `refused` holds its
-timestamp."""
+`refusal`: The error message from the last time that a post to this webhook was
+rejected. The `refused` field holds that time."""
 
 HookList = TypedDict("HookList", {
     "hooks": list[Hook],
@@ -2007,8 +2026,8 @@ Report = TypedDict("Report", {
 """A user's report, with a copy of the message at the time it was reported.
 
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `title`: A group's title.
 `reporter`: A case-sensitive user id. `.` and `..` are not allowed.
 `ts`: Unix time in milliseconds.
@@ -2059,7 +2078,8 @@ UserInfo = TypedDict("UserInfo", {
 empty string removes the avatar.
 `role`: A user's server-wide role. An `admin` has owner permissions in every group.
 A `service` is a bot or backend, and may also act on behalf of other users.
-`operator`: True if the user is an operator as well as an admin.
+`operator`: True if the user is an operator: an admin who can also manage API keys,
+webhooks and the cluster.
 `disabled`: If true, the user cannot log in.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
@@ -2104,7 +2124,8 @@ User = TypedDict("User", {
 empty string removes the avatar.
 `role`: A user's server-wide role. An `admin` has owner permissions in every group.
 A `service` is a bot or backend, and may also act on behalf of other users.
-`operator`: True if the user is an operator as well as an admin.
+`operator`: True if the user is an operator: an admin who can also manage API keys,
+webhooks and the cluster.
 `disabled`: If true, the user cannot log in.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
@@ -2241,11 +2262,11 @@ before the server tracked sessions.
 `began_ms`: Unix time in milliseconds.
 `renewed_ms`: When the session's latest token was issued.
 `expires_ms`: When the session expires. An expired session is listed only while it
-has a push device (`pushes`).
+still has a device registered for push notifications (`pushes`).
 `address`: The IPv4 address or IPv6 /64 prefix that requested the latest token.
 `agent`: The `User-Agent` header of the latest token request. The value is
 client-supplied and unverified.
-`pushes`: True if the session has registered a push device."""
+`pushes`: True if the session has registered a device for push notifications."""
 
 LoginList = TypedDict("LoginList", {
     "logins": list[ListedLogin],
@@ -2291,7 +2312,7 @@ Survives = TypedDict("Survives", {
 """Fault tolerance: how many more nodes or zones can fail, in the worst case, while
 every shard keeps an up-to-date quorum.
 
-`zones`: Absent if no node has a zone."""
+`zones`: How many more zones can fail. Absent if no node has a zone."""
 
 Versions = TypedDict("Versions", {
     "lowest": int,
@@ -2324,7 +2345,8 @@ Node = TypedDict("Node", {
 `lag`: Replication lag: committed Raft log entries that the node has not received or
 applied, excluding the most recent entries.
 `purging`: The number of shards from which the node has yet to purge deleted data.
-`versions`: Absent while the node is down.
+`versions`: The cluster versions that the node supports. Absent while the node is
+down.
 `files_problem`: The file store error that the node reports."""
 
 Job = TypedDict("Job", {
@@ -2388,7 +2410,8 @@ case, while every shard keeps an up-to-date quorum.
 `advice`: Recommended actions, most urgent first.
 `cluster_version`: The active cluster version, which determines the commands and
 fields that nodes may use.
-`map_version`: Increases with each change to the cluster map.
+`map_version`: Increases with each change to the cluster map (the list of nodes and
+the placement of shards).
 `controller`: The node that leads the control group. If absent, the response shows
 only the responding node's view: all Raft groups count as `unsettled`, and clients,
 lag and jobs are unknown.
@@ -2405,8 +2428,8 @@ StopCheck = TypedDict("StopCheck", {
 replicas.
 
 `obstacles`: Human-readable reasons why stopping the node is unsafe.
-`probed`: Only replicas that synced a probe write were counted. Absent if the node
-runs 1.0.0."""
+`probed`: Whether the check counted only replicas that synced a test write to disk.
+Absent if the node runs 1.0.0."""
 
 NodeOption = TypedDict("NodeOption", {
     "node": int,
@@ -2429,12 +2452,12 @@ Setting = TypedDict("Setting", {
 
 `options`: The nodes whose startup option differs from the setting and is ignored.
 Lists all nodes if the setting is `undecided`.
-`problem`: Why this node cannot use the value."""
+`problem`: Why this node cannot use the setting's value."""
 
 Settings = TypedDict("Settings", {
     "settings": list[Setting],
 })
-"""All settings after the request."""
+"""The current cluster-wide settings."""
 
 Backup = TypedDict("Backup", {
     "to": str,
@@ -2513,11 +2536,11 @@ ActivityPoint = TypedDict("ActivityPoint", {
 `ts`: Unix time in milliseconds.
 `duration_s`: How many seconds of the interval starting at `ts` were measured.
 `nodes`: The minimum number of nodes that were up.
-`messages`: Messages stored.
+`messages`: The number of messages stored during the interval.
 `errors`: Commands that failed with `internal`, `timeout` or `unavailable`.
 `connections`: The peak number of open connections.
 `free_bytes`: The minimum free disk space on any node.
-`delivery_ms`: Absent if no message was delivered."""
+`delivery_ms`: Message delivery latency. Absent if no message was delivered."""
 
 Activity = TypedDict("Activity", {
     "node": int,
@@ -2528,7 +2551,7 @@ Activity = TypedDict("Activity", {
 omitted.
 
 `node`: The responding node.
-`step_s`: Seconds from one point to the next."""
+`step_s`: The interval between data points, in seconds."""
 
 Replica = TypedDict("Replica", {
     "node": int,
@@ -2569,7 +2592,7 @@ is `unknown` and the optional fields are absent.
 `hidden`: The message is older than the history that the member can read.
 `notify`: Which messages trigger a notification for the user.
 `muted`: The member is timed out and cannot send messages.
-`attention`: Why the message should notify the member.
+`attention`: Why the member should be notified of the message.
 `push`: The push notification status. `sent` means that the message is unread, and a
 notification was sent for it or for a later message.
 `active`: The member is active, so push notifications are deferred.
@@ -2592,8 +2615,8 @@ Delivery = TypedDict("Delivery", {
 """The delivery status of a message, for a page of up to 100 members sorted by user id.
 
 `conv`: A conversation id. Clients must treat it as opaque.
-`seq`: A sequence number: the position of an entry, such as a message or an edit, in
-its conversation.
+`seq`: A sequence number: the position of a message or other stored event, such as
+an edit, in its conversation.
 `state`: `no_message` means that the seq belongs to a system message or to a change
 such as an edit. An `expired` message has no `from` and no `ts`.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
@@ -2634,7 +2657,7 @@ ServiceKey = TypedDict("ServiceKey", {
 ServiceKeys = TypedDict("ServiceKeys", {
     "keys": list[ServiceKey],
 })
-"""All API keys after the request, sorted by name."""
+"""The current API keys, sorted by name."""
 
 NewServiceKey = TypedDict("NewServiceKey", {
     "name": str,
@@ -2673,7 +2696,8 @@ KeyTrace = TypedDict("KeyTrace", {
     "accounts": list[TracedAccount],
     "next": NotRequired[str],
 })
-"""One page of what an API key has created. Only the first page lists webhooks.
+"""One page of the credentials and other access that an API key has created. Only the
+first page lists webhooks.
 
 `next`: The cursor for the next page, to pass as `after`. Omitted on the last page."""
 
@@ -2691,7 +2715,7 @@ ResetLink = TypedDict("ResetLink", {
     "expires": int,
     "link": str,
 })
-"""The response of `user.reset`, plus a password reset link to this node's web client.
+"""The response to `user.reset`, plus a password reset link to this node's web client.
 
 `user`: A case-sensitive user id. `.` and `..` are not allowed.
 `expires`: Unix time in milliseconds."""
@@ -2729,7 +2753,7 @@ or rotated.
 Webhooks = TypedDict("Webhooks", {
     "webhooks": list[Webhook],
 })
-"""All webhooks after the request."""
+"""The current list of webhooks."""
 
 SecondFactor = TypedDict("SecondFactor", {
     "enabled": bool,
