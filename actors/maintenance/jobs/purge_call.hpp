@@ -118,8 +118,8 @@ private:
   mono_ms since_;
   std::set<node_id> purging_;        // nodes that are still purging text
   std::optional<mono_ms> purged_at_; // when `purging_` became empty
-  // The last file deletion error. Only shard leaders report it, but their
-  // followers cannot complete the purge either.
+  // The last error from deleting an uploaded file. Only shard leaders delete
+  // files, but the error keeps the purge incomplete on their followers too.
   std::string file_problem_;
   std::map<shard_id, log_index> entries_;
   std::map<node_id, node_purge> nodes_;
