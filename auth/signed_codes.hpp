@@ -63,8 +63,8 @@ struct file_claims {
                                     std::string_view code, unix_ms now,
                                     file_claims& out);
 
-/// Signs a link preview. The code is valid for limits::upload_lifetime, which
-/// is how long the preview's image is kept if it is never sent.
+/// Returns a signed link preview. It is valid for limits::upload_lifetime,
+/// which is how long the preview's image is kept if it is never sent.
 [[nodiscard]] std::string make_card_code(const token_authority& tokens,
                                          const link_card& card, unix_ms now);
 

@@ -110,8 +110,8 @@ export class Notifications {
       url: endpoint,
       p256dh,
       auth,
-      // Ask for silent pushes that dismiss read notifications. Browsers other than Chromium revoke the subscription
-      // after pushes that show nothing.
+      // Ask for silent pushes that dismiss a notification once its message is read. Browsers other than Chromium revoke
+      // the subscription after pushes that show nothing.
       ...(globalThis.navigator?.userAgentData && { clears: true }),
     });
   }

@@ -9,7 +9,7 @@
 namespace caucus {
 
 /// Each hasher handles one password at a time. Client IP prefixes are served
-/// round-robin. Every second slot is reserved for authenticated users, so that
+/// round-robin. Every other turn is reserved for authenticated users, so that
 /// a flood of login attempts cannot starve them.
 ///
 /// Requests fail with errc::unavailable if the queue is full, they have waited

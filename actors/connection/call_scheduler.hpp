@@ -193,7 +193,8 @@ public:
   [[nodiscard]] bool is_idle() const { return queue_.empty() && !lease_; }
   [[nodiscard]] std::size_t in_flight() const { return in_flight_; }
   /// The number of this connection's requests that count towards the I/O
-  /// thread's in-flight limit (the window), or are waiting for it.
+  /// thread's in-flight limit (the window), or are queued because of that
+  /// limit.
   [[nodiscard]] std::size_t window_demand() const { return wanting_window_; }
 
 private:

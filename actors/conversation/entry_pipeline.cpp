@@ -125,7 +125,8 @@ void entry_pipeline::answer_stream(const stream_outcome& outcome,
 }
 
 /// Load shedding: returns false if a new conversation entry would be delayed
-/// too long. Callers who already have a queued entry are rejected first.
+/// too long. The allowed delay is shorter if the caller already has a queued
+/// entry.
 bool entry_pipeline::admit_entry(const user_id& caller) const {
   const auto wait
     = context_.pacer.wait_ms(mono_now(context_.self), drafts_.size());

@@ -81,8 +81,8 @@ struct invites_query {
   std::string code{};
   user_id creator{}; // ignored if `viewer` is an admin of `conv`
   conv_id conv{};
-  // Each listed invite shows whether this user is a member of its group, or has
-  // reserved the invite.
+  // Each listed invite shows whether this user is a member of its group, or
+  // reserved a use of the invite when registering.
   user_id viewer{};
   unix_ms now_ms = 0;
 };

@@ -50,8 +50,8 @@ public:
     return i == entries_.end() ? nullptr : &i->second;
   }
 
-  /// Adds or updates a connection. `again` marks an old connection that is
-  /// reported to a new leader, and is ignored for a known connection.
+  /// Adds or updates a connection. `again` means that an existing connection is
+  /// being reported to a new leader. An update keeps the stored `again`.
   entry& up(const user_id& user, session_id id, node_id node, bool again,
             std::optional<bool> is_active = {}) {
     auto& x = entries_[user];
@@ -127,8 +127,8 @@ public:
     return true;
   }
 
-  /// Removes the user and returns true if the actor may stop: it has handled
-  /// every forwarded message, and the user has no connections.
+  /// Removes the user and returns true if their presence actor may stop: it has
+  /// handled every forwarded message, and the user has no connections.
   bool release(child_id id, std::uint64_t handled) {
     const auto i = by_id_.find(id);
     if (i == by_id_.end())

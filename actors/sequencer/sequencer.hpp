@@ -25,7 +25,8 @@ using high_water_mark_writer_actor = caf::typed_actor<
 load_high_water_mark(storage::node_store& store);
 
 /// After an idle period, a new message waits for this actor's write before it
-/// reaches the Raft log. Slow-disk detection must therefore cover `stats` too.
+/// reaches the Raft log. Slow-disk detection must therefore also monitor these
+/// writes, which are recorded in `stats`.
 high_water_mark_writer_actor spawn_high_water_mark_writer(
   caf::actor_system& system, storage::node_store* store, fatal_handler fatal,
   std::shared_ptr<disk_stats> stats = std::make_shared<disk_stats>());

@@ -37,8 +37,7 @@ inline bool advance_marks(member_row& member, mark_pair wanted,
                           message_seq head, bool hidden) {
   auto read = std::max(member.read, std::min(wanted.read, head));
   // Advance the read position past the member's own messages that directly
-  // follow it. A client may have sent such a message after this read receipt,
-  // and yet the message was applied first.
+  // follow it. Such a message may have overtaken this read receipt.
   for (const auto& own : member.sent_ahead)
     if (own.seq == next_seq(read) && own.count == 1)
       read = own.seq;

@@ -11,8 +11,8 @@ concept one_of = (std::is_same_v<T, Commands> || ...);
 
 /// Returns true for Raft commands that are allowed on a nearly full disk. A
 /// client must not be able to fill the remaining space. A command that adds a
-/// database row is therefore allowed only if it undoes something, which cannot
-/// be repeated.
+/// database row is therefore allowed only if it undoes an earlier action,
+/// because each action can be undone only once.
 struct full_disk_rules {
   // These commands add data, so they are rejected on a full disk.
   bool operator()(

@@ -137,8 +137,8 @@ struct job_queue {
   /// for the purge itself.
   ///
   /// `started_ms` is when this leader last started a purge, or 0. Without it,
-  /// every deletion timestamped by a lagging clock, such as the one that
-  /// expires messages, would trigger a purge.
+  /// every deletion timestamped by a lagging clock, such as the message
+  /// retention clock, would trigger a purge.
   [[nodiscard]] bool needs_purge(unix_ms now,
                                  std::chrono::milliseconds interval,
                                  unix_ms started_ms = 0) const {

@@ -337,9 +337,8 @@ struct user_commands : state_machine {
       return;
     auto& kept = devices.given_up;
     for (const auto& failed : command.given_up) {
-      // Replace the records of failed push notifications that the new record
-      // covers, so that one busy conversation cannot evict the records of
-      // others.
+      // A push failure replaces earlier ones with the same conversation, device
+      // and starting seq. Otherwise one busy conversation could fill the list.
       std::erase_if(kept, [&failed](const failed_push& old) {
         return old.conv == failed.conv && old.device == failed.device
                && old.after == failed.after;

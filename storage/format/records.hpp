@@ -36,8 +36,8 @@ struct credentials_row {
   std::string password_hash{};
   token_rule tokens{};
   /// When the user lost their login method. An activation link created after
-  /// this time can set a new password. 0 if the user can log in, or never
-  /// could.
+  /// this time can set a new password. 0 if the user has a login method, or has
+  /// never had one.
   unix_ms reset_ms = 0;
   /// The creation time of the most recently used activation link.
   unix_ms invited_ms = 0;

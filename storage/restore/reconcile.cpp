@@ -256,8 +256,9 @@ private:
   }
 
   /// Whether an item in a user's conversation list agrees with the conversation
-  /// itself. The item's version is a seq. One beyond the conversation's latest
-  /// seq is a mismatch too, because the next update would be ignored as older.
+  /// itself. The item's version is a seq. A version above the conversation's
+  /// latest seq is a mismatch too, because the next update would be ignored as
+  /// older.
   bool matches_conversation(const user_id& user, const membership_row& row) {
     const auto conv = state_.conversation(row.conv);
     if (!conv) {

@@ -156,7 +156,7 @@ private:
                     position);
   }
 
-  /// Returns the conversation, or nullopt unless the user is a member. Only its
+  /// Returns the conversation, or nullopt if the user is not a member. Only its
   /// id and its oldest readable seq (`first_seq`) are set.
   const std::optional<conversation_row>& find_readable(const conv_id& conv) {
     const auto [known, is_new] = readable_.try_emplace(conv);

@@ -129,7 +129,7 @@ task<user_id> admit_by_claims(account_steps& steps, sign_on_account person) {
 task<user_id> find_bound_account(account_steps& steps, sign_on_account person,
                                  user_id removed) {
   const auto shard = shard_of_identity(person.identity);
-  // Binding the SSO identity to an empty user id only looks up its account.
+  // With an empty user id, `bind_identity` is just a lookup.
   if (removed.value().empty()) {
     const auto known
       = AWAIT(steps.commit(shard, bind_identity{person.identity, {}, {}}));

@@ -8,8 +8,9 @@
 
 namespace caucus {
 
-/// A component of every controller. Signing keys are never written to a Raft
-/// log, so a copy of the database does not contain them.
+/// Manages the token signing keys for a node's controller actor. Signing keys
+/// are never written to a Raft log, so a copy of the database does not contain
+/// them.
 class signing_key_manager : actor_scoped {
 public:
   explicit signing_key_manager(controller_core& core);

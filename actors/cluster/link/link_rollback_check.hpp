@@ -12,8 +12,8 @@ namespace caucus {
 
 /// Exchanges and verifies records of each node's synced writes (disk histories)
 /// in a cluster link's handshakes and batches, to detect a rolled-back data
-/// directory. A rejection stays in the node's status until the peer is accepted
-/// or leaves the cluster map.
+/// directory. If a peer fails the check, the node's status shows a problem
+/// until that peer passes or leaves the cluster map.
 class link_rollback_check {
 public:
   link_rollback_check(node_services& services, node_id peer)

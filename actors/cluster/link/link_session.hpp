@@ -168,8 +168,8 @@ private:
 };
 
 /// Tracks requests that await a response from the peer. Request numbers
-/// increase within one connection, so one number separates sent from unsent
-/// requests.
+/// increase within one connection, so all requests above the last sent number
+/// are unsent.
 template <class CancelToken>
 class link_requests {
 public:

@@ -25,7 +25,7 @@ bool fan_out_queue::push(fan_out frame, mono_ms now) {
   auto& longest = std::ranges::max_element(flows_, {}, bytes_of)->second;
   // Replace the largest queue with a `heads` event, which prompts clients to
   // sync, but only if that frees a useful amount of memory. Otherwise every
-  // push would repeat the linear search above.
+  // call would repeat the linear search above.
   if (longest.bytes > bytes_ / 1024 && replace_by_heads(longest))
     return true;
   *this = {};

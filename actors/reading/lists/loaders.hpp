@@ -9,7 +9,8 @@
 // bytes, and must be unique across shards. Pages are sorted by position.
 //
 // A page ends after scanning limits::list_keys_max keys, and its cursor may
-// then reveal a skipped position. Ranges must therefore contain no secret keys.
+// then reveal a skipped position. The row keys in a range must therefore
+// contain nothing confidential.
 #pragma once
 
 #include "actors/messages/list_messages.hpp"

@@ -335,7 +335,7 @@ private:
       return;
     // Report which shards this node leads, but only after notifying the shard
     // actors that the peer is connected. The peer responds with its client
-    // connections, which must not reach them before that notification.
+    // connections, and the shard actors must receive the notification first.
     if (const auto link = services_->actors.links.find(change.peer))
       self_->send(link, leader_report{services_->actors.node,
                                       leaders_.led_by(services_->actors.node)});

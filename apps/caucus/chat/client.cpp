@@ -393,7 +393,7 @@ void client::take_row(const row& from) {
   take_first_seq(conversation, from.first_seq);
   plan_fill(conversation, 0ms);
   load_open_texts(conversation);
-  // The summary's messages omit edit, reaction, pin and button click events.
+  // `from.messages` omits edit, reaction, pin and button click events.
   // This client shows those too, so it fetches them from the history.
   deliver(conversation, from.messages);
 }

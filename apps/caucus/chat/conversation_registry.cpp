@@ -52,8 +52,8 @@ void conversation::follow(const entry& one, const std::string& me) {
           && unread_replies.size() < limits::unread_replies_max)
         unread_replies.insert(one.seq);
     } else if (one.from == me && one.seq == read + 1) {
-      // As on the server, sending a message marks it as read if the sender had
-      // read everything before it.
+      // As on the server, the user's own message advances their read position
+      // if they have read all earlier messages.
       raise_read(one.seq, me);
     } else if (is_news && one.seq > read) {
       ++unread;

@@ -58,8 +58,8 @@ public:
     = 0;
 };
 
-/// Prints each event on one line: `[conversation] #seq time ...`. The client's
-/// own messages begin with `* `, errors with `! `.
+/// Prints each event on one line: `[conversation] #seq time ...`. Status lines
+/// begin with `* `, errors with `! `.
 class plain_view final : public view {
 public:
   explicit plain_view(std::ostream& out) : out_(out) {}

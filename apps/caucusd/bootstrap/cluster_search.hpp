@@ -34,9 +34,9 @@ struct search_deps {
 /// A split-brain check at startup, for a node that already has a cluster.
 /// Throws if another process runs a copy of this data directory, if the cluster
 /// has a member unknown to this node, or if this node last ran without a
-/// cluster port and another cluster has the same name. Only a single-node
-/// cluster that is about to grow runs discovery here, for
-/// limits::discovery_listen_time.
+/// cluster port and another cluster has the same name. Searching for other
+/// clusters takes limits::discovery_listen_time, and happens only if a
+/// single-node cluster is about to grow.
 void reject_name_conflict(neighbours& others, const identity& self,
                           const cluster_config& options);
 

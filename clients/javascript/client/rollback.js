@@ -5,8 +5,8 @@
 import { CaucusError } from "./errors.js";
 
 /**
- * Maximum number of conversations to try when checking whether the server's data was rolled back. The check gives up if
- * the user has left all of them.
+ * Maximum number of conversations to try when checking whether the server's data was rolled back. If the user can read
+ * none of them, the client assumes that there was no rollback.
  */
 const CANDIDATES_MAX = 10;
 /**

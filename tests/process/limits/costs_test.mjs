@@ -10,8 +10,8 @@ import { until } from "../lib/wait.mjs";
 
 const SIZE = 4999; // with the creator, the longest allowed member list (`limits::people_list_max`)
 const SECONDS = 4; // how long each attack lasts
-// The latency limit in ms; an idle machine needs a twentieth of it. Without rate limiting, the
-// groups in the first attack would take more than a minute to create.
+// The maximum chat latency during an attack, in ms. About 500 ms is normal on an idle machine. Without rate limiting,
+// the first test's groups would take over a minute to create.
 const LONG = 10000;
 
 const crowd = new Crowd();
@@ -86,7 +86,7 @@ async function flood(client, goOn, width, op, fields) {
 }
 
 /// Sends commands at a fixed rate, regardless of the responses. Sends raw frames, because
-/// validating so many usernames in this process would delay the other two users.
+/// validating so many usernames in this process would distort the measured chat latency.
 async function create(client, goOn) {
   const members = JSON.stringify(names);
   for (let rid = 1000; goOn(); ++rid) {

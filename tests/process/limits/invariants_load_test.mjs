@@ -134,7 +134,7 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
     // Another owner creates the link, so that it stays valid after `whale` leaves.
     scene.link = await shop.ask("invite.create", { conv, as: crowd[0] });
   if (needsHook) scene.hook = await shop.ask("hook.create", { conv, name: "Old" });
-  // Time out only one member, because the others must still be able to add reactions.
+  // Apply `conv.mute` to only one member, because the others must still be able to add reactions.
   if (op === "conv.mute") scene.members = [crowd[1]];
   if (needsFile) scene.file = (await whale.ask("file.begin", { conv, size: 1 })).id;
   if (undo) await run(commandNamed(undo), scene);

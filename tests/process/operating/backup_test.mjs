@@ -139,7 +139,7 @@ test("a backup is complete although leaders change", async t => {
   t.after(() => cluster.remove().finally(() => rmSync(dir, { recursive: true })));
   const [dead, node] = cluster.nodes;
   await dead.kill();
-  // Use the REST API, because the elections could finish before the `caucus` binary has started.
+  // The backup must begin during the failover. Use the REST API, because the CLI may start too slowly.
   const { body } = await call(node, adminToken(node), "POST", "admin/backup", { dir });
   assert.equal(body.complete, true, JSON.stringify(body));
 });

@@ -18,8 +18,8 @@ const tokenOfAnn = exchanges => exchanges.find(({ body }) => body?.op === "conv.
 const withNewRight = (name, value) =>
   name === "rights" && value.at?.(-1) === "cancel" ? [...value, "mention_all"] : value;
 
-/// Replaces the recorded `conv.join` by a `conv.add` from Ann. rc.1 let Dan join the group during a
-/// moderator's timeout, but later releases do not.
+/// Replaces the recorded `conv.join` by a `conv.add` from Ann. rc.1 let Dan join the group while a moderator had barred
+/// him from posting (`conv.mute`), but later releases do not.
 const withoutMutedJoin = exchanges =>
   exchanges.map(exchange =>
     exchange.body?.op !== "conv.join"
@@ -32,9 +32,8 @@ export function parseSession(text) {
   return { ...session, exchanges: withoutMutedJoin(exchanges), crashes: { data: afterWork } };
 }
 
-/// rc.1 stored incoming webhook tokens and invite codes in plaintext. Returns the node from `start`
-/// once the plaintext is gone from its data directory, so that the replayed requests use the
-/// migrated secrets.
+/// rc.1 stored incoming webhook tokens and invite codes in plaintext. Starts a node and returns it once the plaintext
+/// is gone from its data directory, so that the replayed requests use the migrated secrets.
 export async function hideSecrets(folder, { operator, exchanges }, start) {
   const secrets = [
     exchanges.find(({ body }) => body?.op === "invite.accept").body.code,

@@ -136,7 +136,7 @@ TEST_CASE("a connection that is given up immediately closes its socket") {
   REQUIRE(::socketpair(AF_UNIX, SOCK_STREAM, 0, sockets.data()) == 0);
   come_and_go(node.system, sockets[0]);
   // Check that both directions are closed (POLLHUP). An end-of-file alone would
-  // arrive in any case.
+  // not prove that the socket was closed.
   pollfd end{sockets[1], 0, 0};
   CHECK(::poll(&end, 1, 10'000) == 1);
   CHECK((end.revents & POLLHUP) != 0);

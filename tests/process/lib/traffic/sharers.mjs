@@ -52,8 +52,8 @@ export class Sharers {
     }
   }
 
-  /// Uploads to any node first, and after a failure only to ready nodes, like a load balancer. A
-  /// partitioned node takes 30 s to reject the three requests of one attempt.
+  /// Uploads to a random node. Retries use only ready nodes, as a load balancer would, because an upload to a
+  /// partitioned node takes 30 s to fail.
   async #upload(person, random) {
     const bytes = randomBytes(1 + random.below(200_000));
     let problem;
