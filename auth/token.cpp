@@ -130,7 +130,7 @@ bool token_authority::has_key_ended(std::optional<unix_ms> key_id,
 }
 
 /// Whether the unknown signing key `id` may still be propagating to this node.
-/// A key may also never arrive, because restoring a backup can lose it.
+/// The wait is limited, because the key may have been lost in a restore.
 bool token_authority::may_await_key(unix_ms id, unix_ms now) const {
   return id > now - in_ms(limits::token_key_spread_time) || is_cut_off_();
 }
@@ -284,8 +284,9 @@ constexpr std::size_t box_nonce_bytes = crypto_secretbox_NONCEBYTES;
 constexpr std::size_t box_overhead
   = box_nonce_bytes + crypto_secretbox_MACBYTES;
 
-/// Derives the encryption key from a signing key. The label has no zero byte,
-/// unlike every MAC input of `seal`, so a signed code cannot leak the result.
+/// Derives the encryption key by computing the MAC of `label` with a signing
+/// key. `seal` can never output the same MAC and so leak the key: its inputs
+/// always contain a zero byte, and `label` does not.
 auto derive_box_key(std::string_view secret_bytes) {
   constexpr unsigned char label[] = {'b', 'o', 'x'};
   std::array<unsigned char, crypto_secretbox_KEYBYTES> key{};

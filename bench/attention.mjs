@@ -1,5 +1,5 @@
-// Counts what receipts, reconnects and logins cost with the JavaScript SDK, and
-// fails if a count is above its limit. The process tests run smaller versions.
+// Measures the cost of receipts, reconnects and logins with the JavaScript SDK, and fails if a cost exceeds
+// its limit. The process tests run the same scenarios at a smaller scale.
 //
 // Usage: node attention.mjs RESULTS
 import { writeFileSync } from "node:fs";

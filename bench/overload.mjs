@@ -32,7 +32,8 @@ const NOISE_MS = 50;
 
 const [results, ...shapes] = process.argv.slice(2);
 
-/// Returns the message latency percentiles of two well-behaved users, and the median of each third of the period.
+/// Measures the message latency between two well-behaved users for `seconds`. Returns the percentiles, and in
+/// `thirds` the median latency at the start, middle and end of the run.
 async function timePair(pair, seconds) {
   const thirds = [];
   for (let i = 0; i < 3; ++i) {

@@ -1,6 +1,5 @@
-// Measures a cluster in which each user is on a random node: the bytes between
-// the nodes and their CPU time per message. scripts/bench/spread.sh runs it.
-// It takes the cluster and the client from the process tests.
+// Measures inter-node traffic and CPU time per message, with each user connected to a random node. Uses the
+// cluster and client helpers of the process tests. scripts/bench/spread.sh runs it.
 //
 // Usage: node spread.mjs RESULTS NODES SECONDS SHAPE...
 // A SHAPE is `idle`, or PAIRSxBYTES such as 128x1000. Each one prints a line,

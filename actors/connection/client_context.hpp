@@ -54,9 +54,9 @@ struct client_context {
   /// the I/O thread share.
   void arm_tick(mono_ms due);
 
-  /// Ensures that the connection dispatches queued work soon. Adding an
-  /// internal request and finishing a command do this, so handlers never have
-  /// to.
+  /// Schedules the connection's queued work to run soon. Command handlers need
+  /// not call this: it is called whenever an internal request is added or a
+  /// command finishes.
   void request_dispatch() {
     if (!std::exchange(will_dispatch, true))
       self->send(connection_actor{self}, caf::tick_atom_v);

@@ -14,7 +14,7 @@ namespace caucus {
 /// makes progress.
 class page_budget {
 public:
-  /// Uses the size limits that apply to every response except that of `sync`.
+  /// Uses the default page size limits. Only `sync` has different limits.
   page_budget() = default;
 
   [[nodiscard]] static page_budget of_sync() noexcept {

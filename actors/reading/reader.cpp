@@ -77,8 +77,8 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
     if (query.with_second_factor)
       if (const auto credentials = store.credentials(user))
         row->has_second_factor = credentials->second_factor.has_value();
-    // The recipient of a direct conversation is exempt from the limit on
-    // conversations per user, because each pair of users can have only one.
+    // The limit on conversations per user does not apply to the recipient of a
+    // direct conversation, because each sender can start only one with them.
     const bool is_limited
       = !query.adder.value().empty()
         && (query.kind == conv_kind::group || user == query.adder);

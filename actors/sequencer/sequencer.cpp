@@ -139,10 +139,10 @@ private:
                           "only one high-water mark write may be in flight");
           extending_ = false;
           logic_.high_water_mark_persisted(horizon_ms);
-          // Id timestamps must stay below the stored high-water mark. If the
-          // clock passed that mark during a slow disk sync, it would pass the
-          // next one too. To avoid starvation, give the waiting requests
-          // slightly older ids.
+          // Id timestamps must stay below the stored high-water mark, but the
+          // clock may have passed it during a slow disk sync. Storing a new
+          // mark could be just as slow and starve the waiting requests, so give
+          // them slightly older ids.
           retry(std::min(deps_.now(), horizon_ms - 1));
         },
         [this](const caf::error&) {

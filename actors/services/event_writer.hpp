@@ -8,7 +8,8 @@
 
 namespace caucus {
 
-/// EVENT WRITER: asks the event log every second for the lines that are due.
+/// EVENT WRITER: polls `event_log` every second, and writes the log lines that
+/// are ready.
 using event_writer_actor = caf::typed_actor<
   // INTERNAL: the next poll is due.
   caf::result<void>(caf::tick_atom)>;

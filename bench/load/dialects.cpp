@@ -135,9 +135,9 @@ private:
   }
 };
 
-/// NATS over a WebSocket: lines, and payloads whose length is in the line
-/// before. A WebSocket message may end in the middle of either. With `durable`,
-/// it uses a JetStream stream, which acknowledges.
+/// The NATS protocol over a WebSocket. Each payload follows a text line that
+/// gives its length, and both may span WebSocket messages. With `durable`,
+/// messages go to a JetStream stream, which acknowledges each one.
 class nats_dialect final : public dialect {
 public:
   explicit nats_dialect(bool durable) : durable_(durable) {}

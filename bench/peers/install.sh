@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# Downloads the chat servers that the benchmarks compare with into the cache of
-# Caucus. Debian packages are unpacked there, not installed, so that no service
-# starts and the machine stays unchanged. A second run is instant. If a server
-# cannot be fetched, the script reports it and continues.
+# Downloads the other chat servers for the comparison benchmarks into Caucus's cache directory. Debian
+# packages are only unpacked, so that no service starts and the machine stays unchanged. A second run is
+# instant. If a server cannot be fetched, the script reports it and continues.
 #
 # Usage: install.sh           Prints nothing if everything is there.
 set -euo pipefail

@@ -1,5 +1,6 @@
 // Wraps a C-Raft server ("the engine") in C++ types. Every configuration passed
-// to C-Raft lists the local server as a voter (workaround G5 in guards.hpp).
+// to C-Raft lists the local server as a voter, so that a newly promoted standby
+// cannot block elections (see G5 in guards.hpp).
 #pragma once
 
 #include "cluster/raft/craft_bridge.h"
@@ -57,7 +58,7 @@ struct engine_update {
 };
 
 /// One Raft server. Aborts if a leader contradicts committed entries or memory
-/// runs out (G9 in docs/internals/raft_engine.md). `now` must never decrease.
+/// runs out. `now` must never decrease.
 class engine {
 public:
   explicit engine(const peer_options& options);

@@ -24,9 +24,9 @@ struct token_facts {
   /// token. Revocation of external tokens is checked against `issued_ms`
   /// instead of `epoch`.
   std::uint64_t issuer = 0;
-  /// How many login sessions the user had started once this token's session was
-  /// recorded (`token_rule::last_serial`). 0 if the token belongs to no
-  /// recorded session.
+  /// The serial number of this token's login session: 1 for the user's first
+  /// session, and so on (`token_rule::last_serial`). 0 if the token belongs to
+  /// no recorded session.
   std::uint64_t serial = 0;
 
   static constexpr std::tuple added_fields{
@@ -75,9 +75,9 @@ struct token_rule {
   /// session is valid only while that session is in this list.
   std::vector<std::uint64_t> login_ids{};
   std::uint64_t last_serial = 0; // the number of sessions ever recorded
-  /// True if the user has revoked the old login sessions that the server never
-  /// recorded. Every token must then be in `login_ids`, even if it has no
-  /// `token_facts::serial`.
+  /// True if the user has revoked the tokens that predate session tracking
+  /// (those without a `token_facts::serial`). Only tokens in `login_ids` are
+  /// then valid.
   bool only_listed = false;
 
   static constexpr std::tuple added_fields{

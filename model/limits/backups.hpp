@@ -42,7 +42,8 @@ inline constexpr std::size_t backup_read_back_objects = 64;
 /// Timeout for a request to another node. On timeout, the node is treated as
 /// absent, or the backup fails.
 inline constexpr std::chrono::seconds backup_answer_time{15};
-/// How long a backup waits for a leader change before it is marked incomplete.
+/// How long a backup waits for every shard to have a leader. After that, the
+/// backup is marked incomplete.
 inline constexpr std::chrono::seconds backup_leader_wait{5};
 /// The polling interval while a backup waits for a shard's new leader.
 inline constexpr std::chrono::milliseconds backup_leader_pause{100};

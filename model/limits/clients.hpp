@@ -148,9 +148,9 @@ inline constexpr auto crowded_wait = 5s;
 /// Maximum users, and IP addresses, with rate-limit state on a node. Additional
 /// users and addresses are not limited.
 inline constexpr std::size_t counted_max = 500'000;
-/// The minimum number of insertions between two scans that evict idle
-/// rate-limit state. If more items than this survived the last scan, that
-/// number applies instead, which amortises the cost.
+/// Idle rate-limit state is evicted after this many insertions, or after as
+/// many insertions as there were items left by the last eviction, whichever is
+/// greater. This amortises the cost of the scan.
 inline constexpr std::size_t counted_sweep_min = 1024;
 /// Maximum IP networks or web origins in one command-line option. With more,
 /// the node does not start.

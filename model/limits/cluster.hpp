@@ -61,9 +61,9 @@ inline constexpr auto move_timeout = 30s;
 /// (exponential, with jitter).
 inline constexpr auto move_retry_min = 250ms;
 inline constexpr auto move_retry_max = 5s;
-/// How often the rebalancer looks for replicas that were removed from their
-/// Raft group, and checks that a non-voting replica it is waiting for still
-/// exists.
+/// The interval of two rebalancer checks: whether replicas remain after removal
+/// from their Raft group (orphans), and whether a new replica that is catching
+/// up still exists.
 inline constexpr auto orphan_interval = 10s;
 /// Maximum concurrent leadership transfers per node. The node keeps leading its
 /// other Raft groups meanwhile.

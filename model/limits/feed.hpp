@@ -22,8 +22,9 @@ inline constexpr std::size_t feed_rows_max = 2000;
 /// How long the server scans the event feed for matching events before it
 /// returns an empty page.
 inline constexpr std::chrono::seconds feed_search_time{3};
-/// Concurrent long-polling feed requests per node; at most 100 per API key.
-/// Webhooks are not counted. Exceeding the limit returns `unavailable`.
+/// Maximum concurrent long-polling feed requests: 500 per node, of which one
+/// API key may use a fifth. Webhooks are not counted. Exceeding the limit
+/// returns `unavailable`.
 inline constexpr fair_share feed_readers{500, 4};
 /// Minimum interval between wake-ups of a long-polling feed request.
 inline constexpr std::chrono::milliseconds feed_pause{100};

@@ -60,9 +60,9 @@ inline constexpr auto link_retry_max = 4s;
 /// After this many missed pings, a node tries to reach its peer through a third
 /// node.
 inline constexpr std::uint32_t link_pings_missed = 3;
-/// The maximum back-off before a node that reaches a peer through a third node
-/// retries a direct connection, and how long a direct connection must last to
-/// reset that back-off.
+/// While traffic to a peer is relayed through a third node, a direct connection
+/// is retried with a back-off of up to `link_distrust_max`. The back-off resets
+/// once a direct connection has lasted `link_trust_time`.
 inline constexpr std::chrono::milliseconds link_distrust_max = 256s;
 inline constexpr std::chrono::milliseconds link_trust_time = 60s;
 /// CAF's heartbeat and timeout, which only clean up dead connections. Failure

@@ -13,17 +13,17 @@ inline constexpr std::size_t time_zone_bytes_max = 64;
 /// Maximum users that one user can block. Exceeding the limit returns
 /// `too_large`.
 inline constexpr std::size_t blocks_max = 1000;
-/// A user's presence events are withheld from at most this many users who have
-/// blocked that user. Further blockers receive the events, but their own
-/// presence is always hidden from the blocked user.
+/// Users who block someone stop receiving that user's presence events. This
+/// works for at most this many blockers per user; the rest still receive them.
+/// A blocker's own presence is always hidden from the blocked user.
 inline constexpr std::size_t skipped_blockers_max = 1000;
 /// Maximum authors whose latest message or mention is tracked in one
 /// `author_list`. The oldest is evicted first.
 inline constexpr std::size_t listed_authors_max = 4;
 /// Maximum participants per thread. The least recently active is evicted first.
 inline constexpr std::size_t participants_max = 100;
-/// Maximum unread thread replies tracked per member. Eviction prefers a reply
-/// whose thread has a later unread reply.
+/// Maximum unread thread replies tracked per member. Above this limit, replies
+/// that are not the latest in their thread are evicted first.
 inline constexpr std::size_t unread_replies_max = 50;
 /// A member's own messages after their read position do not count as unread. At
 /// most this many are tracked individually, and older ones are merged into a

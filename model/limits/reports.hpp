@@ -1,5 +1,5 @@
-// Limits for abuse reports about messages. The state machine reads the counts,
-// so changing one requires a new cluster version (see `changed_limit`).
+// Limits for abuse reports about messages. Changing a limit that the state
+// machine enforces requires a new cluster version (see `changed_limit`).
 #pragma once
 
 #include <chrono>

@@ -116,8 +116,8 @@ struct authored_seq {
   bool operator==(const authored_seq&) const = default;
 };
 
-/// The latest message from each of the last few authors, oldest first. Several
-/// authors are kept so that a blocked user's message cannot mask earlier ones.
+/// The latest message from each of the last few authors, oldest first. If a
+/// member has blocked the latest author, an earlier author's message is used.
 using author_list = std::vector<authored_seq>;
 
 inline void note_author(author_list& authors, const authored_seq& message) {

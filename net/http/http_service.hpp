@@ -41,9 +41,9 @@ public:
 
   using on_response = std::function<void(http_response)>;
 
-  /// Verifies the caller's token, and runs the operation. A request that failed
-  /// validation (`call::mistake`) gets here only for a privileged operation,
-  /// whose errors only authorised callers may see.
+  /// Verifies the caller's token, and runs the operation. Invalid requests
+  /// (`call::mistake`) for privileged operations are also passed here, so that
+  /// only authorised callers see the validation error.
   virtual void run(std::shared_ptr<const http_ops::call> request,
                    on_response done)
     = 0;

@@ -137,8 +137,8 @@ const WORDS = {
 };
 const words = name => WORDS[name] ?? name.replace(/^with_/, "").replaceAll("_", " ");
 
-/// Regenerates the tables in permissions.md: commands, HTTP operations, and the last column of each
-/// permission.
+/// Regenerates the command and HTTP operation tables in permissions.md, and the column that lists which
+/// commands need each permission.
 export function rightsPage({ declarations, commands }, page) {
   const ofCommands = declarations.filter(({ transport }) => transport !== "http");
   const rows = ofCommands.map(({ name, runs_at, sender, needs, effect, paged, overlap, audit }) => [

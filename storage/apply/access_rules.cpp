@@ -57,8 +57,8 @@ std::string_view refusal_of_put(const user_row& row,
     return {};
   if (command.role.value_or(user_role::admin) != user_role::admin)
     return "an operator is always an admin";
-  // Require a password login, or a backend or identity provider could log in as
-  // an operator.
+  // An operator's account must have a password. Otherwise a backend or an
+  // identity provider could log in as that operator.
   if (credentials.password_hash.empty())
     return "only a user who logs in with a password can be an operator";
   if (!keys_behind_login(row.grants, command.now_ms).empty())

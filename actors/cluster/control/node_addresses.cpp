@@ -12,11 +12,11 @@ constexpr auto claim_time
   = in_ms(limits::link_retry_max + limits::link_connect_timeout
           + limits::link_hello_timeout);
 
-/// In each pair of nodes, the higher-numbered node dials. After this node's
-/// address changes, those peers would dial the old address for ever, so the new
-/// one is announced to them. If all addresses changed at once, only discovery
-/// can find the peers. A node that has lost contact with the leading controller
-/// contacts all peers, because it may have been dropped from the cluster map.
+/// Announces this node's address to the peers that dial it, which are those
+/// with higher node ids. Otherwise they would keep dialling an old address. If
+/// all addresses changed at once, only discovery can find the peers. A node
+/// that has lost contact with the leading controller contacts all peers,
+/// because it may have been dropped from the cluster map.
 void node_addresses::introduce() {
   // A quarantined node has a rolled-back data directory. It must not announce
   // itself, or it could be readmitted after the cluster has replaced it.

@@ -456,8 +456,9 @@ private:
       return caf::make_error(errc::forbidden,
                              std::string{"the peer is quarantined"});
     down("the peer opened a new link");
-    // Send link_welcome even if a rolled-back data directory is detected: the
-    // peer needs the disk history in it to reject the link too.
+    // If either node's data directory was rolled back, reject the link but
+    // still send link_welcome. The peer needs the report in that message to
+    // detect the rollback too.
     if (auto why = rollback_.find_refusal(hello.disks); !why.empty())
       report(why);
     else
@@ -578,9 +579,9 @@ private:
                               removed, via_});
   }
 
-  /// Notifies the pub/sub broker of the link's state before the router. The
-  /// router makes the peer's clients resync, and no later event may be routed
-  /// with stale subscriptions.
+  /// Reports the link's state to the pub/sub broker first, then to the router.
+  /// The router makes the peer's clients resync, and the broker's subscriptions
+  /// must be up to date by then.
   void announce_change(bool is_up, bool was_closed = false) {
     const link_changed change{peer_.node, peer_boot_, is_up, was_closed};
     if (const auto& broker = deps_.services->actors.broker)
@@ -714,9 +715,9 @@ private:
     send_to_peer(caf::make_message(hello(greeting.epoch)));
   }
 
-  /// Bit width of a request number. The higher bits identify the current
-  /// connection (epoch), so that a late response is never sent after a
-  /// reconnect.
+  /// The low bits of a request id hold the request's number. The high bits
+  /// identify the connection (epoch), so that a late response to a request from
+  /// an earlier connection can be dropped.
   static constexpr unsigned number_bits = 40;
   static constexpr std::uint64_t number_mask = (1ull << number_bits) - 1;
 
@@ -749,8 +750,8 @@ private:
   link_requests<requester> requests_;
   link_items_writer writer_;
   dropped_frames heads_;
-  // A client event was dropped, and sending the conversation's latest seq
-  // cannot make up for it, so the peer's clients must resync.
+  // Whether the peer's clients must resync. Set when they have missed an event
+  // that they cannot detect from a conversation's latest seq.
   bool must_resync_ = false;
   sent_positions floor_told_;
   bool flush_due_ = false;

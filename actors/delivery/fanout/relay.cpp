@@ -160,10 +160,9 @@ private:
   }
 
   void deliver_or_queue(const fan_out& broadcast) {
-    // Events are queued only once this actor has used up its delivery budget
-    // and must yield. Presence is never queued: a stale status could arrive
-    // after a newer response, or make an invisible user's connection visible
-    // again.
+    // Deliver events immediately until this actor has used up its delivery
+    // budget, then queue them. Never queue presence events: a delayed one could
+    // overwrite a newer status, and even reveal an invisible user.
     const bool was_spent = budget_.is_spent();
     if (!was_spent || broadcast.content.outgoing.conv.value().empty())
       deliver(broadcast, 0);
@@ -497,10 +496,10 @@ private:
     return promise;
   }
 
-  /// Subscribes users who have joined a large group to its pub/sub channel.
-  /// They count as up to date at the join event's seq only if the conversation
-  /// actor sent the event, which then carries a Raft term. The outbox worker
-  /// also sends join events, but possibly long after the join.
+  /// Subscribes users who have joined a large group to its pub/sub channel. A
+  /// join event from the conversation actor (it has a Raft term) is recent, so
+  /// the users are up to date as of its seq. The seq of a join event from the
+  /// outbox worker is ignored, because that event may arrive much later.
   void add_to_channel(const fan_out& broadcast) {
     std::vector<user_id> users;
     for (const auto& user : *broadcast.users)
@@ -627,9 +626,9 @@ private:
       }
   }
 
-  /// Sends the batches of presence changes that are due. They are queued like
-  /// messages, but without a seq, so a slow client that misses any is prompted
-  /// to sync by a `heads` event.
+  /// Sends the batches of presence changes that are due. Sockets queue them
+  /// like chat messages: if a slow client's queue overflows, the client gets a
+  /// `heads` event instead, which prompts it to sync.
   void tell_batches(mono_ms now) {
     const auto encode = [](const frame::presence_batch_event& event) {
       return caf::make_message(delivery{ordered_frame(event, event.conv, {})});

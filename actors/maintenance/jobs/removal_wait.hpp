@@ -9,9 +9,9 @@
 
 namespace caucus {
 
-/// Account deletion erases messages in the background, long after its response,
-/// and the purge of deleted data from disk must start afterwards. The caller
-/// polls all nodes in rounds.
+/// Deleting an account erases its messages in the background, and a purge must
+/// wait for that to finish. The caller polls all nodes for unfinished
+/// deletions, in rounds.
 class removal_wait {
 public:
   explicit removal_wait(mono_ms now) : since_(now) {}

@@ -1,5 +1,5 @@
-// Imports what `caucus export --all` wrote. Unlike the imports of other systems
-// it translates nothing: ids, roles and bodies stay as they are.
+// Imports the output of `caucus export --all`. Ids, roles and message bodies
+// need no conversion, unlike those from other chat systems.
 #pragma once
 
 #include "apps/caucus/back_end/node_api.hpp"

@@ -35,8 +35,7 @@ const newest = async (client, conv, more = {}) =>
 /// The newest seq that the client has got as an event.
 const told = (client, conv) => client.messages(conv).reduce((most, { seq }) => Math.max(most, seq), 0);
 
-/// Sends a message, and repeats it while the conversation changes its leader.
-/// Returns its seq.
+/// Sends a message, retrying during a leader change. Returns its seq.
 const sendAtLast = (client, conv, cid = randomUUID()) =>
   until(`an acknowledgement in ${conv}`, async () => {
     try {

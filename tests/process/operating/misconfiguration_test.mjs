@@ -1,4 +1,4 @@
-// A feature that is configured but unusable shows up in the status or the log, once, with its cause.
+// Tests that a misconfigured feature is reported once, with the cause, in the cluster status or the log.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";

@@ -134,8 +134,8 @@ const actions = {
   },
 };
 
-/// Changes the user's presence. Checks the notifications first, while it is still certain which
-/// ones had to be deferred.
+/// Changes the user's presence. Checks the notifications received so far first, because the change may
+/// release deferred ones.
 async function changePresence(user, { active, isBusy }) {
   checkNothingWrongIsTold(user);
   const person = people.get(user);

@@ -27,8 +27,8 @@ const pages = {
   "/check": { action: "replace", body: { text: "Checked" } },
 };
 
-/// Starts the provider on a free port, until the process exits. Returns a command prefix, to be
-/// placed last in a node's `wrap`, that redirects the node's requests for the issuer to that port.
+/// Runs the provider on a free port until the process exits. Returns a command prefix that redirects a node's
+/// requests from the issuer URL to that port. Put the prefix last in the node's `wrap` option.
 export async function startProvider() {
   const server = createServer(({ url }, response) =>
     response.setHeader("connection", "close").end(JSON.stringify(pages[url])),

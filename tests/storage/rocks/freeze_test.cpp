@@ -101,7 +101,8 @@ TEST_CASE_FIXTURE(two_nodes, "the number of frozen states is limited") {
       from.snapshots.offer(shard_id{other}, {}, 0);
       ++i;
     }
-  // At the limit, a snapshot is still offered, but it cannot be read.
+  // With the maximum number of snapshots open, another is still offered, but it
+  // cannot be read.
   auto meta = offer(0);
   chunk_rows rows;
   CHECK_FALSE(from.snapshots.held(shard));

@@ -1,5 +1,5 @@
-// Cuts the power at each write. After that, all synced data must be there, the
-// Raft log must have no gap, and a replay must complete the tables.
+// Simulates a power failure at each write. Synced data must survive, the Raft
+// log must have no gap, and replaying it must restore lost table writes.
 #include "model/snowflake.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/rocks_handles.hpp"
@@ -190,8 +190,8 @@ private:
     return db.log().write(writes).ok() && purge(db);
   }
 
-  // Purges deleted data while neither the Raft log compaction nor the tables
-  // are synced.
+  // Purges deleted data before the Raft log compaction and the table writes
+  // have been synced to disk.
   bool purge(database& db) const {
     const auto [first, second]
       = std::minmax({stories[0].shard(), stories[1].shard()});

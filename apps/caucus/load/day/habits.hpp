@@ -50,8 +50,8 @@ struct habit {
 };
 
 inline constexpr std::array<habit, 7> rates{{
-  // Opens a conversation, types and sends. This hourly rate equals a whole
-  // day's messages, as in a lively exchange.
+  // Opens a conversation, types and sends. The rate models a lively exchange: a
+  // typical day's messages in one hour.
   {action::write, 60},
   // Opens a conversation with unread messages. Users read more often than they
   // write. New messages in the open conversation are read immediately.
