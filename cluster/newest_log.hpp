@@ -15,8 +15,9 @@ namespace caucus::cluster {
 struct log_tail {
   log_index applied{};
   log_term applied_term{};
-  /// The terms of the entries after `applied`. Any of these entries may have
-  /// been acknowledged, because followers learn of a commit after the client.
+  /// The terms of the entries after `applied`. Any of them may have been
+  /// acknowledged, because a client can learn of a commit before a follower
+  /// does.
   std::vector<log_term> unapplied{};
 
   [[nodiscard]] log_index last_index() const {

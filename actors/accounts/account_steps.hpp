@@ -81,9 +81,8 @@ public:
                            second_factor_check check, net::caller from,
                            std::optional<auth::claims> renewed = {});
 
-  /// Publishes a `profile` event. Needed because the display name may change
-  /// when a user takes over an account that was created in advance, as by an
-  /// import.
+  /// Publishes a `profile` event. The display name may change when a user
+  /// claims an existing account, such as an imported one.
   void announce_profile(const user_id& user);
 
   /// Changes the state of the one-time setup link (`setting_setup`) by

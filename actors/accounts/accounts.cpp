@@ -289,9 +289,9 @@ private:
     const auto check = second_factor_check::of_token(who.credentials, who);
     auto answer
       = AWAIT(steps_.issue_token(who.credentials, check, request.from, who));
-    // The signing key's expiry is checked last. Otherwise, during a key
-    // rotation, an attacker could exchange a token forged with a stolen signing
-    // key for a token signed with the new key.
+    // Check the old token's signing key after issuing the new token, in case
+    // that key was revoked meanwhile. Otherwise an attacker could exchange a
+    // token forged with a stolen key for one signed with the new key.
     if (steps_.tokens().has_key_ended(who.key_id, services_->now()))
       co_return error_with(errc::bad_token);
     co_return answer;

@@ -50,8 +50,8 @@ public:
       },
       [this](const fan_out& frame) { on_frame(frame); },
       [this](const revoke_sessions& revocation) {
-        // Use a per-user source id, so that the token revocation does not queue
-        // behind the subscriber lookups of unrelated events.
+        // Events with the same source id are published in order. Use a per-user
+        // id, so that unrelated events do not delay the revocation.
         frames_.publish(stable_hash(revocation.user.value()),
                         {.others = {revocation.user.value()}},
                         current_message(self_), mono_now(self_));

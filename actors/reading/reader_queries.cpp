@@ -380,8 +380,8 @@ private:
 };
 
 bool is_important(const frame::conv_summary& row) {
-  // A temporary notification level may have expired, so evaluate
-  // `has_attention` both before and after any expiry time.
+  // The current time is unknown here, so check both the temporary notification
+  // level and the level that applies after it expires.
   return row.folder == conv_folder::favourites || !row.draft.empty()
          || row.unread_from != message_seq{} || has_attention(row, 0)
          || has_attention(row, std::numeric_limits<unix_ms>::max());

@@ -20,8 +20,9 @@ inline constexpr std::size_t summary_rows = 3;
 [[nodiscard]] frame::conv_added_event added_event(const conv_snapshot& conv);
 
 /// Returns a `conv.list` row for each conversation that exists on this node and
-/// has the user as a member. Stops after the first row that exceeds
-/// limits::page_bytes_max, so that `merge_summaries` cannot run past it.
+/// has the user as a member. Stops at limits::page_bytes_max, but includes the
+/// row that crosses the limit, so that `merge_summaries` sees that the page is
+/// full.
 [[nodiscard]] std::vector<frame::conv_summary>
 load_summaries(storage::state_store& store, const read_summaries& query);
 

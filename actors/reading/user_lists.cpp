@@ -78,10 +78,10 @@ bool note_answer(sync_cursor& cursor, const memberships& asked,
     }
     is_whole = false;
     cursor.hold(shard.value());
-    // The user may have just joined this conversation. Conversation lists are
-    // updated asynchronously, so the cursor's position in the shard may already
-    // be past the join. Do not advance its position in the list either, so that
-    // the next sync still treats the conversation as new.
+    // If the user has just joined this conversation, the next sync must still
+    // treat it as new, so also hold back the cursor's position in the user's
+    // conversation list. That list is updated asynchronously, so the position
+    // in the conversation's shard may already be past the join.
     if (positions[shard.value()] != log_index{}
         && membership.changed_at > positions[sync_cursor::list_slot])
       cursor.hold(sync_cursor::list_slot);
@@ -310,8 +310,7 @@ public:
     return unlisted;
   }
 
-  /// Records the conversations that the user has left, out of those that
-  /// `find_unlisted` returned.
+  /// Adds these conversations to those that the response reports as left.
   void add_left(const memberships& left) {
     for (const auto& membership : left)
       gone_.insert(membership.conv);
@@ -418,9 +417,10 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
       co_return expired_cursor();
   }
   const bool is_confirmed = AWAIT(confirm_positions(owner, cursor));
-  // A client can forge a cursor in the old, unencrypted format. If its
-  // unverified positions were returned in an encrypted cursor, the client could
-  // probe the Raft log's length even after the old format is disabled.
+  // Reject an unverified cursor in the old, unencrypted format, because it may
+  // be forged. Otherwise the client would get its forged positions back in an
+  // encrypted cursor, and could use that to probe the Raft log's length even
+  // after the old format is disabled.
   if (!is_confirmed && !auth::cursor_codec::is_encrypted(request.cursor)
       && owner.services->settings.cluster_version() >= version_1_1)
     co_return error_with(errc::unavailable);

@@ -19,10 +19,9 @@ inline constexpr mono_ms raft_beat = in_ms(limits::raft_heartbeat) / 2;
   return (due + raft_beat - 1) / raft_beat * raft_beat;
 }
 
-/// Returns when a follower should check its election deadline `due`. A
-/// heartbeat nearly always extends the deadline first. All of a node's
-/// followers therefore check early, at the same time, because a thread wake-up
-/// costs more than a check.
+/// Returns when a follower should check its election deadline `due`. The time
+/// is rounded down, so that all of a node's followers share one thread wake-up.
+/// By then, a heartbeat has nearly always extended the deadline.
 [[nodiscard]] constexpr mono_ms next_check(mono_ms now, mono_ms due) {
   constexpr auto step = in_ms(limits::raft_election) / 2;
   const auto shared = due / step * step;

@@ -20,8 +20,8 @@ namespace {
 constexpr auto no_log_deadline = std::chrono::steady_clock::time_point::max();
 std::atomic log_write_deadline{no_log_deadline};
 
-/// Writes block instead of dropping lines, so that the audit log stays
-/// complete. This sink lets /readyz detect a blocked write.
+/// Lets /readyz detect a blocked write to stderr. The logger waits rather than
+/// dropping lines, so that the audit log stays complete.
 class timed_stderr_sink final : public spdlog::sinks::dist_sink_mt {
 public:
   timed_stderr_sink() {

@@ -2,7 +2,7 @@
 //
 // The shutdown order was determined by experiment with CAF 0.18.7:
 // 1. Stop accepting, transfer shard leadership, and disconnect the clients.
-// 2. Stop the actors while the I/O threads still run, for the pinned actors.
+// 2. Stop the actors. Some run on the I/O threads, which must outlive them.
 // 3. Stop the I/O threads, and destroy their CAF execution units (`io_unit`).
 // 4. Destroy the actor system, and finally the resources that it used.
 #include "apps/caucusd/node.hpp"

@@ -12,8 +12,8 @@
 namespace caucus::replication {
 
 /// The terms of a log without its entries. It stores one record for each term,
-/// so a long log costs only a few bytes. Aborts on corrupt state (G9 in
-/// docs/internals/raft_engine.md).
+/// so a long log costs only a few bytes. Aborts on corrupt state, because
+/// Debian's build of C-Raft disables the library's own assertions.
 class term_index {
 public:
   /// Resets the index to an empty log after the given snapshot. Pass 0, 0 if

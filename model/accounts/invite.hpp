@@ -95,9 +95,9 @@ struct invite_facts {
   // True if the invite was created with access from an API key that has since
   // been revoked.
   bool is_fenced = false;
-  // Whether the invite stops working while its creator is timed out, or its
-  // chat group is read-only or empty. False until the cluster is upgraded to
-  // `version_1_0`.
+  // Whether the invite stops working while its creator is in a moderation
+  // timeout, or its chat group is read-only or empty. False until the cluster
+  // is upgraded to `version_1_0`.
   bool has_sanctions = true;
 };
 

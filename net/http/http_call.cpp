@@ -203,8 +203,8 @@ reply_view read_reply(std::string_view frame) noexcept {
 
 std::string_view command_batch::read(std::string_view body,
                                      std::string_view as) {
-  // Ignore encoding errors (`flaws`) here: `decode_frame` reports them for the
-  // individual command.
+  // Ignore excessive nesting and out-of-range numbers (`flaws`) here:
+  // `decode_frame` reports them for the individual command.
   json_flaws flaws;
   if (!find_json_error(body, limits::json_depth_max + 1, flaws).empty())
     return "the body must be a JSON object or an array of objects";

@@ -406,9 +406,9 @@ struct conversation_commands : state_machine {
   }
 
   /// A non-empty group must keep an owner, with three exceptions. A backend may
-  /// remove the last owner. A deleted account always leaves, because the
-  /// cleanup has already tried to appoint a successor. An owner in a moderation
-  /// timeout may leave, being unable to appoint one.
+  /// remove the last owner. So may an account deletion, which has already tried
+  /// to appoint a successor. An owner in a moderation timeout may leave,
+  /// because they cannot appoint a successor.
   apply_result check_remove(const remove_people& command, const context& at) {
     if (at.error != errc::none)
       return {.error = at.error};
@@ -561,9 +561,9 @@ struct conversation_commands : state_machine {
 
   // -- former members --------------------------------------------------------
 
-  /// Whether none of the users to remove is a current or recorded former member
-  /// of the chat group. Authors of imported messages are not recorded, nor are
-  /// members who left under 1.0.0-rc.1 (cluster version 2).
+  /// Whether all users to remove are unknown to the chat group, as either
+  /// current or former members. The group has no record of authors of imported
+  /// messages, or of members who left under 1.0.0-rc.1 (cluster version 2).
   bool names_only_non_members(const remove_people& command) {
     return std::ranges::none_of(command.users, [&](const user_id& user) {
       return user == command.from

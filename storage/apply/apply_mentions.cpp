@@ -150,10 +150,10 @@ struct message_mentions : state_machine {
     return true;
   }
 
-  /// Finds the same author's earlier mention, which the removed mention `gone`
-  /// had superseded in the list of unread mentions. The `mention` table is
-  /// ordered by message, newest first. An edit may have superseded a mention in
-  /// a newer message, so for edits the search starts at the newest message.
+  /// A new mention replaces the same author's previous one in the list of
+  /// unread mentions. Finds the mention that `gone` replaced. If an edit added
+  /// `gone`, that mention may be in a newer message, so the search starts at
+  /// the newest message (the first in the `mention` table).
   std::optional<authored_seq> find_replaced(const authored_seq& gone,
                                             const user_id& user) {
     const std::string all = keys_.mention(conv.conv, user);

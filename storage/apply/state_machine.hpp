@@ -137,8 +137,8 @@ protected:
                        bool privileged = false);
 
   /// Whether the message at `seq` has a different id than the command expects.
-  /// A node that was restored from a snapshot reuses seqs, but never ids. False
-  /// for non-members, who must not learn that the conversation exists.
+  /// A node that was restored to an older state reuses seqs, but never ids.
+  /// False for non-members, who must not learn that the conversation exists.
   bool names_other_message(const conv_id& conv, const auto& command,
                            message_seq seq, message_id expected) {
     if (expected == message_id{}
@@ -252,8 +252,8 @@ protected:
   /// conversation lists.
   std::uint32_t put_memberships(const std::vector<user_id>& users,
                                 const membership_row& membership);
-  /// Notifies `conv`, or all of the user's conversations if `conv` is empty,
-  /// whether the user has a push device.
+  /// Queues a task that records in `conv` whether the user has a push device.
+  /// An empty `conv` means all of the user's conversations.
   std::uint32_t put_reach(const user_id& user, const conv_id& conv, bool on) {
     return put_outbox({{.user = user, .work = push_reach{conv, on}}});
   }
@@ -264,10 +264,9 @@ protected:
   /// notification is rechecked. The caller stores `member`. Returns the number
   /// of tasks queued in the cross-shard outbox.
   std::uint32_t check_notification(const conv_id& conv, member_row& member);
-  /// Marks the conversation as needing push notifications, with one row however
-  /// many messages are pending. `message` is the newest message, and those up
-  /// to `after` need no notification. `close` is the seq of the edit, or end of
-  /// a streamed message, that triggers the notification, if any.
+  /// Marks the conversation as needing push notifications, with one row for all
+  /// pending messages. These start after `after` and end at `message`. If an
+  /// edit or the end of a stream triggers the notification, `close` is its seq.
   ///
   /// Returns 1 if the row is new, and otherwise 0, because the push worker
   /// detects changes to an existing row by itself.

@@ -196,8 +196,8 @@ export class WindowedList {
   }
 
   /**
-   * Moves a row back to its screen position from before the render. Prefers padding, because setting `scrollTop` stops
-   * momentum scrolling on iOS.
+   * Moves a row back to its screen position from before the render. Adjusts the list's top padding if possible,
+   * because setting `scrollTop` stops momentum scrolling on iOS.
    */
   #restore({ key, top }) {
     const findDrift = () => this.nodeOf(key).getBoundingClientRect().top - top;

@@ -114,8 +114,7 @@ private:
       deps_.on_removed();
   }
 
-  /// Validates a handshake. Returns a permanent error, or no error if it is
-  /// valid.
+  /// Returns a non-retryable error if the handshake is invalid.
   caf::error problem_of(const link_hello& hello) const {
     const auto no = [](std::string text, errc code = errc::forbidden) {
       return caf::make_error(code, std::move(text));

@@ -146,9 +146,9 @@ reply_task run_in_connection(command_context context,
   const auto creator = AWAIT(read_account(context, invite.creator));
   if (!invite_policy_of(context).allows(invite, creator))
     co_return error_with(errc::forbidden, describe(invite_state::revoked));
-  // Join with member permissions, so that only the invite grants access. An
-  // invite to the server, without a group, is not consumed, because the user
-  // already has an account.
+  // Join without admin privileges, so that only the invite grants access. An
+  // invite without a group is not consumed, because the user already has an
+  // account.
   if (invite.has_group())
     AWAIT(context.call_conversation(
       {.user = context.by.user, .rights = context.by.rights}, invite.conv,

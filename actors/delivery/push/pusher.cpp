@@ -533,10 +533,10 @@ private:
     requests_.emplace(last_request_, std::move(row));
   }
 
-  /// Sends queued requests, oldest first, within a per-user quota: an
-  /// unresponsive endpoint occupies a slot until limits::push_timeout. The loop
-  /// skips only users who occupy a slot, so its cost is independent of the
-  /// queue length.
+  /// Sends queued requests, oldest first. Each user has a quota of requests in
+  /// flight, because an unresponsive endpoint holds a request open until
+  /// limits::push_timeout. The cost does not depend on the queue length,
+  /// because the loop skips only users with requests in flight.
   void send_waiting() {
     for (auto user = waiting_users_.begin();
          user != waiting_users_.end()

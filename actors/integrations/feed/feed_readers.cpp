@@ -92,10 +92,11 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
 }
 
 /// On a single node, rejects a cursor that is ahead of the Raft log: the data
-/// directory was rolled back, and the cursor would skip new events. This
-/// catches what the disk write position in a cursor (cursor_stamp.hpp) cannot:
-/// cursors without one, and VM snapshots that resume the same process. Clusters
-/// omit the check, because one leaderless shard would delay all others.
+/// directory was rolled back, and the cursor would skip new events. The
+/// rollback check in cursor_stamp.hpp is not enough: it misses cursors without
+/// a disk write position, and VM snapshots that resume the same process.
+/// Clusters skip this step, because one leaderless shard would delay all
+/// others.
 task<> feed_readers::verify_and_read(feed_job_ptr job) {
   job->is_reading = true;
   const auto starts = job->pager.from();

@@ -31,9 +31,9 @@ private:
   /// The time until the next tick.
   using pause = std::chrono::milliseconds;
 
-  /// Starts erasing deleted text from disk (a purge) once no further shard has
-  /// become ready since the last tick. Shards share database files, so purging
-  /// them together is much cheaper.
+  /// Starts erasing deleted text from disk (a purge) when the number of ready
+  /// shards stops growing. Shards share database files, so purging them
+  /// together is much cheaper.
   pause prepare() {
     const auto tasks = store_->tasks();
     const auto before = std::exchange(ready_, {}).size();

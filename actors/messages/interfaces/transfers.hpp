@@ -25,8 +25,8 @@ using transfers_actor = caf::typed_actor<
   caf::result<void>(upload_step), caf::result<void>(download_step),
   // A peer's request for a partial upload stored on this node.
   caf::result<part_offset>(part_call),
-  // Returns for how many milliseconds data from ended uploads may have remained
-  // on this node (`node_jobs::parts_unchecked_ms`).
+  // Returns a time in milliseconds. Uploads that ended longer ago than that
+  // have no partial data left on this node (`node_jobs::parts_unchecked_ms`).
   caf::result<mono_ms>(caf::get_atom),
   // INTERNAL: a timer that fires every limits::part_check_interval while
   // partial uploads exist.

@@ -178,8 +178,8 @@ export class Inbox {
     const known = unreadMentions(one).map(({ seq }) => seq);
     one.absorb(row);
     one.log.noteHead(head);
-    // Without a `changed` field, the response omits edits to older messages, so its messages cannot extend an existing
-    // log. The gap filler (holes.js) then fetches the missing events instead.
+    // A response without `changed` omits edits to older messages, so appending it to an existing log would lose those
+    // edits. In that case, holes.js fetches the missing events.
     if (row.messages && (isFirst || row.changed)) this.#takePage(one, row);
     else this.#announce(one, []);
     this.#streams.takeRow(one, row);

@@ -118,8 +118,8 @@ test("a large gap loses the messages in it and keeps the others", () =>
     assert(found.every(one => one.body || one.deleted));
     const client = await Client.open(node, ann); // the conversation can continue
     assert.equal((await client.send(conv, "after")).seq, count + 1);
-    // New writes have passed the sync cursor's position again, but the cursor must stay expired,
-    // because the client may hold lost messages.
+    // The Raft log has grown past the sync cursor's position again. The cursor must stay expired, because the client
+    // may have cached messages that the node has lost.
     await assert.rejects(client.ask("sync", { cursor }), { code: "cursor_expired" });
     assert.equal(`${await download(node, ann.token, file)}`, "a file");
     await upload(node, ann.token, "another file", { conv });
@@ -185,7 +185,7 @@ test("a setup link is invalidated if only its reservation has survived", async t
 
 test("a node that has lost its identity is still recognised as a single node", () =>
   withMessages(async (node, ann, conv) => {
-    // Destroy the node's first writes, up to Ann's account, which the test needs afterwards.
+    // Corrupt the start of the write-ahead log. Stop at Ann's password hash, because the test still needs her account.
     damage(node, readFileSync(walOf(node)).indexOf("$argon2"), 0);
     await repair(node);
     assert.equal((await history(node, ann, conv)).filter(one => one.body).length, count);
