@@ -105,8 +105,9 @@ struct check_token {
     added_field{&check_token::second_factor, 3}};
 };
 
-/// Some of the user's tokens were revoked. Connections whose token `rule`
-/// rejects are closed. The others reload the user's role and permissions.
+/// Some of the user's tokens were revoked. A connection is closed if `rule`
+/// rejects its token. The other connections reload the user's role and
+/// permissions.
 struct revoke_sessions {
   user_id user;
   token_rule rule;
@@ -177,9 +178,9 @@ struct user_update {
   /// Users who must not receive the update, because they block this user or are
   /// blocked by them. Sorted.
   std::vector<user_id> hidden_from{};
-  /// Set instead of the fields above when a new user block hides this user from
-  /// the event's recipients. Also removes the user from their queued presence
-  /// batches.
+  /// Set instead of the fields above when this user has just blocked the
+  /// event's recipients, or been blocked by them. Also removes the user from
+  /// their queued presence batches.
   user_id withdrawn{};
   /// The event is a profile update, and `row` only identifies the user.
   bool is_profile = false;

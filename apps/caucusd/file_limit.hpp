@@ -16,10 +16,10 @@ struct file_shares {
   std::size_t search = 0;
 };
 
-/// Divides a limit of `files` descriptors. Sockets get all but a reserve, which
-/// is `limits::files_reserve`, or a quarter of `files` if `files` is below
-/// twice that. RocksDB gets half of the remainder, and search a quarter. The
-/// rest is for logs, compactions, libraries and temporary files.
+/// Divides `files` descriptors. Sockets get all but `limits::files_reserve`, or
+/// three quarters if `files` is small. Of the other descriptors, RocksDB gets
+/// half and search a quarter. The rest is for logs, compactions, libraries and
+/// temporary files.
 [[nodiscard]] file_shares share_files(std::size_t files);
 
 /// Tries to raise the soft open file limit to the hard limit, and returns the

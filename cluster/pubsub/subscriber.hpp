@@ -28,8 +28,8 @@ public:
     pubsub_outbox& tray;
     const std::set<node_id>& peers; // reachable peers
     std::uint64_t last_number = 0;
-    /// The ids of `subscribe` requests. An id is appended once for each of the
-    /// request's channels whose subscription has been acknowledged.
+    /// The request ids of confirmed subscriptions. A request for several
+    /// channels appears once per confirmed channel.
     std::vector<subscription_ticket> confirmed{};
   };
 

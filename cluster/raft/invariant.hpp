@@ -1,4 +1,4 @@
-// Assertions that stay enabled in release builds (G9 in
+// Assertions that stay enabled in release builds (see
 // docs/internals/raft_engine.md). C-Raft's own assertions are compiled out.
 #pragma once
 

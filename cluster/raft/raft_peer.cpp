@@ -1,4 +1,5 @@
 // One Raft server. Turns each C-Raft step into one `output`.
+// The workarounds G1 to G17 are explained in docs/internals/raft_engine.md.
 #include "cluster/raft/raft_peer.hpp"
 
 #include "cluster/raft/guards.hpp"
@@ -13,7 +14,8 @@ namespace caucus::replication {
 namespace {
 
 /// Returns the highest Raft term on disk. The stored term and vote (hard state)
-/// are not enough, because a new shard has its first log entry before them.
+/// are not enough, because a new shard starts with a log entry but no hard
+/// state.
 log_term found_term(const shard_log& found) {
   auto term = found.state.term;
   if (found.snapshot)
@@ -23,8 +25,8 @@ log_term found_term(const shard_log& found) {
   return term;
 }
 
-/// The tie-breaker between simultaneous candidates. It ranks the random bits of
-/// a replica id above the node id; otherwise one node would win in all shards.
+/// The tie-breaker between simultaneous candidates. It compares the random part
+/// of the replica ids first. Otherwise the same node would win in all shards.
 std::uint64_t election_rank(replica_id replica) {
   return std::rotl(replica.value(), 16);
 }

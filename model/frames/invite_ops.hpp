@@ -50,7 +50,7 @@ struct invite_create {
     need.own(right::invite, to_server, "for a server invite");
     need.in_conversation(right::invite, !to_server, "for a group invite");
     // Users who are denied the `send` permission may not create group invites,
-    // because the link shows the group's title, which could carry a message.
+    // because they could use the group title in the invite as a message.
     need.not_denied(right::send, !to_server, "for a group invite");
   }
   static constexpr bool is_compound = true;

@@ -43,8 +43,8 @@ inline constexpr auto mark_pause_per_member = 5ms;
 inline constexpr auto mark_pause_max = 1500ms;
 /// Maximum receipts per Raft command. A full batch is proposed immediately.
 inline constexpr std::size_t mark_batch_max = 512;
-/// Maximum pending receipts per conversation, which reserves half of its queue
-/// for other commands. Exceeding the limit returns `unavailable`.
+/// Maximum pending receipts per conversation. The other half of its queue stays
+/// free for other commands. Exceeding the limit returns `unavailable`.
 inline constexpr std::size_t marks_pending_max = conversation_pending_max / 2;
 
 // -- streamed messages --------------------------------------------------------
@@ -71,8 +71,8 @@ inline constexpr std::chrono::seconds stream_silence_max = 1h;
 /// checked for inactivity.
 inline constexpr int silence_checks = 12;
 /// Maximum unfinished streamed messages per shard that are monitored for
-/// idleness at once. More are monitored round-robin, so an idle stream takes
-/// longer to close.
+/// idleness at once. If there are more, they are checked round-robin, so an
+/// idle stream takes longer to close.
 inline constexpr std::size_t watched_streams_max = 1024;
 
 // -- the sequencer and the outbox worker --------------------------------------
@@ -85,9 +85,8 @@ inline constexpr std::uint32_t lease_ids_max = 64;
 /// timestamps of two commands pause for 10 ms between them, so raise those
 /// pauses together with this limit.
 inline constexpr auto lease_age_max = 5ms;
-/// How far the persisted high-water mark for message ids is ahead of the clock.
-/// A restarted node waits up to this long, so that new ids are not in the
-/// future.
+/// Message ids contain a timestamp, and are reserved on disk this far ahead. A
+/// restarted node waits up to this long, so that new ids are not in the future.
 inline constexpr auto high_water_mark_lead = 1s;
 /// Maximum cross-shard updates that one shard's transactional outbox has in
 /// flight.

@@ -15,8 +15,7 @@ inline constexpr std::uint64_t full_caches_memory_bytes = 2ULL << 30;
 inline constexpr std::size_t cache_percent_min = 10;
 /// The full size of RocksDB's LRU block cache.
 inline constexpr std::size_t block_cache_mib = 64;
-/// The full size of each of RocksDB's six write buffers. A full buffer is
-/// flushed.
+/// The maximum size of each of RocksDB's six write buffers (memtables).
 inline constexpr std::size_t write_buffer_bytes = 32 * 1024 * 1024;
 /// The percentage of memory for concurrent password hashing, assuming
 /// `hash_memory_kib_max` per hash. At least one hash can always run. Further
@@ -34,9 +33,9 @@ inline constexpr std::uint64_t memory_bytes_per_connection = 32 * 1024;
 inline constexpr std::uint64_t buffer_memory_percent = 25;
 /// The share of client buffer memory that one user or IP prefix may use. 1024
 /// is a placeholder for the total, which is known only at run time. Over quota,
-/// connections with unsent output are not read, and receive only each
-/// conversation's latest sequence number instead of messages. Large commands
-/// then return `rate_limited`, and file transfers use small chunks.
+/// the node stops reading from connections with unsent output, and sends them
+/// each conversation's latest seq instead of messages. Large commands then
+/// return `rate_limited`, and file transfers use small chunks.
 inline constexpr fair_share buffer_share{1024, 4};
 /// A stricter per-caller buffer quota for starting a paginated read, which
 /// keeps buffer space free for messages. Over quota, the read waits up to

@@ -18,8 +18,8 @@ inline constexpr auto channel_sweep_interval = 1s;
 /// between nodes. More are split across several messages.
 inline constexpr std::size_t channels_per_mail_max = 1024;
 /// The timeout for looking up which nodes subscribe to a pub/sub channel, and
-/// the maximum events waiting for such lookups. If either is exceeded, the
-/// events are broadcast to all nodes.
+/// the maximum number of events waiting for such lookups. If either is
+/// exceeded, the events are broadcast to all nodes.
 inline constexpr auto lookup_timeout = 500ms;
 inline constexpr std::size_t held_frames_max = 4096;
 /// A node's pub/sub subscriptions are dropped once it has been unreachable for

@@ -10,7 +10,7 @@
 namespace caucus {
 
 // -- commands applied in the shard that stores the file's metadata ------------
-// An unknown or released file gives `message_not_found`.
+// A file that is unknown or marked for deletion gives `message_not_found`.
 
 /// Registers a new upload, unless a file that is not marked for deletion has
 /// the same owner, conversation and idempotency key. Result: `file_result`.
@@ -44,10 +44,10 @@ struct finish_storing {
   unix_ms now_ms = 0;
 };
 
-/// Marks one of the sender's files for deletion. For a file attached to a
-/// message or used as an avatar, fails with `conflict` if the sender could
-/// delete the message or avatar instead, if the sender lacks the `delete`
-/// permission, or if the message has an abuse report.
+/// Marks one of the sender's files for deletion. Fails with `conflict` if the
+/// file is in use as an attachment or avatar. As an exception, a sender with
+/// the `delete` permission may delete an attachment whose message they can no
+/// longer access, unless the message has an abuse report.
 struct cancel_file {
   static constexpr unsigned wire_id = 73;
 

@@ -33,9 +33,9 @@ write_queue::pushed write_queue::keep_head(const outgoing& outgoing) {
   auto& heads = late().heads;
   auto& head = heads[outgoing.conv];
   head = std::max(head, outgoing.seq);
-  // Send `conv.added` and `conv.removed` even though the queue is full. A
-  // single `sync` response can fill even a fast client's queue, and may lack a
-  // recent membership change.
+  // Send `conv.added` and `conv.removed` even though the queue is full.
+  // Otherwise even a fast client could miss a membership change while a large
+  // `sync` response fills its queue.
   if (outgoing.topic == membership_topic) {
     late_->membership_bytes += outgoing.frame->size();
     if (late_->membership_bytes <= limits::write_queue_membership_bytes)

@@ -276,9 +276,8 @@ private:
     read_or_pause(limits::write_queue_pause_bytes);
   }
 
-  /// Applies backpressure: pauses reading if the message count from
-  /// `set_read_limit` is reached, or if the client is not reading its
-  /// responses.
+  /// Applies backpressure: pauses reading after as many messages as
+  /// `set_read_limit` allows, or if the client is not reading its responses.
   void read_or_pause(std::size_t waiting_bytes_max) {
     const bool is_open = phase_ == phase::open;
     const bool is_busy = is_open

@@ -50,9 +50,9 @@ struct preference_commands : state_machine {
       result.outbox_rows = put_outbox(
         {{.user = user, .work = block_change{blocked, is_wanted}}});
     }
-    // Other shards order block and unblock updates by version. Use the sequence
-    // number of the newest task in the cross-shard outbox: any later change
-    // gets a higher number, so this is also correct for a retry.
+    // Other shards need a version number to apply these updates in order. Use
+    // the sequence number of the newest task in the cross-shard outbox: any
+    // later change gets a higher number, so this is also correct for a retry.
     shard_counters counters;
     view_.read(keys_.counters(), counters);
     result.content = block_result{counters.outbox_last};
@@ -124,9 +124,10 @@ struct preference_commands : state_machine {
     return put_member(*at.self);
   }
 
-  /// Before a member's notification setting `rule` is replaced, records up to
-  /// which seq it has muted messages and mentions. A temporary setting has one
-  /// notification level before its expiry and another after it.
+  /// Records the last seq for which the notification setting `rule` muted
+  /// messages, and likewise for mentions. Call it before replacing `rule`. A
+  /// temporary setting has one notification level before its expiry and another
+  /// after it.
   void note_silence(const context& at, const notify_rule& rule) {
     const auto& conv = at.conv->row;
     auto& silenced = at.self->row.silenced;

@@ -42,14 +42,13 @@ public:
   }
 
   // -- lock-free functions, callable from any thread --------------------------
-  // These functions take no lock.
 
   [[nodiscard]] log_index applied(shard_id shard) const noexcept {
     return log_index{applied_[shard.value()].load(std::memory_order_acquire)};
   }
 
-  /// The seconds on the shard's deterministic `log_clock`, or 0 if nothing was
-  /// applied since startup.
+  /// The shard's deterministic clock (`log_clock`) in seconds, or 0 if no Raft
+  /// log entry was applied since startup.
   [[nodiscard]] std::uint32_t log_seconds(shard_id shard) const noexcept {
     return log_seconds_[shard.value()].load(std::memory_order_relaxed);
   }
@@ -72,7 +71,6 @@ public:
   }
 
   // -- functions that require the mutex ---------------------------------------
-  // Hold `mutex()` while you call these functions.
 
   [[nodiscard]] std::mutex& mutex() noexcept { return mutex_; }
 

@@ -412,8 +412,8 @@ bool state_store::may_add(const user_id& adder, const user_row& user,
     return is_below_own_limit;
   const auto& pool = limits::added_conversations;
   const auto used = counts.added + pending;
-  // The first condition avoids a disk read: it passes if the quota would hold
-  // even if `adder` had added the user to all the counted conversations.
+  // To save a disk read, first try the worst case: assume that all `used`
+  // additions were made by `adder`.
   if (pool.allows(used, used)
       || pool.allows(added_by(adder, user) + pending, used))
     return true;

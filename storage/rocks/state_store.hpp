@@ -68,12 +68,12 @@ public:
 
   [[nodiscard]] change_tracker& tracker() noexcept;
 
-  /// Returns false only if no Raft log entry after `after` has changed the
-  /// conversation, its members or its unfinished streamed messages. Does not
-  /// read from disk.
+  /// Whether the conversation, its members or its unfinished streamed messages
+  /// have changed since the Raft log index `after`. Does not read from disk, so
+  /// false positives are possible.
   [[nodiscard]] bool may_have_changed(const conv_id& conv, log_index after);
-  /// Returns false only if the user has left no conversation since the Raft log
-  /// index `after`.
+  /// Whether the user has left a conversation since the Raft log index `after`.
+  /// False positives are possible.
   [[nodiscard]] bool may_have_left(const user_id& user, log_index after);
 
   // -- reads, which return an empty result if the row does not exist ----------

@@ -10,9 +10,9 @@ namespace caucus {
 
 namespace {
 
-/// The state of one search for what an API key has created. Its requests have
-/// no timeout, because connections must be closed after a revocation however
-/// late it commits.
+/// A job that finds everything created with an API key. Its requests have no
+/// timeout: even if a revocation is slow to commit, the job must still close
+/// the affected connections.
 struct key_tracer : key_trace_request {
   caf::scheduled_actor* self;
   services_ptr services;
@@ -53,9 +53,9 @@ task<> check_key_name(key_tracer job) {
                                  "no API key has ever been named " + job.key)));
 }
 
-/// Removes the API key, then makes every shard reject commands whose authority
-/// came from that key. The removal comes first, because it works even while a
-/// shard has no leader.
+/// Removes the API key, then makes every shard reject commands that were
+/// authorised through that key. The removal comes first, because it works even
+/// while a shard has no leader.
 task<> remove_and_fence_key(key_tracer job) {
   const auto created_ms = AWAIT(remove_traced_key(job));
   AWAIT(check_key_name(job));

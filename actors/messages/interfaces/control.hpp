@@ -49,8 +49,8 @@ using rebalancer_actor = caf::typed_actor<
   caf::result<std::vector<replica_brief>>(read_replicas),
   // Transfers all leaderships away. Returns how many remain on this node.
   caf::result<std::uint32_t>(quiesce),
-  // Whether a node is fit to lead shards. Sent by the local disk monitor (disk
-  // guard) and by peers.
+  // Whether a node is fit to lead shards. Sent by the local disk monitor and by
+  // peers.
   caf::result<void>(node_fitness),
   // INTERNAL: a timer that fires every limits::rebalancer_tick.
   caf::result<void>(caf::tick_atom)>;
@@ -71,8 +71,8 @@ using backup_actor = caf::typed_actor<
   // INTERNAL: the timer for scheduled backups. The node sends the first tick
   // once `services` is initialised.
   caf::result<void>(caf::tick_atom),
-  // Runs a manual backup, after any backup in progress has finished. Fails with
-  // errc::conflict and a human-readable message.
+  // Runs a manual backup, after any backup in progress has finished. On
+  // failure, returns errc::conflict with a human-readable message.
   caf::result<backup_report>(back_up)>;
 
 } // namespace caucus

@@ -212,8 +212,8 @@ private:
   void report_failure() const {
     const auto error = ERR_peek_error();
     const auto* reason = ERR_reason_error_string(error);
-    // Do not report EOF during the handshake: a peer closes its new socket
-    // unused if it is already connected to this node (see `dial`).
+    // EOF during the handshake is normal: a peer closes its new socket if it
+    // already has a connection to this node (see `dial`).
     if (tls_->on_failure && reason != nullptr
         && ERR_GET_REASON(error) != SSL_R_UNEXPECTED_EOF_WHILE_READING)
       tls_->on_failure(peer_, reason);

@@ -40,7 +40,7 @@ struct refused_request : std::runtime_error {
 [[nodiscard]] auth::token_authority authority_of(const std::string& data);
 
 /// Whether the node is running but has no signing key yet. Such a node is
-/// waiting for its cluster, and reports that without authentication.
+/// waiting to join its cluster, and reports its status without authentication.
 [[nodiscard]] bool runs_without_key(const std::string& data);
 
 /// Issues an admin token.

@@ -28,8 +28,8 @@ bool is_plain_id(const std::string& id) {
   return valid_user_id(id) && id.find('~') == std::string::npos;
 }
 
-/// For source users who map to the same Caucus ID: their highest-priority
-/// account state, such as `active`, and how many of them have it.
+/// Several imported users may map to the same Caucus ID. `state` is the
+/// highest-priority state among them, and `count` is how many have that state.
 struct id_claim {
   person_state state;
   std::size_t count = 0;

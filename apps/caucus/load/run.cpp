@@ -199,8 +199,8 @@ private:
       ++report.totals.heads;
     if (item.type != frame_item::kind::message)
       return;
-    // `n` in the body is the message's number. Searching for it with the brace
-    // is faster, because braces are rare.
+    // `n` in the body is the message's number. The search pattern starts with
+    // `{` for speed, because that character is rare.
     const auto number = number_after(item.text, R"({"n")");
     if (number >= sent_.size())
       return;

@@ -24,8 +24,8 @@ void describe(auto& d, const service_key& key) {
 void describe(auto& d, const traced_account& account) {
   std::vector<grant_kind> made;
   std::vector<std::string> devices;
-  // A grant records access to this account that an API key created. Successive
-  // keys with the same name can repeat a grant, so deduplicate.
+  // Each grant records that the API key gave access to this account. Skip
+  // duplicates, which occur if the key was recreated with the same name.
   const auto add_once = [](auto& list, const auto& item) {
     if (std::ranges::count(list, item) == 0)
       list.push_back(item);

@@ -53,8 +53,8 @@ public:
   /// Lists the shards, such as "7, 9", that no backup or surviving node
   /// contains. May be empty.
   [[nodiscard]] std::string lost_shards() const;
-  /// Returns one line for each absent node that held shards which the surviving
-  /// nodes lack.
+  /// If the surviving nodes lack some shards, lists the nodes that held those
+  /// shards, one per line.
   [[nodiscard]] std::string describe_absent_nodes() const;
   /// A multi-line summary of the possible data loss, for the operator.
   [[nodiscard]] std::string describe() const;

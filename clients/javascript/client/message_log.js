@@ -4,8 +4,7 @@
 import { changed, isChange, isLine, isMessage } from "./entries.js";
 
 /**
- * Maximum number of out-of-order conversation events to buffer. Further events are dropped, and refetched with the
- * gap.
+ * Maximum number of out-of-order conversation events to buffer. Further events are dropped, and fetched later.
  */
 const HELD_MAX = 1000;
 /**
@@ -164,8 +163,8 @@ export class MessageLog {
   }
 
   /**
-   * Discards the loaded range and restarts at seq `start`, because a gap is too large or its events have expired.
-   * Returns the buffered events that could now be appended.
+   * Discards the loaded range and restarts at seq `start`, because a gap is too large or its events have expired. Then
+   * appends and returns any buffered events that directly follow `start`.
    */
   restart(start) {
     this.lines = [];

@@ -100,7 +100,7 @@ export class Presence {
   invalidate(users = [...this.#freshness.keys()]) {
     for (const user of users) {
       this.#freshness.set(user, NOTHING);
-      // Discard in-flight responses for this user, unless the user is watched: that request would not be repeated.
+      // Discard in-flight responses for this user. Keep them for a watched user, whose presence is not refetched.
       if (!this.watches.isWatched(user)) this.#guard.record(user);
     }
     this.#onChange();

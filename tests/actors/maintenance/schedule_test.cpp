@@ -20,8 +20,8 @@ struct one_task {
   maintenance_schedule schedule{1};
 };
 
-/// Task 0 always has large steps in all shards. Task 1 has small steps in the
-/// shard `home`.
+/// Two maintenance tasks. Task 0 sends ten commands per step in every shard.
+/// Task 1 sends at most one per step, and only in the shard `home`.
 struct two_tasks {
   two_tasks() {
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)

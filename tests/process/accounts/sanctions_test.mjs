@@ -153,8 +153,8 @@ for (const [row, [sanction, staysOut, impose]] of sanctions.entries())
         const user = `${sanction}.${way}`;
         const token = await getToken(user);
         const session = await Client.open(node, { user, token });
-        // To save time, only some combinations of revocation and token type get an upload and a test of
-        // every endpoint. Each revocation and each token type is still covered.
+        // To save time, test uploads and all endpoints for only some combinations of revocation and token type. Each
+        // revocation and each token type is still covered.
         const upload = column % sanctions.length === row && (await beginUpload(token));
         await impose(user, token);
         assert.equal((await session.end()).code, 4101, user);

@@ -92,8 +92,7 @@ test("a single node rejects writes before its disk is full", async t => {
     await until("a line in the log", () => /msg=disk_low/.test(node.said));
     assert.equal((await readAll(ann, conv)).size, acked.length);
 
-    // Fills the rest of the disk at once. The node writes nothing any more, so
-    // nothing fails, and new clients can read.
+    // Fill the disk completely. The node has already stopped writing, so it keeps running and new clients can read.
     leave(0);
     await rest(2000);
     const unlisted = await node.login("ann");

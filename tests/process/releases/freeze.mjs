@@ -19,9 +19,9 @@ import { Story, storyArgs as args } from "./story.mjs";
 const release = process.argv[2];
 const formats = readText("tests/formats.txt");
 
-/// Repeatedly pauses the node and inspects its database, until `isDone` accepts the list of database
-/// record types that are still missing. Between pauses, the node runs for much less time than one
-/// slowed fsync, so no short-lived row is missed.
+/// Repeatedly pauses the node and inspects its database, until `isDone(missing)` is true. `missing` lists the row types
+/// that the database lacks. Between pauses, the node runs for much less time than one slowed fsync, so no short-lived
+/// row is missed.
 function watchRows(node, what, isDone) {
   return until(
     what,
@@ -44,9 +44,9 @@ async function switchFeedOn(node) {
   await node.up();
 }
 
-/// Takes a crash-consistent copy of the data directory whenever it contains a type of database row that
-/// no earlier copy has. Returns, for each copy, the requests and responses that prove its interrupted
-/// work has completed.
+/// Takes a crash-consistent copy of the data directory whenever it contains a type of database row that no earlier copy
+/// has. Returns requests and expected responses for each copy. They verify that a node started from the copy finishes
+/// the interrupted work.
 async function catchWork(node, story) {
   await watchRows(node, "an empty outbox", missing => missing.includes("data_table outbox"));
   let wanted = kindsOfRows(formats)

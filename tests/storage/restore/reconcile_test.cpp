@@ -135,8 +135,8 @@ TEST_CASE_FIXTURE(uneven_shards, "blocks, watchers and push reachability are "
   commit(ann, set_block{ann, bob, true});
   commit(ann, add_contact{ann, bob});
   commit(ann, register_device{ann, {"phone", push_kind::fcm, "token"}});
-  // Store copies of a block, a contact and a push device state whose originals
-  // are missing from Bob's shard.
+  // Store copies of a blocklist entry, a contact and a push device state whose
+  // originals are missing from Bob's shard.
   commit(ann, note_block{bob, ann, true, 500});
   commit(ann, note_watcher{ann, {bob, 501}});
   commit(group, note_reach{group, bob, 502, true});

@@ -177,9 +177,8 @@ private:
     return db.snapshots().complete(shard);
   }
 
-  // A sync for another shard would also make the received snapshot rows
-  // durable. Sync first, so that the power cut can lose only the install's own
-  // writes.
+  // Syncs the received snapshot rows first, as a write to another shard might.
+  // The power cut can then lose only the writes that install the snapshot.
   bool install(database& db) {
     if (!db.log().sync().ok())
       return false;

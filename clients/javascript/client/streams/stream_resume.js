@@ -4,7 +4,7 @@
 // from the failed message's seq, so every backend instance finds the same replacement, whether it uses the JavaScript
 // or the Python SDK.
 
-/** A seq that no message has. A reply to it is never stored, so it can test whether an idempotency key is in use. */
+/** A seq that no message has. `isCidUsed` passes it as an invalid `reply_to`. */
 const UNUSED_SEQ = Number.MAX_SAFE_INTEGER;
 
 /**
