@@ -36,8 +36,8 @@ revocation_rule_for(const std::vector<service_key>& keys);
 class key_registry {
 public:
   /// Replaces the API keys with those from newer cluster metadata. Returns the
-  /// keys that were removed or changed, whose connections must be closed. Each
-  /// previous secret of a rotated key is treated as a separate key.
+  /// removed and changed keys; the caller must close the connections that use
+  /// them. Each previous secret of a rotated key is treated as a separate key.
   [[nodiscard]] std::vector<service_key> take(std::vector<service_key> keys);
 
   /// Looks up the API key `text` and records today as its last use. Returns

@@ -1,5 +1,5 @@
-// Shows that the disk stops growing with `--keep-messages`. Two nodes get the same
-// constant load, and only one has the option. scripts/bench/retention.sh runs it.
+// Shows that `--keep-messages` stops disk usage from growing. Runs the same constant load on two nodes, one with the
+// option and one without. scripts/bench/retention.sh runs it.
 //
 // Usage: node retention.mjs RESULTS SECONDS
 import { spawnSync } from "node:child_process";

@@ -30,10 +30,10 @@ struct plan_facts {
 ///
 /// - A shard has min(limits::replicas_wanted, active nodes) replicas. The
 ///   control group has 3, or 5 if there are enough nodes and zones.
-/// - A removed node leaves every row immediately. A draining node never leads,
-///   and leaves its rows once it has no clients or is overdue.
-/// - An overdue node leaves a row only if the group has a leader and another
-///   node can replace it, for at most limits::heals_at_a_time groups at a time.
+/// - A removed node loses its replicas immediately. A draining node never
+///   leads, and loses its replicas once it has no clients or is overdue.
+/// - An overdue node loses a replica only if the group has a leader and another
+///   node can host it, for at most limits::heals_at_a_time groups at a time.
 /// - New replicas go to reachable nodes if possible.
 /// - Each group spans as many zones as possible. Subject to that, the nodes'
 ///   replica counts differ by at most one. This rebalancing pauses while an

@@ -1,8 +1,8 @@
 // Search tokenisation rules for scripts such as Arabic and Han.
 //
-// The search index of users and groups stores the results in its keys, so they
-// must never change. For that reason, the rules do not use Unicode's tables,
-// which grow.
+// These rules must never change, because their output is stored in the keys of
+// the user and group search index. They therefore avoid Unicode's tables, which
+// change with each Unicode version.
 #pragma once
 
 #include <set>

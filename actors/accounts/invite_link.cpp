@@ -32,9 +32,9 @@ account_task create_invited_account(account_steps& steps, invite_row invite,
     if (joined)
       answer.conv = invite.conv;
   } else if (created || code == errc::unavailable || code == errc::overloaded) {
-    // One use of the invite link was reserved. Confirm or release it only if it
-    // is certain whether the account was created. Otherwise, or if this commit
-    // fails, it still counts against the link's usage limit.
+    // It is known whether the account was created, so confirm or release the
+    // reserved use of the invite link. If this commit fails, the reservation
+    // still counts against the link's usage limit.
     AWAIT_RESULT(
       steps.commit(shard, settle_invite{invite.code, use, code == errc::none}));
   }

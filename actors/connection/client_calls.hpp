@@ -38,8 +38,8 @@ public:
   client_calls& operator=(const client_calls&) = delete;
   ~client_calls();
 
-  /// Sets the user for admission control, in which all of a user's connections
-  /// share one slot. Required before the first request.
+  /// Sets the connection's user. Call this before the first request, because
+  /// `admission_queue` limits how many users have requests in flight.
   void admit_as(const user_id& user);
 
   /// Cancels the queued paginated reads of a client that has disconnected.

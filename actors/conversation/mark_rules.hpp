@@ -18,8 +18,8 @@ namespace caucus {
                              0, in_ms(limits::mark_pause_max));
 }
 
-/// Whether moving a read or delivery position from `before` to `after` may
-/// cover a message that `author` sent.
+/// Whether a receipt may concern a message from `author`. The receipt moves a
+/// member's read and delivery positions from `before` to `after`.
 [[nodiscard]] inline bool concerns_author(const member_row& author,
                                           mark_pair before, mark_pair after) {
   return (after.read > before.read && author.last_sent > before.read)

@@ -138,9 +138,9 @@ void local_parts::append(const part_ptr& upload, const part_call& call,
 // -- moving an upload into the file store -------------------------------------
 
 /// Copies a complete upload to the file store. Its object name is saved in the
-/// database first, so that a crash cannot orphan the object. That happens only
-/// once the copy can start, because the garbage collector assumes that it ends
-/// within a bounded time. After a failure, the client retries.
+/// database first, so that a crash cannot orphan the object. The name is not
+/// saved while the copy is still queued, because the garbage collector allows
+/// only a limited time for the copy. After a failure, the client retries.
 void local_parts::finish(const part_ptr& upload, const on_answer& done) {
   if (const auto earlier = std::exchange(upload->waiter, done))
     earlier(wrong_part_offset());
@@ -157,9 +157,8 @@ void local_parts::finish(const part_ptr& upload, const on_answer& done) {
     });
 }
 
-/// Rejects a decompression bomb that could become an avatar or a thumbnail. An
-/// upload to a conversation has a higher pixel limit: it may be a plain
-/// attachment.
+/// Rejects images with too many pixels (decompression bombs). The limit is
+/// lower for a user's avatar than for an upload to a conversation.
 void local_parts::check_large_image(const part_ptr& upload) {
   self_
     ->request(services_->actors.router, caf::infinite,
@@ -228,8 +227,8 @@ void local_parts::commit(const part_ptr& upload, const command& step,
       if (result.error != errc::message_not_found
           && result.error != errc::conflict)
         return end_finish(upload, {errc::unavailable, result.reason});
-      // The upload was cancelled, or its content differs from an attempt made
-      // before a restart.
+      // The upload was cancelled, or the client resent it with different
+      // content after this node restarted.
       remove(upload);
       end_finish(upload, {errc::message_not_found, result.reason});
     });

@@ -102,9 +102,9 @@ private:
     return found;
   }
 
-  /// Reports this node's progress in erasing deleted data. Reads the files that
-  /// await deletion last, so that their list is complete up to the reported
-  /// Raft applied index.
+  /// Reports this node's progress in erasing deleted data. Reads the Raft
+  /// applied index first, so that the list of files awaiting deletion is
+  /// complete up to that index.
   task<node_jobs> report_for_purge() {
     auto found = read_progress();
     found.problem = purge_problem_;

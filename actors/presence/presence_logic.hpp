@@ -22,7 +22,7 @@ namespace caucus {
 class presence_logic {
 public:
   /// Resumes from the state left by the previous leader or a crashed actor.
-  /// `before.status` is the status that `stored()` last returned there.
+  /// `before.status` is the last result of that instance's `stored()`.
   explicit presence_logic(const frame::presence_row& before)
     : user_(before.user), online_(before.status != presence_status::offline),
       seen_ms_(before.last_seen_ms) {
@@ -158,8 +158,9 @@ public:
     return true;
   }
 
-  /// Applies a status that the user chose, once it is committed. Returns true
-  /// if the stored status may be outdated; then call `begin_save`.
+  /// Applies the user's chosen status after Raft has committed it. Returns true
+  /// if the caller must call `begin_save`, because the stored presence may now
+  /// be outdated.
   bool commit_choice(presence_status status, unix_ms chosen_at) {
     --choices_;
     choose(status, chosen_at);

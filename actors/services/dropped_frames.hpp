@@ -26,8 +26,8 @@ public:
   [[nodiscard]] bool dropped(const fan_out& broadcast) {
     const auto& frame = broadcast.content.outgoing;
     // Dropped receipts and preference changes are tracked too. They do not
-    // advance the seq, but a `heads` event with the unchanged seq still prompts
-    // the client to sync.
+    // advance the seq, but any `heads` event makes the client sync, even if the
+    // seq is unchanged.
     if (frame.kind == net::traffic::ephemeral
         && (frame.conv.value().empty() || broadcast.is_expendable()))
       return true; // allowed to be lost

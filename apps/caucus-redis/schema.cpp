@@ -251,9 +251,10 @@ answer read_script_answer(answer got) {
 }
 
 // Stores and publishes a message (README.md, stage 2, step 2). A retry finds
-// the identical JSON and gets the original response. Scores increase strictly,
-// so a message's `seq` is its rank + 1. ARGV: user, room, message, prefix of
-// the JSON to publish, bytes per day. Returns seq and score.
+// the identical JSON and gets the original response. Messages are kept in a
+// sorted set with strictly increasing scores, so a message's `seq` is its rank
+// + 1. ARGV: user, room, message, prefix of the JSON to publish, bytes per day.
+// Returns seq and score.
 const std::string script_send = counted(tell + may_store + R"lua(
 local room = 'chat:room:' .. ARGV[2]
 if redis.call('SISMEMBER', room .. ':members', ARGV[1]) == 0 then return 'conv_not_found' end
@@ -296,8 +297,8 @@ return {head, step == 1 and seq - #found / 2 or seq + 1, found}
 )lua");
 
 // Creates a room. ARGV: owner, room, title, bytes per day, other members.
-// Returns 1, or 0 if the room exists. `rooms_by:NAME` counts a user's rooms
-// that NAME has created.
+// Returns 1, or 0 if the room exists. In each user's hash, the field
+// `rooms_by:NAME` counts how many of the user's rooms were created by NAME.
 const std::string script_create
   = counted(constant("rooms_max", limits::redis_rooms_max)
             + constant("rooms_of_one_max", limits::redis_rooms_of_one_max)

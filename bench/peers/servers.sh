@@ -1,8 +1,7 @@
 # shellcheck shell=bash
-# Starts and stops the other chat servers. Source lib.sh and scripts/bench/common.sh
-# first. start_NAME FOLDER starts a server that keeps its files in FOLDER, adds
-# its processes to `pids`, and sets `port` and `dialect`. It fails if the server
-# is not installed. bench/peers/README.md says what each server does not do.
+# Starts and stops the other chat servers. Source lib.sh and scripts/bench/common.sh first. start_NAME FOLDER starts a
+# server that keeps its files in FOLDER, adds its processes to `pids`, and sets `port` and `dialect`. It fails if the
+# server is not installed. bench/peers/README.md lists the features that each server lacks.
 # shellcheck disable=SC2034 # dialect is for those that source this file
 
 peers="$caucus_cache/peers"
@@ -123,8 +122,8 @@ start_ejabberd() {
   [ -x "$debian/usr/sbin/ejabberdctl" ] || return 1
   port="$(free_ports 1)"
   sed "s/@port@/$port/" "$root/bench/peers/ejabberd.yml" >"$1/ejabberd.yml"
-  # Does what ejabberdctl does, but from the folder where the package was
-  # unpacked, and without a cluster name, which would leave a daemon running.
+  # Starts ejabberd as ejabberdctl would, but from the unpacked package. Sets no Erlang node name, because that would
+  # leave the epmd daemon running.
   run_peer "$1/erlang.log" env ROOTDIR="$erlang" BINDIR="$(echo "$erlang"/erts-*/bin)" \
     EMU=beam PROGNAME=erl ERL_LIBS="$(peer_libraries)" HOME="$1" \
     EJABBERD_CONFIG_PATH="$1/ejabberd.yml" EJABBERD_LOG_PATH="$1/ejabberd.log" \

@@ -86,7 +86,7 @@ function given(options = {}) {
 export class CaucusClient extends BatchCommands {
   outbox;
   cache;
-  /** The commands that the server supports, or undefined if it supports all of them. */
+  /** The supported commands, if the server implements only part of the protocol. Otherwise undefined. */
   commands;
   /** The server's latest response to the `hello` handshake, including the user's `role`. Initially {}. */
   hello = {};
@@ -156,8 +156,7 @@ export class CaucusClient extends BatchCommands {
       onChange: (conv, cid) => this.emit("outbox", { conv, cid }),
       onAck: (entry, ack) => this.#inbox.takeAck(entry, ack),
     });
-    // A message can be removed from the outbox while it waits for a retry, which unblocks the next message. So try to
-    // send after every outbox change.
+    // Try to send after every outbox change: removing a message that was waiting for a retry unblocks the next one.
     this.on("outbox", ({ conv }) => this.#sender.pump(conv));
     this.on("state", () => this.#socket.failure && this.#sender.resume());
     this.cache = this.#makeCache();
@@ -322,10 +321,7 @@ export class CaucusClient extends BatchCommands {
     return this.request(op, { ...fields, ...given(options) });
   }
 
-  /**
-   * Sends a write command with retries. If the command creates a conversation event that the server never pushes, the
-   * client fetches that event.
-   */
+  /** Sends a write command with retries. If the resulting conversation event does not arrive, the client fetches it. */
   async _write(op, fields, options) {
     const answer = await this.persist(op, { ...fields, ...given(options) });
     if (answer.changed) this.#inbox.noteSeq(answer);
@@ -527,7 +523,7 @@ export class CaucusClient extends BatchCommands {
     });
     await this.loadAllConversations().finally(stop);
     if (wasCutOff)
-      // Fail after a disconnect, or the messages that arrived while offline would also be marked as read.
+      // The connection dropped meanwhile. Continuing would also mark the messages that arrived since then as read.
       throw CaucusError.disconnected();
     for (const conv of this.conversations.keys()) this.markConversationRead(conv);
   }

@@ -31,7 +31,8 @@ struct route {
   std::uint64_t lookup = 0;
 };
 
-/// Holds a subscriber, a publisher and a registry for each shard.
+/// Combines the pub/sub components of one node: subscriber, publisher, and the
+/// shards' subscription registries.
 ///
 /// The connections between nodes (links) must deliver messages in order, and
 /// may lose them only by going down. The caller must report a link as up before

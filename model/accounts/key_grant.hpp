@@ -21,9 +21,9 @@ struct key_ref {
   bool operator==(const key_ref&) const = default;
 };
 
-/// The API keys that a command, or an object it created, can be traced to (its
-/// "provenance"): the sender's own key, and all keys that gave the sender
-/// access. Empty for an operator, or if no API key was involved.
+/// The "provenance" of a command, or of an object that the command created: the
+/// sender's own API key, and all API keys that gave the sender access. Empty
+/// for an operator, or if no API key was involved.
 using key_list = std::vector<key_ref>;
 
 inline constexpr const char* revoked_key_text

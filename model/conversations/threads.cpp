@@ -9,9 +9,9 @@ void add_unread_reply(std::vector<unread_reply>& replies, unread_reply reply) {
   replies.push_back(std::move(reply));
   if (replies.size() <= limits::unread_replies_max)
     return;
-  // Evict the oldest reply whose thread has a later unread reply. Prefer a case
-  // where both replies have the same author, because the member may have
-  // blocked a different author.
+  // Evict the oldest reply whose thread has a later unread reply. Prefer a
+  // later reply by the same author: the member may have blocked a different
+  // author, and the thread would then appear to be read.
   for (const bool is_any_author : {false, true})
     for (auto old = replies.begin(); old != replies.end(); ++old) {
       const auto stands_in = [&](const unread_reply& later) {

@@ -51,8 +51,8 @@ using op = large_variant<
 /// decodes to one of two structs.
 [[nodiscard]] std::span<const declaration> all_declarations() noexcept;
 
-/// Returns the metadata of the first client command with this name, or null for
-/// an unknown name.
+/// Returns the metadata of the client command `name`, or null if it is unknown.
+/// If two structs share the name, uses the first.
 [[nodiscard]] const declaration*
 find_declaration(std::string_view name) noexcept;
 

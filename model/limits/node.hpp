@@ -103,8 +103,8 @@ inline constexpr std::chrono::minutes admin_token_max{24 * 60};
 inline constexpr auto admin_timeout = command_timeout;
 /// The polling interval of `caucus admin` while it waits for an operation.
 inline constexpr std::chrono::seconds admin_poll{1};
-/// A node that does not report replica or delivery status within this time is
-/// considered down. A diagnostic request has up to three such steps.
+/// The timeout for each of the up to three steps of a diagnostic request. A
+/// node that does not respond in time is reported as down.
 inline constexpr std::chrono::seconds diagnosis_step_time{5};
 /// How long a replica may take to persist and apply its leader's log.
 /// Afterwards a follower is reported as lagging, and a leader's shard as

@@ -21,13 +21,12 @@ inline constexpr std::size_t search_conversations_max = 12'000;
 inline constexpr std::size_t search_terms_max = 4;
 inline constexpr std::size_t search_term_bytes_max = 24;
 
-/// The most work that a node does for one page of search results, in rate-limit
-/// units, not counting the seek to the pagination cursor. The page then ends,
-/// even if it is empty.
+/// The maximum work, in rate-limit units, for filling one page of search
+/// results after skipping to the pagination cursor. At this limit the page is
+/// returned, even if it is empty.
 inline constexpr std::uint32_t search_page_units = 4000;
-/// The most work for one page of search results, in rate-limit units, including
-/// the seek to the pagination cursor. Above this limit, the result is flagged
-/// `incomplete`.
+/// The maximum work, in rate-limit units, for skipping to a search's pagination
+/// cursor. Above this limit, the result is flagged `incomplete`.
 inline constexpr std::uint32_t search_units_max = 20'000;
 /// Maximum SQLite pages that one search index lookup reads for one range of a
 /// conversation's messages. Above this limit, the result is flagged

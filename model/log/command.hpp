@@ -81,9 +81,9 @@ struct put_user {
   bool by_operator = false;
   std::optional<bool> restricted{};
   std::optional<right_patch> rights{};
-  /// True if an API client sent the command. A new user is then restricted to
-  /// sending messages by default, unless the user is itself an API client or
-  /// has an `origin` label, as imported accounts do.
+  /// True if an API client sent the command. By default, a user created this
+  /// way may only send messages. That default does not apply to API clients or
+  /// to accounts with an `origin` label, such as imported ones.
   bool by_service = false;
 };
 
@@ -117,9 +117,10 @@ struct put_membership {
 /// conversation list. If the conversation exists, nothing changes and the other
 /// fields are ignored.
 ///
-/// A direct conversation starts with only its creator. The other user joins
-/// with the first message, or by also creating it, which counts as a change.
-/// Returns `written_rows`, whose `row` is set only for a new conversation.
+/// A direct conversation starts with only its creator. The other user becomes a
+/// member when the first message is sent, or when they create the same
+/// conversation. Returns `written_rows`, whose `row` is set only for a new
+/// conversation.
 struct create_conversation {
   static constexpr unsigned wire_id = 3;
 
@@ -153,9 +154,9 @@ struct message_key {
 };
 
 /// Stores a message in the conversation's shard and assigns its sequence
-/// number. The sender's read and delivery positions advance only if that skips
-/// no other event in the conversation. The first direct message makes both
-/// users members.
+/// number. The sender's read and delivery positions advance to the new message
+/// only if they were already at the end of the conversation. The first direct
+/// message makes both users members.
 ///
 /// Result: `entry_result`. A repeated idempotency key (`cid`) gives
 /// `duplicate_result` or `conflict`. Fails with `conv_not_found` if the
@@ -343,8 +344,8 @@ struct add_people {
   std::string invite{};
   std::optional<user_rights> rights{}; // the permissions of `from`
   /// True if a new user is being added automatically to one of the server's
-  /// default groups. The user is not added if they were previously a member or
-  /// timed out there, or would become the owner.
+  /// default groups. The group is skipped if the user would become its owner,
+  /// or has previously left it or been timed out in it.
   bool is_automatic = false;
 
   static constexpr std::tuple added_fields{
@@ -529,8 +530,9 @@ struct grant_tokens {
 // -- SSO: an `identity` identifies one user at one identity provider ----------
 
 /// Performs an SSO login, in the user's shard. The result reports a change if
-/// the account was created or its role changed. Fails with `user_exists` if the
-/// account belongs to a different user, or with `forbidden` if it is disabled.
+/// the account was created or its role changed. Fails with `user_exists` if an
+/// unrelated account has the username, or with `forbidden` if the account is
+/// disabled.
 struct sign_on {
   static constexpr unsigned wire_id = 65;
 
@@ -590,8 +592,8 @@ struct reserve_names {
 }
 
 /// Revokes all of a user's tokens at the request of another user. Fails with
-/// `forbidden` if the target belongs to an API key, or is an operator while the
-/// sender is not.
+/// `forbidden` if the target is an API key's service account, or is an operator
+/// while the sender is not.
 struct log_out_user {
   static constexpr unsigned wire_id = 45;
 
@@ -612,7 +614,7 @@ struct start_reset {
 
 /// Consumes a password reset link: sets the password and revokes all tokens. A
 /// retry changes nothing. Fails with `forbidden` if the link is no longer
-/// current, or its creator is no longer permitted to create it.
+/// valid, or its creator has lost the permission to reset this password.
 struct finish_reset {
   static constexpr unsigned wire_id = 47;
 
@@ -800,7 +802,8 @@ struct start_purge {
 };
 
 // -- control group commands ---------------------------------------------------
-// The control group accepts only these commands, and data shards reject them.
+// The control group is the Raft group for cluster metadata. It accepts only
+// these commands, and data shards reject them.
 
 /// Assigns a number to a joining node: `wanted` if set, otherwise the lowest
 /// unused number, otherwise that of the node that was dropped longest ago for

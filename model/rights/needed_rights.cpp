@@ -6,8 +6,7 @@ namespace caucus {
 namespace {
 
 /// Collects the permissions that a command lists in its `named_rights` method.
-/// The last parameter of its methods describes the condition for the API
-/// reference.
+/// The unused string parameters below are descriptions for the API reference.
 ///
 /// If `named_rights` is empty, only roles are checked. Such a command must not
 /// reveal whether an unrelated user exists, unless the sender has the `find`

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Measures a node with a large database (F7 and F9 in docs/internals/scaling.md): history reads, startup time and
-# throughput. The data is written directly through the storage layer. Takes several minutes and 6 GB
-# of disk.
+# Measures history reads, startup time and throughput of a node with a large database, for docs/internals/scaling.md.
+# The data is written directly through the storage layer. Takes several minutes and 6 GB of disk.
 #
 # Usage: growth.sh [BUILD_DIR [MESSAGES]...]     (default: 100 k, 1 M, 10 M)
 # There is one conversation per ten messages, and the longest holds a tenth of all messages.

@@ -178,16 +178,16 @@ struct file_commands : state_machine {
   }
 
   /// Whether the uploader may delete an attachment whose message they can no
-  /// longer access. The file counts against their quota until it is deleted;
-  /// otherwise leaving a group would bypass the quota.
+  /// longer access. This lets users free their quota: files still count against
+  /// it after the user has left the group.
   bool may_detach(const file_row& file,
                   const std::optional<user_rights>& rights) {
     const auto at = find_context(file.conv, file.owner);
     if (!rights || at.conv == nullptr)
       return false;
-    // Require a record that the uploader left, not just a missing membership. A
-    // backend or bot can post without being a member, and cancelling its
-    // retried upload must not delete an attachment.
+    // A non-member has not necessarily left the group: backends and bots can
+    // post without joining, and their `file.cancel` must not delete an
+    // attachment. So check for the row that is stored when a member leaves.
     const bool has_left = at.self == nullptr
                             ? view_.exists(keys_.mute(file.conv, file.owner))
                             : at.hides(file.seq);

@@ -19,7 +19,8 @@ struct policy {
   /// clock deletes everything.
   ///
   /// A backup with lagging shards never displaces an up-to-date daily backup.
-  /// The last backup before a rollback is retained as long as its day is.
+  /// The last backup before a cluster rollback is also retained, if it was
+  /// taken on one of the retained days.
   [[nodiscard]] std::vector<kept_backup>
   choose_kept(const std::vector<kept_backup>& all) const;
 

@@ -1,5 +1,5 @@
-// Parses arbitrary bytes as a URL. Its origin must have the same host and port,
-// and the logged host must not be able to forge a log field.
+// Parses arbitrary bytes as a URL. Checks that the URL and its origin have the
+// same host and port, and that the host as logged allows no log injection.
 #include "support/parsed_url.hpp"
 
 #include <cstdint>

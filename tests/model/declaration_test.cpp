@@ -46,8 +46,8 @@ TEST_CASE("commands that store data are charged, and commands that undo them "
           "are free") {
   const auto bytes = [](const frame::op& op) { return cost_of(op).bytes; };
   CHECK(bytes(frame::msg_send{tea, "c", "{\"a\":1}", {}}) == 217);
-  // Removing a reaction is charged if the command has an idempotency key,
-  // because that key is stored.
+  // Removing a reaction counts against the write quota if the command has an
+  // idempotency key, because that key is stored.
   CHECK(bytes(frame::msg_react{tea, {}, "+1", false, "c"}) == 212);
   CHECK(bytes(frame::conv_update{tea, "title", {}}) > limits::data_bytes_max);
   CHECK(bytes(frame::msg_react{tea, {}, "+1", false}) == 0);

@@ -232,8 +232,8 @@ export class Alerts {
 }
 
 /**
- * Builds a notification's `data` in the format of push_worker.js. `cause` is the seq of the later conversation event
- * that triggered the notification, which here is the end of a streamed message.
+ * Builds a notification's `data` in the format of push_worker.js. For a streamed message, `cause` is the seq of the
+ * event that closed the stream.
  */
 function dataOf({ conv, lastClose }, { seq, thread, thread_only }) {
   return { conv, seq, thread: thread_only && thread, cause: lastClose?.target === seq ? lastClose.seq : undefined };

@@ -13,8 +13,10 @@ export class Sections {
     this.#store = store;
   }
 
-  /** `filter`: "all", "unread" or "archive". Returns Conversations, and {heading} before
-   * each section. */
+  /**
+   * Returns the list's rows: Conversations, with a {heading} row before each section. `filter` is "all", "unread" or
+   * "archive".
+   */
   arrange(filter) {
     const store = this.#store;
     const { current } = store;

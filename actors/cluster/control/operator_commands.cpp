@@ -64,8 +64,9 @@ task<admin_answer> operator_commands::change_node(admin_call call) {
   co_return AWAIT(answer(result.error));
 }
 
-/// API key changes must not block node operations: the shard of the key's
-/// service account may have no leader until an operator removes a node.
+/// Runs independently of node operations, so that it cannot block them. Adding
+/// an API key may have to wait for a shard that has no leader until an operator
+/// removes a node.
 task<admin_answer> operator_commands::change_key(admin_call call) {
   if (const auto no
       = cluster::validate_key_change(call.op, call.key, core_.map());

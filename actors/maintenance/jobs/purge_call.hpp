@@ -93,10 +93,10 @@ public:
   }
 
 private:
-  /// Decides whether the node has deleted its obsolete partial uploads. An
-  /// upload's database row may be on any node, and a background job may mark it
-  /// for deletion late. So the node must have rechecked its uploads after all
-  /// nodes finished purging.
+  /// Decides whether the node has deleted its obsolete partial uploads. A
+  /// background job on any node can make an upload obsolete during the purge.
+  /// The node must therefore have rechecked its uploads after all nodes
+  /// finished purging.
   [[nodiscard]] node_purge evaluate_parts(node_id node, mono_ms unchecked_ms,
                                           mono_ms now) const {
     if (unchecked_ms == 0 || (purged_at_ && now - unchecked_ms > *purged_at_))
@@ -119,7 +119,7 @@ private:
   std::set<node_id> purging_;        // nodes that are still purging text
   std::optional<mono_ms> purged_at_; // when `purging_` became empty
   // The last error from deleting an uploaded file. Only shard leaders delete
-  // files, but the error keeps the purge incomplete on their followers too.
+  // files, but the purge is then reported as incomplete on their followers too.
   std::string file_problem_;
   std::map<shard_id, log_index> entries_;
   std::map<node_id, node_purge> nodes_;

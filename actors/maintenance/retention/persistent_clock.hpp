@@ -52,8 +52,9 @@ private:
 
   /// Initialises the retention clock from the newest timestamp in the shards'
   /// data when no time is stored: on a new node, after a restore, or with rc.1
-  /// data. Repeats as replicas arrive, until this node leads a shard. From then
-  /// on, new writes carry this node's own time and cannot validate its clock.
+  /// data. Repeats as replicas arrive, until this node leads a shard. After
+  /// that, the newest timestamps come from this node's own clock, so they are
+  /// useless for checking that clock.
   void follow_shards(mono_ms steady) {
     unix_ms newest = 0;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {

@@ -214,9 +214,9 @@ private:
       });
   }
 
-  /// Repeatedly adding and removing a push device leaves many outbox rows that
-  /// each update all of the user's conversations. Only the newest such row is
-  /// processed.
+  /// Processes a batch of outbox rows. Of several push device changes for one
+  /// user, only the newest is processed, because each would update all of the
+  /// user's conversations.
   void work_on_all(shard_epoch at, const std::vector<outbox_row>& rows) {
     const auto concerns_all = [](const outbox_row& row) {
       const auto* reach = row.as<push_reach>();
@@ -258,8 +258,8 @@ private:
       AWAIT(tell_gone(at, row));
       co_return;
     }
-    // Notify even if the list already has this version. An earlier attempt may
-    // have updated it without notifying, so a client may lack the conversation.
+    // Notify the user even if their conversation list already has this update:
+    // an earlier attempt may have stored it without notifying them.
     const auto* kept = result.as<kept_result>();
     if (result.fresh
         || (kept != nullptr && kept->version == membership.version))

@@ -93,9 +93,9 @@ int invite(const admin_options& options) {
   return 0;
 }
 
-/// The web client URL for the setup link, which creates the first operator. Any
-/// node accepts that link, so this is the `--client-url` of a running node, or
-/// the local address.
+/// Returns the base URL for the setup link, which creates the first operator.
+/// The link works on every node, so this uses any running node's
+/// `--client-url`, or the local address.
 std::string find_web_client_url(const admin_options& local) {
   const auto own = node::find_address(local.data).value_or("");
   const auto cluster = json::parse(ask(local, "GET", "/api/v1/admin/cluster"));

@@ -45,8 +45,9 @@ namespace caucus::cli {
 /// draining node.
 [[nodiscard]] std::string drain_line(const nlohmann::json& node);
 
-/// Whether the node neither has nor is assigned any replicas. Ignores
-/// connections: clients move before replicas do, and this CLI may be connected.
+/// Whether the node hosts no replicas and has none assigned. Open connections
+/// do not matter: a drain moves the clients first, and this CLI may itself be
+/// connected to the node.
 [[nodiscard]] bool drained(const nlohmann::json& node);
 
 /// Formats where uploaded files are stored, or the progress of their migration.

@@ -10,9 +10,9 @@ namespace caucus::cli {
 /// Every step is idempotent, so an interrupted import can be rerun. Calls
 /// `show` after each step to report progress.
 ///
-/// Throws std::runtime_error, before writing any conversation, if a user ID
-/// belongs to an account that was not imported for that user. Accounts listed
-/// in `existing_users` are accepted anyway, and stay unchanged.
+/// Throws std::runtime_error, before writing any conversation, if a user id in
+/// the export is already taken by an unrelated account. Accounts listed in
+/// `existing_users` are accepted anyway, and stay unchanged.
 [[nodiscard]] import_summary
 import_history(chat_export& from, const std::set<std::string>& existing_users,
                const node_api& node, const std::function<void()>& show);

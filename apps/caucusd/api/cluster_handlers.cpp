@@ -84,9 +84,9 @@ task<stop_check> serve(api_context at, upgrade_check op) {
   const auto groups = survey.find_groups(at.services().status.obstacles.get());
   stop_check check{cluster::find_stop_obstacles(groups, op.node)};
   // Two nodes that cannot connect directly communicate through a third, which
-  // may be the node to be stopped. Stopping is safe if this node takes no part
-  // in such relaying: it then reaches all nodes directly and can become the
-  // relay.
+  // may be the node to be stopped. If the local node is not involved in any
+  // such relaying, it reaches all nodes directly and can take over as the
+  // relay. Otherwise stopping is unsafe.
   if (check.obstacles.empty()
       && mono_now(at.self) < at.services().status.relayed_until)
     check.obstacles.emplace_back("some nodes reach each other only through a "

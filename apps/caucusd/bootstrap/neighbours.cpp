@@ -127,9 +127,9 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
       round.has_silent_node
         |= problem.answered && problem.code != errc::forbidden;
     } else if (auto& other = *result; has_same_identity(own, other)) {
-      // The peer has our identity. It is a second process only if its address
-      // differs from ours, both before and after the call. Otherwise we dialled
-      // ourselves.
+      // The peer has this node's identity, so this node may have dialled
+      // itself. Report a duplicate only if the addresses differ. Compare twice,
+      // because this node's address may have changed during the call.
       if (other.row != own.row && other.row != own_greeting().row)
         round.duplicate = other.row;
     } else if (folders.insert(other.vote.folder).second) {

@@ -35,8 +35,9 @@ void describe_histogram(std::string& out, std::string_view name,
   out += fmt::format("# HELP {0} {1}\n# TYPE {0} histogram\n", name, help);
 }
 
-/// `label`: `name="value"`, or empty. Reads each bucket once, so that the count
-/// agrees with the buckets while other threads add values.
+/// Appends a histogram's samples. `label` is empty or has the form
+/// `name="value"`. Reads each bucket once, so that the count agrees with the
+/// buckets while other threads add values.
 void append_buckets(std::string& out, std::string_view name,
                     const std::string& label, const power_histogram& histogram,
                     histogram_scale scale) {
@@ -66,9 +67,9 @@ void append_histogram(std::string& out, std::string_view name,
   append_buckets(out, name, {}, histogram, scale);
 }
 
-/// Fixes CAF 0.18's output: two gauges are named `_total`, and each sample has
-/// a timestamp, which makes Prometheus show a dead node's values for five
-/// minutes.
+/// Fixes a line of CAF 0.18's metrics. Two gauges end in `_total`, which is
+/// reserved for counters. Timestamps are removed, because they make Prometheus
+/// show a dead node's values for five minutes.
 std::string correct_caf_line(std::string line) {
   if (line == "# TYPE process_cpu_seconds_total gauge")
     return "# TYPE process_cpu_seconds_total counter";

@@ -1,6 +1,6 @@
-// Tests a rolling upgrade under load. The two binaries differ only in the version that they report
-// (see tests/process/older/). New commands and fields need a real earlier release: see
-// releases/upgrade/rolling_upgrade.mjs.
+// Tests a rolling upgrade under load. The two binaries differ only in the version that they report (see
+// tests/process/older/). releases/upgrade/rolling_upgrade.mjs tests new commands and fields against a real earlier
+// release.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { after, before, test } from "node:test";

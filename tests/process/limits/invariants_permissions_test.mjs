@@ -28,8 +28,7 @@ before(async () => {
 });
 after(() => node?.remove());
 
-/// Creates a group and a connected admin of it, and the fields with which `op` requires the
-/// permission `right`.
+/// Creates a group and connects as its admin. Also builds a request for `op` that requires the permission `right`.
 async function newScene(right, op) {
   const user = `user-${++count}`;
   const conv = `a:${user}`;

@@ -18,8 +18,8 @@ const STAY = 10; // sockets that stay stalled until the node closes them
 const USERS = 30; // the number of users who own the stalled sockets
 const HEALTHY = 8; // clients that read
 const PROBES = 60; // messages whose latency is measured
-// The memory budget. WRITE_QUEUE is per client: limits::write_queue_pause_bytes plus pending data.
-// SLACK covers RocksDB, the allocator and the sanitizer with 16 KiB messages.
+// The memory budget. WRITE_QUEUE is per client: limits::write_queue_pause_bytes plus pending data. SLACK allows for the
+// overhead of RocksDB, the allocator and the sanitizer.
 const WRITE_QUEUE = 512 << 10;
 const SLACK = 64 << 20;
 const SLOWER = 3; // how many times slower the other clients may become

@@ -46,7 +46,7 @@ describe("a direct conversation", () => {
     const first = await ask(a, "bob");
     conv = first.conv;
     assert.deepEqual(await ask(a, "bob"), { conv, created: false });
-    // Nobody has written yet, so Bob must not learn that Ann created it first.
+    // The conversation has no messages yet, so Bob must not learn that Ann has already created it.
     assert.deepEqual(await ask(b, "ann"), { conv, created: true });
     assert.deepEqual(await ask(b, "ann"), { conv, created: false });
   });

@@ -1,5 +1,5 @@
-// Tests `caucus.v1.cbor`: binary messages with the same objects as in JSON.
-// Clients with CBOR and JSON share conversations.
+// Tests the WebSocket subprotocol `caucus.v1.cbor`, which encodes the JSON protocol's objects as CBOR. CBOR and JSON
+// clients must be able to chat with each other.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
 import { encode } from "cborg";

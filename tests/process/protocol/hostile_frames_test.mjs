@@ -21,12 +21,10 @@ const BODIES = 1000;
 const WORKERS = 16;
 const ATTACKERS = 24; // users
 const CHUNK = 24; // mutated frames to send before waiting for the node to catch up
-// Some commands are still valid after a mutation, and their data is stored.
-// This limit covers that data and the memory of the sanitizer. 12,000 leaks of
-// 2,600 bytes, one for each frame between the two measurements, would exceed it.
+// The limit on memory growth. It allows for sanitizer overhead, and for the data stored by mutated commands that are
+// still valid. It detects a leak of about 2,600 bytes per frame over the 12,000 measured frames.
 const GROWN_MAX = 30 << 20;
-// Latency limits in ms on a busy machine: for the 99th percentile, and for the maximum, because the
-// machine may stall for seconds.
+// Limits in ms for the p99 latency and the maximum latency. They are high because a busy machine may stall for seconds.
 const LATENCY_MAX = 5000;
 const STALL_MAX = 15000;
 const sentinel = 900000000;

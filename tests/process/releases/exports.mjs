@@ -36,7 +36,7 @@ export function readExport(folder) {
 /// files are allowed.
 export const expectExport = (folder, released) => assert.deepEqual(knownPart(readExport(folder), released), released);
 
-/// Fails unless the export uses each field that the reference names for a server's export.
+/// Checks that the export contains every field that export_format.md documents for a full server export.
 export function checkFields(files) {
   const reference = readText("docs/reference/export_format.md");
   const lines = {

@@ -91,7 +91,7 @@ for (const release of releases) {
     );
     copyFileSync(path(`${crashes[0]}/token.key`), path("restored/token.key"));
     const startNode = () => start(t, session, "restored");
-    // A restore must not raise the cluster version (the enabled feature level) as `upgrade finish` would.
+    // A restore must not raise the cluster version. That is left to `caucus admin upgrade finish`.
     await expectAnswers(
       await (version === rc1.version ? rc1.hideSecrets(path("restored"), session, startNode) : startNode()),
       session,

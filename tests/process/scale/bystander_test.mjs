@@ -198,8 +198,8 @@ test("a message that is sent right after the response to hello arrives as a fram
     const user = await createUser("newcomer");
     const conv = i % 2 ? await createGroup([ann.user, user]) : large;
     if (conv === large) await service("PUT", `conversations/${conv}/members/${user}`);
-    // Wait until the group is in the user's conversation list, from which a new connection takes the
-    // large groups to subscribe to.
+    // Wait until the group is in the user's conversation list. A new connection subscribes only to the large groups in
+    // that list.
     await until(
       "the group in the user's list",
       async () => (await backEnd(others[0], mint(bystander, user).token)("GET", "sync")).conversations.length === 1,

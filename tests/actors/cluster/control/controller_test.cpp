@@ -233,8 +233,8 @@ TEST_CASE_FIXTURE(controller_node,
   CHECK(unsettled() == 0);
   link(node_id{1});
   REQUIRE(admit(11) == node_id{1});
-  // All Raft groups count as unsettled, because their leaders have not reported
-  // the new node's replicas yet.
+  // All Raft groups count as rebalancing (`unsettled`), because their leaders
+  // have not reported the new node's replicas yet.
   tell(controller, report_of(node_id{1}));
   run();
   CHECK(unsettled() == limits::raft_group_count);

@@ -11,8 +11,7 @@ export class History {
   sends = [];
   /// Changes to messages; see history_changes.mjs.
   changes = [];
-  /// One record per connection, with its events in the order of arrival: [{
-  /// name, user, events }].
+  /// One { name, user, events } record per connection, with the events in order of arrival.
   sessions = [];
   /// Acknowledged read positions: [{ conv, user, read }].
   marks = [];
