@@ -158,8 +158,8 @@ public:
   }
 
 private:
-  /// Reports unencrypted backups as advice only. The health status stays OK,
-  /// because the backups work and the operator may trust the bucket.
+  /// Warns that backups are not encrypted. The health status stays OK, because
+  /// the backups work and the operator may trust the bucket.
   void report_missing_key() {
     const std::string advice
       = "backups are not encrypted, so anyone who can read the bucket can read "

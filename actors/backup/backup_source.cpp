@@ -89,8 +89,8 @@ private:
     return page;
   }
 
-  /// Releases abandoned snapshots, so that a dead backup node cannot prevent
-  /// deleted text from being purged from disk.
+  /// Releases abandoned snapshots, for example after the node that was running
+  /// the backup has crashed. An open snapshot keeps deleted messages on disk.
   void expire() {
     has_timer_ = false;
     std::erase_if(leases_, [this](const auto& held) {

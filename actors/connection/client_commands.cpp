@@ -13,8 +13,9 @@ command_ref client_commands::make_ref(const frame::command& command) const {
           .since = client_.now()};
 }
 
-/// Paginated reads have a lower limit, which bounds the memory used by a client
-/// that requests pages but never reads its socket.
+/// Paginated reads have a lower concurrency limit than other commands, which
+/// bounds the memory used by a client that requests pages but never reads its
+/// socket.
 bool client_commands::admit(const frame::op& op) {
   const bool is_page = frame::declaration_of(op).is_paged;
   if (in_flight_ >= limits::in_flight_max

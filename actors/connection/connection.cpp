@@ -356,7 +356,7 @@ private:
           ? ticket{0}
           : commands_.order().add(other.value(), overlaps::with_reads,
                                   {.command = {}, .by = {other}});
-    // Order `invite.accept` against the commands for all conversations, because
+    // `invite.accept` is an ordering barrier across all conversations, because
     // its group is unknown until the invite has been read.
     const bool is_barrier = holds_alternative<frame::invite_accept>(command.op);
     const auto id = commands_.order().add(

@@ -112,8 +112,7 @@ struct node_status {
   std::atomic<disk_space_level> space_level{disk_space_level::enough};
   std::atomic<bool> has_space_for_uploads{true};
   low_disk_nodes low_disks;
-  /// Age of the oldest unfinished disk write. Updated by the disk monitor (disk
-  /// guard).
+  /// Age of the oldest unfinished disk write. Updated in disk_writers.cpp.
   std::atomic<mono_ms> pending_write_ms{0};
   /// Why this node or any reachable peer is unfit to lead shards, such as a
   /// slow disk. Updated by the rebalancer.

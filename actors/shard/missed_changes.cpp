@@ -53,9 +53,9 @@ void tell_changes(const takeover& job, recent_changes& changed) {
   tell_heads(job, changed.take_conversations()).detach();
 }
 
-/// Reads the first batch of the limits::takeover_entries Raft log entries that
-/// end at `last`. Halves the range while its start has been compacted away.
-/// Returns an empty list if no entries remain.
+/// Reads up to limits::takeover_entries Raft log entries ending at `last`. A
+/// size limit may cut off the later ones. Halves the range while its start has
+/// been compacted away. Returns an empty list if no entries remain.
 task<std::vector<log_entry>> read_log_tail(takeover job, log_index last) {
   std::vector<log_entry> entries;
   for (std::uint64_t count = limits::takeover_entries;

@@ -1,5 +1,5 @@
-// Loads a JetStream cluster as `caucus load --scenario send` loads Caucus: 16
-// streams with three replicas, 256 messages of 100 bytes in flight. Prints JSON.
+// Benchmarks a JetStream cluster with the workload of `caucus load --scenario send`: 16 streams with three
+// replicas, 256 messages of 100 bytes in flight. Prints JSON.
 // Usage: node jetstream.mjs PORT SECONDS SERVER_PID...
 import { readFileSync } from "node:fs";
 import { setTimeout as rest } from "node:timers/promises";

@@ -60,8 +60,8 @@ struct subscription_notice {
 };
 
 /// Announces which node's `channel_registry` holds all of the sender's
-/// subscriptions for the shard. If `registry` is empty, the sender must be sent
-/// every event of the shard. Response: `notice_ack`.
+/// subscriptions for the shard. If `registry` is empty, the receiver must
+/// forward all of the shard's events to the sender. Response: `notice_ack`.
 struct registry_notice {
   static constexpr unsigned wire_id = 5;
   std::uint64_t number = 0;

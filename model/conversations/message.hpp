@@ -120,8 +120,8 @@ struct member_row {
   /// The conversation's running message count (`conv_entry::ordinal`) at the
   /// member's read position. Later messages are unread.
   std::uint64_t read_ordinal = 0;
-  /// The older delivery and read positions that other members see, if the real
-  /// positions advanced while the member's presence status was `invisible`.
+  /// The delivery and read positions shown to other members. Set only if the
+  /// real positions advanced while the member was `invisible`.
   std::optional<mark_pair> shown{};
   // The next three fields are private to the member.
   std::optional<notify_rule> notify{}; // if absent, notify on all messages
@@ -276,8 +276,8 @@ struct membership_row {
   /// True if the user is no longer in the conversation.
   bool gone = false;
   /// Who added the user to the conversation, which determines the quota that
-  /// applies (`conversation_counts`). Empty if a backend or a direct message
-  /// added the user, in which case no quota applies.
+  /// applies (`conversation_counts`). Empty if the user was added by a backend
+  /// or by receiving a direct message. No quota applies then.
   user_id adder{};
   /// The Raft log index of the last change, in the user's shard.
   log_index changed_at{};

@@ -17,9 +17,9 @@ inline constexpr auto presence_linger = 1s;
 /// changes.
 inline constexpr auto away_delay = 5s;
 /// Maximum users notified of one user's presence change, not counting
-/// `presence.watch` subscribers. Further users are not notified. Clients that
-/// watch a whole group are notified too, for at least this many of the user's
-/// groups.
+/// `presence.watch` subscribers. Further users are not notified. If the user is
+/// in more groups than this, subscribers to some of those groups may miss the
+/// change too.
 inline constexpr std::size_t presence_peers_max = 2000;
 /// Presence changes in a group are batched into one event per interval.
 inline constexpr auto presence_batch_time = 1s;
@@ -32,8 +32,8 @@ inline constexpr std::size_t presence_batches_per_second = 1000;
 inline constexpr std::size_t presence_rows_per_second = 50'000;
 /// How long a new shard leader waits for all nodes to report their connections.
 inline constexpr auto presence_recovery = 5s;
-/// After a failover, the new shard leader republishes the presence changes made
-/// within this time before the end of the Raft log, unless they are older than
+/// After a failover, the new shard leader republishes the presence changes from
+/// the last `presence_repeat_span` of the Raft log, except those older than
 /// `presence_repeat_age_max`.
 inline constexpr auto presence_repeat_span = 5s;
 inline constexpr auto presence_repeat_age_max = 30s;

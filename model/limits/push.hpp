@@ -42,9 +42,9 @@ inline constexpr auto push_pause_recheck = 60s;
 /// Messages sent before a user's first device was registered trigger no push.
 /// This margin allows for clock skew.
 inline constexpr auto push_backdate = 60s;
-/// Maximum conversation entries, such as messages from blocked users, skipped
-/// when searching for an unread message to push. Beyond that, the search finds
-/// only mentions and thread replies.
+/// The search for an unread message to push skips at most this many entries,
+/// such as messages from blocked users. Beyond that, it finds only mentions and
+/// thread replies.
 inline constexpr std::size_t alert_search_max = 256;
 /// Maximum recently closed streamed messages that a conversation tracks for
 /// pushes. The oldest is evicted first.
@@ -62,12 +62,12 @@ inline constexpr std::size_t push_waiting_max = push_jobs_max / 2;
 /// Maximum in-flight push requests, each using one or two sockets. More are
 /// queued.
 inline constexpr std::size_t push_requests_max = 64;
-/// Maximum queued and in-flight push requests, sized so that 12 users cannot
-/// exhaust the limit. Further pushes stay on disk.
+/// Maximum queued and in-flight push requests, set high enough that a dozen
+/// abusive users cannot fill the queue. Further pushes wait on disk.
 inline constexpr std::size_t push_backlog_max = 512;
-/// Maximum push requests per user, whose devices may all be unreachable. A
-/// single push to many devices may exceed this. Pushes for the user's other
-/// conversations wait.
+/// Maximum concurrent push requests per user, so that unreachable devices
+/// cannot use up all slots. At the limit, the user's further pushes wait. A
+/// single push to many devices may exceed the limit.
 inline constexpr std::size_t push_user_requests_max = 8;
 /// The retry back-off range and the maximum attempts. After the last attempt,
 /// the push is abandoned until the next message.

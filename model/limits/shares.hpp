@@ -17,8 +17,8 @@ namespace caucus::limits {
 /// Maximum conversations that a user has created, joined, or been added to by a
 /// contact. Exceeding the limit returns `too_large`.
 inline constexpr std::size_t own_conversations_max = 5000;
-/// Maximum groups that non-contacts can add a user to; at most 556 by any one
-/// non-contact. Exceeding the limit returns `too_large`.
+/// Maximum groups that non-contacts can add a user to. A single non-contact may
+/// use a ninth of this limit (556). Exceeding the limit returns `too_large`.
 inline constexpr fair_share added_conversations{5000, 8};
 /// How long, and for how many user pairs, a node tracks in-flight requests in
 /// which one user adds another to a chat group. Untracked requests can exceed

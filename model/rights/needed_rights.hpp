@@ -7,9 +7,9 @@ namespace caucus {
 
 struct needed_rights {
   right_set own{}; // user-level permissions, checked by the connection actor
-  /// Permissions that must not be explicitly denied to the user; checked by the
-  /// connection actor. Server defaults and conversation overrides are ignored,
-  /// because they are not sanctions against this user.
+  /// The connection actor rejects the command if any of these permissions is
+  /// explicitly denied to the user. Server defaults and conversation overrides
+  /// are ignored, because they are not sanctions against this user.
   right_set not_denied{};
   /// Permissions required in the conversation. Checked by the conversation
   /// actor, or by the state machine for commands that bypass that actor.

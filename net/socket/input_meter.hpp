@@ -46,7 +46,7 @@ public:
   }
 
   /// Charges the accumulated bytes even if that exceeds the rate limit, and
-  /// discards unused exemptions.
+  /// discards any credit left over from `exempt`.
   void settle() {
     if (payer_ != 0 && units() != 0)
       guard_->owe(payer_, units(), now());

@@ -23,7 +23,8 @@ bool configure_tls(SSL_CTX* context) {
   // it cheaper when many clients reconnect at once.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(context, 1);
-  // Read a record with one system call. Free the buffers of idle connections.
+  // Read-ahead fetches a TLS record with one system call.
+  // SSL_MODE_RELEASE_BUFFERS saves memory on idle connections.
   SSL_CTX_set_read_ahead(context, 1);
   SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE
                               | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER

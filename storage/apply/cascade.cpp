@@ -33,7 +33,7 @@ struct owner_cascade : state_machine {
       on(rows_of<Table>{}, owner);
   }
 
-  // -- deletion by key prefix (rule `erased`): the owner's id must come first -
+  // -- deletes all rows whose key starts with the conversation or user id -----
 
   template <data_table Table>
   void erase_rows(const gone_conversation& gone) {

@@ -213,7 +213,8 @@ private:
   }
 
   /// Handles messages whose conversation row is missing. If the conversation
-  /// was deleted, they reappeared because the range tombstone was corrupt.
+  /// was deleted, deletes them again: they reappeared only because RocksDB's
+  /// range tombstone was corrupt.
   void check_leftovers(const conv_id& conv) {
     if (find<former_row>(handles_, handles_.data, keys_.former(conv)))
       erase_entries(conv, message_seq{UINT64_MAX});

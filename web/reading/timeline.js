@@ -26,7 +26,7 @@ export class Timeline {
   #wasAtEnd = false;
   /** Whether an automatic jump to an earlier message is still loading. */
   #isGoingBack = false;
-  /** Conversation -> the seq at the scroll position when the user last viewed it. */
+  /** Each conversation's last scroll position, as a message seq. */
   #places = new WeakMap();
 
   constructor(store, composer) {
@@ -159,8 +159,8 @@ export class Timeline {
     if (!list.position.follows) {
       if (this.#isReadingOn && list.lastSeen > one.read) this.#store.markSeen(list.lastSeen);
     } else if (this.#wasAtEnd && one.unreadFrom === null && one.unread > list.inView.length) {
-      // Unread messages scrolled past while the user was away, or arrived in a burst after a reconnect. Scroll back to
-      // the first of them.
+      // More messages have arrived than fit on screen, while the user was away or after a reconnect. Scroll
+      // back to the first unread one.
       this.#store.lookAway();
       this.#goBackTo(one.firstUnread);
     } else if (this.#isReadingOn || !this.#isGoingBack) {

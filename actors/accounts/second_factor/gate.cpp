@@ -15,8 +15,8 @@ std::string secret_in(const storage::credentials_row& credentials) {
                                    : std::string{};
 }
 
-/// Builds a 2FA error. It includes the user id, so that the audit log never
-/// drops this failure.
+/// Builds a 2FA error. It includes the user id, which exempts the failure from
+/// the audit log's rate limit.
 net::account_answer refuse_second_factor(const user_id& user, errc code,
                                          std::string_view text = {}) {
   auto refusal = account_refusal(code, text);

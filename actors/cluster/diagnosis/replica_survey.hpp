@@ -8,10 +8,10 @@
 
 namespace caucus {
 
-/// Measures replication lag by time. The first polling round sets a target for
-/// each shard: the last index in its leader's log. Later rounds show which
-/// replicas have applied it. A replica applies only entries that are committed
-/// and synced to its own disk.
+/// Checks which replicas catch up with their leader. The first polling round
+/// sets a target for each shard: the last index in its leader's log. Later
+/// rounds show which replicas have applied it. A replica applies only entries
+/// that are committed and synced to its own disk.
 class replica_survey {
 public:
   using responses = std::vector<std::pair<node_id, replica_status>>;

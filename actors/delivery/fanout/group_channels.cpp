@@ -92,7 +92,8 @@ void group_channels::admit(const fan_out& frame) {
   auto& group = i->second;
   if (frame.group)
     group.roster.note_frame(*frame.group, *frame.users);
-  // An event that removes members is also the only sign of a deleted group.
+  // Recheck the membership of removed users. This also covers a deleted group,
+  // which shows up here only as the removal of its members.
   if (frame.leaves)
     group.roster.mark_unverified(*frame.users);
   const bool needs_check

@@ -14,8 +14,8 @@ struct co_member_search {
   user_id user;
   std::vector<conv_id> convs{}; // conversations whose members are read next
   std::size_t pages_left = 0;   // conversation list pages still to read
-  /// The users not found yet, sorted. If absent, all users who share a
-  /// conversation with `user` are collected.
+  /// The users still to be found, sorted. With nullopt, the search collects
+  /// everyone who shares a conversation with `user`.
   std::optional<std::vector<user_id>> missing{};
   std::vector<user_id> co_members{};
   std::string after{}; // cursor in the user's conversation list

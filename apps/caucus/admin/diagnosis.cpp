@@ -19,7 +19,8 @@ namespace {
 
 using nlohmann::json;
 
-/// How long to retry a critical status. It outlasts a Raft leader election.
+/// How long to keep polling while the cluster status is critical. Long enough
+/// for a Raft leader election to finish.
 constexpr std::chrono::seconds status_retry_time{7};
 /// Extra time for the response to the last status retry. The total stays below
 /// the 10 s timeout of monitoring systems.
@@ -59,7 +60,7 @@ std::string ask_status(const admin_options& options) {
   }
 }
 
-/// Reports lagging nodes as reasons not to stop a node. In release 1.0.0, the
+/// Fails the upgrade check if another node is lagging. In release 1.0.0, the
 /// upgrade check makes no test write, and tolerates a lag of 64 Raft log
 /// entries. So also read the cluster status, which lists the nodes that still
 /// lag after 2 s.

@@ -213,8 +213,8 @@ private:
     unused_.erase(user);
   }
 
-  /// Returns false if an unrelated account on this server may have the exported
-  /// user's ID.
+  /// Returns false if the exported user's ID is already taken on this server by
+  /// an account that may belong to someone else.
   bool check_account(json_view row) {
     const auto answer
       = call_node(context_.node, make_op("user.info").copy(row, {"user"}),
@@ -433,8 +433,8 @@ private:
       return;
     }
     put.set("restore", true).copy(row_, {"public"});
-    // A group with bans cannot be joined until they are restored
-    // (`open_group`).
+    // If the group has bans, keep it private for now. `open_group` makes it
+    // public after the bans are restored.
     if (!has_bans())
       put.copy(row_, {"open"});
     try {
@@ -503,9 +503,8 @@ private:
       call_node(context_.node, command("conv.update").set("open", true));
   }
 
-  /// `conv.remove` can ban only users that the group has a record of. Timing a
-  /// user out (`conv.mute`) creates that record, even if the timeout expires
-  /// immediately.
+  /// `conv.remove` can ban only users that the group has a record of.
+  /// `conv.mute` creates that record, even with an expiry time in the past.
   void restore_ban(json_view ban) {
     const auto mute = [&](std::uint64_t until) {
       call_node(context_.node,
@@ -674,8 +673,8 @@ private:
   /// Maps a hash of author and idempotency key to the message's seq on the
   /// node.
   std::unordered_map<std::uint64_t, std::uint64_t> seqs_;
-  /// Members that may still need adding, by the number of the first exported
-  /// message that they may read (0: full history).
+  /// Members still to be added, keyed by the number of the first exported
+  /// message visible to them (0: full history).
   std::map<std::uint64_t, std::vector<std::string>> absent_;
   bool has_latecomers_ = false;
   std::uint64_t read_through_ = 0;

@@ -156,7 +156,7 @@ private:
 /// Treats a repaired database like a restored backup, since it may have lost
 /// recent writes: clients must resync, and nobody may register the username of
 /// an account that was lost. This applies even if no loss was detected, because
-/// one bad sector can erase both copies of a shard's last writes without trace.
+/// one bad sector can erase every trace of a shard's last writes.
 void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
   const auto recovered = fresh / "recovered";
   recover({.survivors = {fresh},

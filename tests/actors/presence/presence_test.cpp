@@ -411,8 +411,7 @@ TEST_CASE_FIXTURE(with_friends,
                   "a status chosen without a session applies to the next one") {
   choose("ann", presence_status::invisible);
   const auto told = events("presence");
-  // Only Ann is notified. She may have connections that do not make her appear
-  // online.
+  // Ann is offline to other users, so the event is addressed only to her.
   REQUIRE(told.size() == 1);
   CHECK(names(*told[0].users) == list{"ann"});
   CHECK(told[0].content.own == presence_status::invisible);

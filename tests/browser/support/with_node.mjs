@@ -9,7 +9,7 @@ import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { Node } from "../../process/lib/node.mjs";
 import { DESK, launchBrowser, PASSWORD, Person } from "./person.mjs";
 
-/** The time limit of one test, for a machine that is busy or stalls. */
+/** The time limit of one test. It is generous, because a busy machine may stall. */
 export const LIMIT_MS = 600_000;
 
 /** Runs in the browser at each load. Stores the session only on the first load, because the user

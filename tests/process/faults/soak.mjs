@@ -69,9 +69,9 @@ async function noteFinished(user, convs) {
   for (const conv of convs) finished.push({ user, conv, hash: await hashHistory(user, conv) });
 }
 
-/// Creates two conversations in every shard. `markers` lists { conv, seq } of those that get one
-/// message, which is later used to locate the shard's replicas. `spares` lists the others, which the
-/// health checks write to.
+/// Creates two conversations in every shard. The first, returned in `markers` as { conv, seq }, holds one
+/// message that is later used to locate the shard's replicas. The second, returned in `spares`, is for the
+/// health checks to write to.
 async function markShards() {
   const [node] = cluster.nodes;
   const { shards } = await cluster.status();

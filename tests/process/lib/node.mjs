@@ -20,8 +20,8 @@ const logs = process.env.CAUCUS_TEST_LOGS;
 
 export const password = "correct horse battery";
 
-/// The shutdown time limit in ms, because Docker kills a container after 10 s. On an idle machine,
-/// shutdown takes a second.
+/// The shutdown time limit in ms, just under the 10 s after which Docker kills a container. On an idle
+/// machine, shutdown takes a second.
 export const promptMs = 9000;
 
 /// The port range for tests. It lies above `free_ports` in scripts/lib.sh and below the kernel's

@@ -16,8 +16,8 @@ import { adminToken } from "../lib/token.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-/// Returns a unique word to search for on disk. Its two halves are equal, so the word does not appear
-/// verbatim in a compressed file.
+/// Returns a unique word to search for on disk. The word is deliberately compressible, so a search finds it
+/// in a compressed file only by decompressing the file.
 const newWord = () => randomBytes(12).toString("hex").repeat(2);
 
 const openService = (node, token) => Client.open(node, { user: "shop", token });
@@ -75,7 +75,7 @@ async function purge(node, code = 0) {
 
 const tableFiles = node => readdirSync(join(node.data, "db")).filter(name => name.endsWith(".sst"));
 
-/// Calls `body` with a new node and a connection that has the role service.
+/// Calls `body` with a new node and a connection that is authenticated with an API key.
 async function withNode(args, body) {
   const node = await Node.start({ args });
   try {
@@ -230,7 +230,7 @@ test("three nodes", async t => {
     const word = newWord();
     const client = await connect(cluster.nodes[0]);
     // Write enough that deleting the conversation takes 32 background steps of 50 ms. The metric that
-    // shows the deletion is updated once a second, and could miss a shorter one.
+    // shows the deletion is updated once a second, and could miss a faster deletion.
     await fill(client, conv, 500, word);
     const { text } = await adminAt(cluster.nodes[0], "explain", conv, "1");
     const leader = cluster.nodes.find(node => text.includes(`node ${node.number} leads`));

@@ -292,8 +292,8 @@ TEST_CASE_FIXTURE(of_ann,
                   "an SSO account is accessible only to its own identity") {
   sign_on first{.user = ann, .identity = "1", .creates = true, .claims = true};
   CHECK(run(first).fresh);
-  // Signing on again changes nothing. This happens if the mapping from the SSO
-  // identity to the account was lost.
+  // Repeating the first SSO login changes nothing. It is repeated if the
+  // mapping from the SSO identity to the account was lost.
   CHECK(run(first) == apply_result{});
   first.identity = "2";
   CHECK(run(first).error == errc::user_exists);
