@@ -1,5 +1,5 @@
-// Measures what a command costs apart from actors: finding the node that leads
-// its shard, and putting it into a Raft log entry.
+// Measures the cost of routing a command, excluding actor overhead: finding the
+// node that leads its shard, and putting it into a Raft log entry.
 #include "actors/replica/proposal_batch.hpp"
 #include "actors/services/leader_table.hpp"
 #include "model/version.hpp"

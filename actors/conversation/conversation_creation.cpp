@@ -61,9 +61,9 @@ user_id conversation_creation::creator_of(const conv_call& call) const {
   return is_for_others ? people.front() : call.user;
 }
 
-/// The result includes the conversation row only if the conversation is new. If
-/// it already exists but is not cached, this actor stops, so that the retry
-/// reloads it from disk.
+/// Caches a newly created conversation. If the conversation already existed,
+/// `result` lacks its row. Unless that row is cached, this actor stops, so that
+/// the retry reloads it from disk.
 void conversation_creation::cache_created(const create_conversation& command,
                                           const apply_result& result,
                                           const reply_promise& promise) {

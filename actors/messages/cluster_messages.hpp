@@ -164,8 +164,8 @@ struct announce_sessions {
   log_term term; // the new leader's term
 };
 
-/// The shard has a new leader. The cluster link to the previous leader fails
-/// its pending client commands for the shard, so that they are retried.
+/// Notifies a cluster link that its peer no longer leads the shard. The shard's
+/// client commands in flight on that link then fail, and are retried.
 struct shard_moved {
   shard_id shard;
 };

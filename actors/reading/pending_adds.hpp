@@ -1,5 +1,4 @@
-// Counts how many groups a user was added to that do not appear in the user's
-// conversation list yet.
+// Counts a user's new groups until they appear in the user's conversation list.
 #pragma once
 
 #include "model/ids.hpp"
@@ -19,7 +18,7 @@ class pending_adds {
 public:
   /// Calls `allows(pending)` to decide whether `adder` may add `user` to
   /// another group, and counts the addition if so. `stored` is the number of
-  /// groups from this adder that are already in the user's list.
+  /// groups that `adder` has already added to the user's conversation list.
   template <class Allows>
   bool admit(const user_id& user, const user_id& adder, std::size_t stored,
              mono_ms now, Allows allows) {

@@ -19,7 +19,8 @@ struct webhook_counts {
   std::atomic<std::uint64_t> unanswered{0};
   /// How often events expired before they could be delivered.
   std::atomic<std::uint64_t> expired{0};
-  /// When all webhooks were last caught up. 0 if this node delivers to none.
+  /// The last time that no webhook had a backlog. 0 if this node delivers no
+  /// webhooks.
   std::atomic<unix_ms> caught_up_ms{0};
 };
 
@@ -43,8 +44,8 @@ struct frame_counts {
   // Client events and token revocations received from other nodes.
   std::atomic<std::uint64_t> from_links{0};
   power_histogram delay_ms; // time in the fan-out queue
-  /// Latency from the arrival of a `msg.send` to each local recipient
-  /// connection.
+  /// Latency from the arrival of a `msg.send` until delivery, with one sample
+  /// per recipient connection on this node.
   power_histogram delivery_ms;
   std::atomic<std::uint64_t> messages_stored{0}; // as a leader
   /// Commands that were delayed or rejected because of overload.

@@ -87,8 +87,7 @@ task<> user_commands::check_contact(caller call, user_id contact) {
   if (contact == call.user)
     AWAIT(failed_task(
       error_with(errc::bad_request, "you cannot add yourself as a contact")));
-  // A caller who may not discover other users gets here only to remove a
-  // contact, which is a no-op for an unknown id.
+  // Skip the existence check if the caller may not discover other users.
   if (call.hides_strangers)
     co_return;
   const auto missing
@@ -358,8 +357,9 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   const bool rights = request.disabled || request.role || request.password_hash
                       || request.is_operator || request.restricted
                       || request.rights;
-  // Notify the user's connections after a timeout or a no-op retry too, because
-  // the command may have been committed. New users have no connections.
+  // Notify the user's connections even if the command timed out or changed
+  // nothing: this attempt or an earlier one may have committed. New users have
+  // no connections.
   if (rights && !is_new && (result || code_of(result) == errc::timeout))
     AWAIT(notify_sessions(user));
   if (!result)

@@ -104,9 +104,9 @@ bootstrap_step bootstrap::end_round(greeting& self,
 }
 
 /// Returns the address of a recently seen node that did not respond in this
-/// discovery round, or an empty string. Bootstrap waits for such a node, so
-/// that a lost response cannot shrink the quorum and a restart cannot hide a
-/// cluster.
+/// discovery round, or an empty string. Bootstrap waits for such a node,
+/// because it still counts towards the quorum size, and may be a restarting
+/// member of an existing cluster.
 std::string bootstrap::find_missing(const std::vector<greeting>& answers,
                                     mono_ms now) {
   std::erase_if(seen_, [now](const auto& item) {

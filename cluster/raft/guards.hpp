@@ -29,9 +29,9 @@ void raise_rejected_pre_vote(message& result, log_term current);
 void trim_below_snapshot(message& append, log_index snapshot,
                          log_term snapshot_term);
 
-/// Workaround G4: a late rejection of an entry that the follower has since
-/// received corrupts C-Raft's progress counters. Turns such a rejection into a
-/// success.
+/// Workaround G4: a follower's rejection may arrive after it has accepted the
+/// same entry, which corrupts C-Raft's progress counters. Turns such a stale
+/// rejection into a success.
 void correct_stale_rejection(message& result, log_index match);
 
 /// Workaround G14: C-Raft's response to entries or a snapshot from an older

@@ -19,8 +19,8 @@ constexpr const char* advice_after_lost_commits
     "with the directory whose messages you want to keep "
     "(docs/guides/recover.md)";
 
-/// Returns the id of the server process run that wrote this RocksDB sequence
-/// number, or 0 if it predates all recorded runs.
+/// Each start of the node begins a new run. Returns the id of the run that
+/// wrote this RocksDB sequence number, or 0 if it predates all recorded runs.
 std::uint64_t find_writing_run(const disk_history& history,
                                std::uint64_t sequence) {
   std::uint64_t id = 0;
@@ -45,8 +45,8 @@ bool are_forked(const disk_history& first, const disk_history& second) {
   return one != 0 && other != 0 && one != other;
 }
 
-/// Returns the last synced RocksDB sequence number. It covers at least the
-/// first write of this process, which syncs its `disk_report` at startup.
+/// Returns the last synced RocksDB sequence number. The first write after
+/// startup (the `disk_report`) is always synced, so it is the lower bound.
 std::uint64_t last_synced(const rollback_detector& detector,
                           const disk_history& own) {
   return std::max(own.runs.back().begin + 1, detector.synced());

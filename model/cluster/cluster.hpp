@@ -115,9 +115,9 @@ inline constexpr std::string_view setting_cluster_id = "cluster_id";
 /// in decimal. Only the Raft command `raise_version` writes them.
 inline constexpr std::string_view setting_cluster_version = "cluster_version";
 inline constexpr std::string_view setting_shards = "shards";
-/// The setting that holds the time, in decimal, until which the `sync` command
-/// accepts the unencrypted cursors of 1.0.0. Set by `upgrade finish`. Absent if
-/// the cluster never issued such cursors.
+/// The setting that holds a deadline, as a decimal timestamp. Until then,
+/// `sync` accepts the unencrypted cursors of 1.0.0. Set by `upgrade finish`.
+/// Absent if the cluster never issued such cursors.
 inline constexpr std::string_view setting_plain_cursors_end
   = "plain_cursors_end";
 /// Each API key is stored in a setting named `key/NAME`. Setting an empty value
@@ -127,8 +127,8 @@ inline constexpr std::string_view setting_key_prefix = "key/";
 /// - Empty: unused.
 /// - A user id: reserved for that user.
 /// - `setup_finished`, which is not a valid user id: used.
-/// - `setup_on_demand`: not known to be used, but the cluster has had an API
-///   key or was restored from a backup.
+/// - `setup_on_demand`: available only from `caucus admin setup-link`. Set when
+///   an API key is created or a backup is restored.
 inline constexpr std::string_view setting_setup = "setup";
 inline constexpr std::string_view setup_finished = "(finished)";
 inline constexpr std::string_view setup_on_demand = "(on demand)";

@@ -53,9 +53,9 @@ inline constexpr std::size_t login_agent_bytes_max = 200;
 /// reads, and the pause after each full scan of a shard.
 inline constexpr std::size_t login_step_users = 64;
 inline constexpr auto login_expiry_pause = 6h;
-/// The password hashing queue's capacity for unauthenticated clients, and for
-/// logged-in users. When it is full, the caller with the most queued requests
-/// receives `unavailable` for their newest request.
+/// The capacity of each password hashing queue: one for unauthenticated
+/// clients, and one for logged-in users. When a queue is full, the caller with
+/// the most queued requests receives `unavailable` for their newest request.
 inline constexpr std::size_t passwords_waiting_max = 256;
 /// Maximum time in the password hashing queue. Exceeding the limit returns
 /// `unavailable`.
@@ -93,8 +93,8 @@ inline constexpr auto access_link_lifetime = 24h;
 /// Maximum size of the code in an initial setup link or password reset link.
 /// Longer codes are invalid.
 inline constexpr std::size_t access_code_bytes_max = 256;
-/// How long after a password reset clients are still informed of the reset when
-/// they connect.
+/// For this long after a password reset, clients are notified of it when they
+/// connect.
 inline constexpr auto reset_notice_time = std::chrono::days{30};
 /// Maximum external JWT issuers, and keys per issuer. More are rejected.
 inline constexpr std::size_t jwt_issuers_max = 16;

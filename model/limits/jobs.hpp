@@ -66,8 +66,8 @@ inline constexpr std::chrono::hours purge_time{1};
 /// account deletions. On timeout, it purges everything else and reports the
 /// nodes that are still deleting.
 inline constexpr std::chrono::minutes purge_removal_wait{10};
-/// A purge of deleted data is reported as failed on a node that has been unable
-/// to check or delete its partial uploads for this long.
+/// If a node cannot clean up its partial uploads for this long, its purge of
+/// deleted data is reported as failed.
 inline constexpr std::chrono::minutes purge_parts_wait{1};
 /// Maximum pending operator requests to purge deleted text, per node. Exceeding
 /// the limit returns `unavailable`.

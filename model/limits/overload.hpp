@@ -33,9 +33,9 @@ inline constexpr std::size_t read_ahead_messages = 16;
 /// probably already in transit, so the client is not penalised for ignoring
 /// `retry_after_ms`.
 inline constexpr auto refusal_grace_time = 100ms;
-/// Maximum rejected commands sent before `retry_after_ms` has elapsed. A few
-/// are tolerated, because clients back off per conversation. Above this limit,
-/// the node stops reading the socket for the retry delay.
+/// How many times a client may ignore `retry_after_ms` and be rejected again. A
+/// few times are normal, because clients back off per conversation. Above this
+/// limit, the node stops reading the socket for the retry delay.
 inline constexpr std::size_t early_commands_max = 8;
 /// When a client ignores retry delays, the node pauses reading from its socket.
 /// Each further rejected command extends the pause, because one WebSocket
@@ -83,7 +83,8 @@ inline constexpr std::size_t fan_out_quantum = 16;
 /// signalled to slow down. The signal is repeated at this interval.
 inline constexpr auto fan_out_report_interval = 200ms;
 /// A conversation's actor is signalled to slow down in every fan-out round if
-/// its backlog exceeds its recent throughput by this many events.
+/// its backlog exceeds this many events plus four times the number recently
+/// delivered.
 inline constexpr std::size_t fan_out_flood_frames = 256;
 /// Maximum total size of the events queued for fan-out. Above this limit, the
 /// longest queue is replaced with its conversation's latest sequence number (a
@@ -113,8 +114,8 @@ inline constexpr auto pacing_wait_max = 3s;
 // -- limits for a replica whose state machine is lagging ----------------------
 
 /// Maximum bytes of Raft log entries queued at the actor that applies them to
-/// the state machine; the last batch may double this. Further entries wait in
-/// the replica.
+/// the state machine. This soft limit can be exceeded by one batch. Further
+/// entries wait in the replica.
 inline constexpr std::size_t applier_bytes_max = 1024 * 1024;
 /// Maximum bytes of unapplied Raft log entries that a follower keeps in memory.
 /// Further entries are reread from disk later.

@@ -7,8 +7,8 @@
 
 namespace caucus {
 
-/// Stores an abuse report about a message, unless the sender has already
-/// reported it. Fails with `too_large` if the sender has too many open reports.
+/// Stores an abuse report about a message, unless the user `from` has already
+/// reported it. Fails with `too_large` if that user has too many open reports.
 /// Other errors are as for `edit_message`.
 struct report_message {
   static constexpr unsigned wire_id = 54;

@@ -87,8 +87,7 @@ public:
     return nullptr;
   }
 
-  /// Charges input that the user's rate limit did not cover to the client's IP
-  /// prefix.
+  /// Counts rejected input against the rate limit of the client's IP prefix.
   virtual void charge_ip_prefix(std::size_t /*bytes*/) {}
 
   /// Flow control: pauses reading once `session_events::on_message` has been

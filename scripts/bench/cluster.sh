@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Measures durable sends through a local three-node cluster (F5 and F6 in docs/internals/scaling.md). Waits for
-# rebalancing to finish, runs `caucus load` against one node, and kills another node under load.
-# Takes about a minute.
+# Measures durable sends through a local three-node cluster (see the results in docs/internals/scaling.md). Waits for
+# rebalancing to finish, runs `caucus load` against one node, and kills another node under load. Takes about a minute.
 #
 # Usage: cluster.sh [BUILD_DIR [short | full]]       (default: build/release)
 #   short  measure only the sends, without the failover

@@ -142,9 +142,9 @@ struct message_commands : state_machine {
     auto dedupe_key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto at_ms = snowflake::display_time(command.id, command.ts);
     const auto now = log_seconds(at_ms);
-    // Check the idempotency key (`cid`) before validating `reply_to`. The API
-    // has no lookup by `cid`, so the SDKs rely on this order to resume a
-    // streamed message.
+    // Check the idempotency key (`cid`) before validating `reply_to`. The SDKs
+    // rely on this order: they send an invalid `reply_to` to test whether a
+    // `cid` has been used, without storing a message.
     if (auto first = first_result(dedupe_key, hash, now)) {
       note_retry(command.conv, *first, at_ms);
       return std::move(*first);
@@ -596,9 +596,9 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    // Abuse reports hold a copy of the message. Delete them only for a backend
-    // or server admin (`privileged`), who may close reports. Account deletion
-    // (`sweep`) handles reports separately.
+    // Abuse reports hold a copy of the message. Delete them too if the caller
+    // may close reports, as backends and server admins may (`privileged`).
+    // Account deletion (`sweep`) handles reports separately.
     const bool had_reports = command.privileged
                              && !view_.exists(keys_.sweep(command.from))
                              && erase_reports(command.conv, command.target);

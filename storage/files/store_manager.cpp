@@ -120,8 +120,8 @@ store_manager::candidates(const store_row& row) const {
   return {open({url, row.access.key_id, row.access.secret}), open(row.access)};
 }
 
-/// Finds the location that has the marker file that identifies this file store,
-/// preferring one that this cluster owns. Returns `missing` if there is none.
+/// Locates the file store by its marker file, preferring a location that this
+/// cluster owns. Returns `missing` if there is none.
 result store_manager::find(found_store& store, marker& found) const {
   result best{outcome::missing};
   for (const auto& objects :

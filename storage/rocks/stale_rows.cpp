@@ -116,8 +116,8 @@ void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard) {
     set.add(first, last);
     set.coarsen(limits::stale_spans_max);
   };
-  // Mark every deleted row for the next purge from disk. It may hold a copy of
-  // text that a user deletes later, as the chunks of a streamed message do.
+  // Mark every deleted row for the next purge from disk. Some rows, such as a
+  // streamed message's chunks, hold text that a user may delete later.
   for (const auto& [begin, end] : batch.erased())
     if (owners_of(*table_of(begin)).purge != purged::never)
       note(&stale_rows::erased, begin, end);

@@ -39,7 +39,7 @@ export class Attachment {
     } catch (error) {
       if (signal.aborted) return;
       if (error.retry && this.#options.client.state !== "online")
-        // The upload timed out during a long offline period. Start again, which waits for a connection.
+        // The upload timed out during a long offline period. Restart it; it will wait for a connection.
         return this.start(isOriginal);
       this.error = error;
     }

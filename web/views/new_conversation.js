@@ -26,8 +26,8 @@ export class NewConversation {
     this.#picker = new PeoplePicker(store, {
       id: "people",
       label: t("People"),
-      // Suggest users for an empty input only until one is selected. After that, the suggestions would shift the submit
-      // button just as it is about to be clicked.
+      // Once a user is selected, show no suggestions for an empty input. They would shift the submit button just as it
+      // is about to be clicked.
       suggestsAtOnce: () => this.#people.length === 0,
       onChange: () => this.#draw(),
     });
@@ -76,7 +76,7 @@ export class NewConversation {
     this.title.value = "";
     this.asGroup.checked = asGroup;
     this.openBox.checked = false;
-    // New users join a default group automatically, so this is opt-in: with open registration, anyone could get in.
+    // Start unchecked: all new users join a default group, so with open registration, anyone could read it.
     this.defaultBox.checked = false;
     this.openRow.lastChild.textContent = openText(this.#store.client);
     this.problem.textContent = "";

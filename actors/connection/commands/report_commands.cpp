@@ -31,8 +31,8 @@ reply_task run_in_connection(command_context context,
                              frame::report_close request) {
   const auto shard = shard_of(request.conv);
   // An admin may delete a message in a direct conversation only if it was
-  // reported. The command also succeeds if there is no abuse report, so the
-  // response reveals nothing and a retry succeeds.
+  // reported. Without an abuse report, the command is a successful no-op, so it
+  // is safe to retry and does not reveal whether the message exists.
   const auto found = AWAIT(
     context.call_list({.query = reports_query{request.conv, request.seq},
                        .limit = 1,

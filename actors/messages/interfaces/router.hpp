@@ -40,8 +40,8 @@ using router_actor = caf::typed_actor<
   caf::result<conv_snapshot>(read_conversation),
   // Returns a frame::event_page with events from all shards.
   caf::result<frame::reply>(list_events),
-  // Routed to the node that delivers webhooks: the leader of the metadata Raft
-  // group (the control group).
+  // Routed to the node that delivers webhooks: the leader of the Raft group for
+  // cluster metadata.
   caf::result<webhook_answer>(webhook_call),
   // Routed to a disk reader on the node that leads the user's shard.
   caf::result<storage::credentials_row>(read_credentials),

@@ -450,8 +450,8 @@ private:
   /// its author and idempotency key (`key_of`).
   std::unordered_map<std::uint64_t, std::uint64_t> known_;
   std::uint64_t read_through_ = 0;
-  /// Finds thread roots: maps the hash of a message's ID in the source to its
-  /// `key_of` hash.
+  /// Maps a message's hashed ID in the export to its key in `known_`. Used to
+  /// find a reply's thread root.
   std::unordered_map<std::uint64_t, std::uint64_t> parents_;
   std::unordered_set<std::uint64_t> pins_; // pinned messages, by `key_of`
   /// Detects duplicates in the source: the content hash of each message read so

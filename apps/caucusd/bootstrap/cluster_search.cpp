@@ -21,8 +21,9 @@ namespace caucus::node {
 
 namespace {
 
-/// Sleeps with jitter. If two nodes dial each other simultaneously, CAF may
-/// keep a different connection on each side until limits::remoting_timeout.
+/// Sleeps with jitter, so that two nodes rarely dial each other simultaneously.
+/// If they do, each may pick a different one of the two connections, and wait
+/// for limits::remoting_timeout.
 void pause_between_rounds() {
   constexpr std::uint64_t mean = in_ms(limits::bootstrap_round_pause);
   std::this_thread::sleep_for(
@@ -135,8 +136,8 @@ private:
       return std::move(*answer);
     const auto& problem = answer.error();
     if (problem.code == errc::node_taken && own.wanted) {
-      // Retry with any node id. The preferred number may still be
-      // registered to this machine from before it lost its disk.
+      // Retry with any node id. The preferred id may still be registered to
+      // this machine from before it lost its disk.
       own.wanted.reset();
       deps_.others.set_own_greeting(std::move(own));
     } else if (problem.code == errc::node_taken

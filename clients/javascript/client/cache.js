@@ -50,7 +50,7 @@ export class Cache {
   #options;
   #storage;
   #parts = new Map();
-  /** When data last arrived from the server, at this client or at the client that wrote the restored cache. */
+  /** When data last arrived from the server. This time is saved and restored with the cache. */
   #heardAt = 0;
   #chars = 0;
   #timer = null;

@@ -2,8 +2,8 @@
 # Boots a minimal Debian with systemd in an offline container. Source assert.sh first.
 . "$root/scripts/deps/apt_mirror.sh"
 
-# Prints the Debian releases to test: the host's, and Debian 13. A .deb built on Debian 13 needs
-# that release's C library.
+# Prints the Debian releases to test: the host's, and Debian 13. Releases older than the host's lack the C library
+# version that the .deb needs.
 list_suites() {
   (. /etc/os-release && printf '%s\n' "$VERSION_CODENAME" trixie | uniq)
 }

@@ -60,8 +60,8 @@ TEST_CASE("an unreachable node leads nothing until it reports again") {
   CHECK(!table.server(three));
   CHECK(table.server(shard_id{4}) == b);
   CHECK(table.served() == 1);
-  // The same leader and term count as a change now, because the leader may have
-  // dropped its list of client connections while it was unreachable.
+  // Although the leader and term are the same, this is a change: the leader may
+  // have dropped its list of client connections while it was unreachable.
   CHECK(table.learn(change(5, a)));
 }
 

@@ -227,7 +227,7 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
           postMessage("done");
         }),
     );
-    // Calls reach the test in order, so after this call, any `getToken` call by <caucus-chat> has been counted.
+    // `getToken` calls are counted in order, so this one flushes any pending call from <caucus-chat>.
     await page.evaluate(() => getToken("ann"));
     assert.equal(asked, before + 1);
   });

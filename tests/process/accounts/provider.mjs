@@ -22,7 +22,7 @@ export const serveProvider = issuer => async (request, response) => {
   );
 };
 
-/// Starts a provider that runs until the process exits. Returns the first part of an `--oidc` value.
+/// Starts a provider that runs until the process exits. Returns its `issuer` and `client_id` for `--oidc`.
 export async function startProvider() {
   const server = createServer();
   await once(server.listen(0, "127.0.0.1").unref(), "listening");

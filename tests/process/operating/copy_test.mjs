@@ -27,8 +27,8 @@ async function copied(fresh) {
   return { begun, chunks };
 }
 
-// Nodes are killed after this many snapshot chunks. Up to 32 chunks are sent per second, so a busy
-// machine could miss a later point.
+// Nodes are killed after this many snapshot chunks. Up to 32 chunks are sent per second, so with a higher number, the
+// transfer could finish before the kill.
 const someChunks = 15;
 
 /// Kills `fresh` while it receives a snapshot, and restarts it. The node must restart the transfer,

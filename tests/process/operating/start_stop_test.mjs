@@ -22,8 +22,7 @@ function refusal({ code, stdout, stderr }) {
   return lines[0];
 }
 
-/// Arguments for a node with its own port and folder. The folder is removed
-/// when the test ends.
+/// Arguments for a node with its own port and data directory. The directory is removed when the test ends.
 async function flags(t, data) {
   const dir = data ?? tempDir();
   t.after(() => rmSync(dir, { recursive: true, force: true }));
@@ -69,8 +68,7 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
   });
 
   test("in a folder that it may not write to", async t => {
-    // File permissions do not stop root, so root needs a directory in which the kernel allows no
-    // new files.
+    // Root bypasses file permissions, so as root use /proc, where nobody can create files.
     const args = await flags(t);
     const own = args[1];
     chmodSync(own, 0o555);

@@ -54,8 +54,8 @@ after(async () => {
 
 const isOf = (user, status) => e => e.ev === "presence" && e.user === user && e.status === status;
 
-/// Returns the users who were reported as offline after the first `since` events. A new leader's
-/// repeat of an offline status is ignored.
+/// Returns the users who were reported as offline after the first `since` events. Ignores duplicate offline events,
+/// which a new leader may send.
 function offline(since) {
   const known = new Map();
   return watcher.events
@@ -88,8 +88,8 @@ async function everyoneIsHeard(status, clients = users) {
 }
 
 /// Waits until the node that will be killed leads some Raft groups, and returns how many. After a
-/// restart this takes limits::leader_settle, which is longer than a new leader waits for nodes to
-/// report their connections.
+/// restart this takes limits::leader_settle. By then, new leaders have finished waiting for nodes to report their
+/// connections.
 async function leads() {
   const { nodes } = await cluster.balanced();
   return nodes.find(one => one.node === victim.number).leaders;

@@ -187,8 +187,8 @@ test("a test notification reaches the device of a user who is active and busy", 
 
 test("a notification is sent after a restart if the node is killed first", async () => {
   const { conv } = await away(receiver.webhook("crash"));
-  // The node sends a notification no sooner than one second after the message. If the machine
-  // stalled that long before the kill, repeat with another message.
+  // The node sends a notification no sooner than one second after the message. If the kill comes too late, as it may on
+  // a busy machine, retry with another message.
   let unread = 0;
   let wasSent;
   do {

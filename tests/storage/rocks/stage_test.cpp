@@ -55,7 +55,7 @@ TEST_CASE_FIXTURE(two_nodes, "a deleted conversation is in no later snapshot") {
   REQUIRE(to.install(later).ok());
   CHECK(to.messages() == 0);
   CHECK_FALSE(to.store.conversation(group));
-  // On both nodes, a new conversation with this id continues from the same seq.
+  // If the deleted conversation is recreated, both nodes give it the same seq.
   from.make_group();
   to.make_group();
   CHECK(to.head() == 7);

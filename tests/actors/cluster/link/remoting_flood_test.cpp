@@ -57,8 +57,8 @@ TEST_CASE("thousands of idle or half-open connections use limited resources") {
     if (i % 3 == 2)
       all.back().send("noise that no handshake begins with");
   }
-  // A third of the connections send garbage and fail, so they evict no other
-  // pending handshake.
+  // A third of the connections send garbage and fail immediately, so it takes
+  // 3/2 times the limit to fill all handshake slots.
   const auto kept = limits::remoting_handshakes_max * 3 / 2;
   for (std::size_t i = 0; i + kept + 1 < many; ++i)
     (void)all[i].heard(); // waits until the node closes the connection

@@ -7,8 +7,8 @@ import { Client } from "../client.mjs";
 import { mint } from "../token.mjs";
 import { parallel, until } from "../wait.mjs";
 
-/// Divides the users into group chats of `groupSize`, `groupsEach` times over. Returns one list of
-/// chats per division.
+/// Creates `groupsEach` lists of group chats, and returns them. Each chat has `groupSize` members, and each user is in
+/// one chat per list.
 async function createGroups(service, users, { groupsEach, groupSize }) {
   const count = users.length / groupSize;
   const layers = Array.from({ length: groupsEach }, (_, layer) =>
