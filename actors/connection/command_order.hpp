@@ -42,8 +42,9 @@ public:
   /// The total size of all unfinished commands.
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
 
-  /// Orders the newly added command against the commands for every conversation
-  /// and user. Use this if the command's target is only known once it runs.
+  /// Makes the newly added command wait for earlier commands, and block later
+  /// ones, for all conversations and users. Use this if the command's target is
+  /// only known once it runs.
   void make_barrier(ticket id) { barriers_.insert(id); }
 
   /// Returns a command that has not started yet.

@@ -170,8 +170,8 @@ private:
   void run_command(const conv_call& call, const reply_promise& promise) {
     if (!holds_alternative<frame::conv_create>(call.op)
         && (!context_.cached || !lets_in(call))) {
-      // Do not charge the next member's rate limit for a disk load that a
-      // non-member caused.
+      // A non-member may have caused the conversation to be loaded from disk.
+      // Discard that rate-limit cost, or the next caller would be charged.
       context_.unpaid_units = 0;
       return context_.refuse(promise, errc::conv_not_found);
     }

@@ -13,7 +13,8 @@ struct shares {
   std::vector<node_id> nodes;
   std::vector<std::vector<Item>> parts; // each node's items, in order
   std::vector<std::size_t> part_of;     // each item's index in `parts`
-  /// True if an item's shard has no known leader, so the query cannot run now.
+  /// True if no leader is known for one of the required shards, so the query
+  /// cannot run now.
   bool lacks_node = false;
 };
 

@@ -53,7 +53,7 @@ public:
     const auto i = by_id_.find(id);
     if (i != by_id_.end() && i->second->forwarded != handled)
       return false;
-    // A child that was already removed may stop too: it gets no more requests.
+    // An unknown child was already removed, so it is safe to let it stop.
     forget(id);
     return true;
   }

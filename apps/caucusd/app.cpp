@@ -75,8 +75,8 @@ int report_dry_run(const config& settings) {
   return 0;
 }
 
-/// Waits for a signal. Meanwhile, polls until it is known whether to log the
-/// setup link, the URL that creates the first operator.
+/// Waits for a signal. Meanwhile, once the node is ready, logs the URL for
+/// creating the first operator, if one is needed.
 int await_signal(const node& self, bool& has_announced) {
   constexpr timespec rediscover{.tv_sec = 0, .tv_nsec = 20'000'000};
   for (;;) {

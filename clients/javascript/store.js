@@ -42,7 +42,7 @@ class Cached {
 }
 
 export class CaucusStore {
-  /** Not public API. The bundled web client also uses it to load data on demand. */
+  /** Profiles, presence and typing indicators. Not public API, but the bundled web client uses it. */
   _users;
   #client;
   #listeners = new Emitter();

@@ -13,9 +13,8 @@ namespace caucus::cluster {
 /// Caches the subscribers of one shard's channels. Subscribers push updates to
 /// the cache, like AFS callbacks (Howard et al., 1988).
 ///
-/// The cache is valid for a peer only while that peer announces that its
-/// subscriptions are in the `channel_registry` that the cache was filled from.
-/// All other peers get every event.
+/// Each peer announces which `channel_registry` holds its subscriptions. Unless
+/// the cache was filled from that same registry, the peer gets every event.
 class publisher {
 public:
   /// State shared by the publishers of all shards.

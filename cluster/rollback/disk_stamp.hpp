@@ -1,6 +1,6 @@
-// Rollback detection for a single node, which has no peer to record how far it
-// has synced. Instead, the node embeds that position (a "stamp") in the cursors
-// that it returns to clients.
+// Detects that a single node's disk was rolled back. The node has no peer to
+// remember its last durable write position, so it embeds that position (a
+// "stamp") in the cursors that it returns to clients.
 #pragma once
 
 #include "cluster/rollback/rollback_detector.hpp"

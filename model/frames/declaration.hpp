@@ -59,9 +59,9 @@ enum class overlaps : std::uint8_t {
   /// Appends to a streamed message may be in flight together, because their
   /// byte offsets define the order.
   with_appends,
-  /// Read and delivery receipts may start while messages are in flight, as for
-  /// `with_sends`. They also do not block later commands, because the leader
-  /// may delay receipts to batch them.
+  /// Read and delivery receipts may start while messages are in flight. Later
+  /// commands do not wait for them, because the leader may delay receipts to
+  /// batch them.
   with_later_commands,
   /// The command waits for all earlier commands, as for `never`, and even for
   /// in-flight read and delivery receipts.
@@ -72,8 +72,8 @@ enum class overlaps : std::uint8_t {
 /// When a command's use of admin or service privileges is audit-logged.
 enum class audited : std::uint8_t {
   always,
-  /// Always audit-logged, except that an API client's reads, and its actions on
-  /// its own behalf, are only counted.
+  /// Audit-logged, except for an API client's reads and its actions on its own
+  /// behalf, which only increment a metric.
   unless_service,
   /// Never audit-logged. For commands that read no user data and that clients
   /// poll automatically.

@@ -45,9 +45,9 @@ struct profile_set {
                     "when setting a name or a non-empty bio or avatar");
   }
 
-  /// Broadcasting the profile change is charged afterwards (`presence_units`).
-  /// The write quota is charged for the record in the event feed, except when
-  /// clearing the bio (`about`), which was charged when it was set.
+  /// Setting a name or a bio (`about`) counts against the write quota, because
+  /// it adds a record to the event feed. Clearing the bio does not count.
+  /// Broadcasting the change is charged afterwards (`presence_units`).
   [[nodiscard]] quota_cost cost() const {
     return {10, name || !about.value_or("").empty() ? 2 * row_bytes : 0};
   }

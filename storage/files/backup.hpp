@@ -5,11 +5,11 @@
 
 namespace caucus::files {
 
-/// Copies the uploaded files into the local file store of the new data
-/// directory `data`, and rewrites `layout`, the list of file stores, for the
-/// new cluster, whose only node is `self`. A shared store that none of the
-/// `copies` contains stays in the layout. It is read-only, because its marker
-/// file still names the old cluster as owner.
+/// Copies the uploaded files from the directories `copies` into the new data
+/// directory `data`. Updates `layout`, the list of file stores, for the new
+/// cluster, whose only node is `self`. If the old cluster's shared store was
+/// not copied, it stays in `layout`. It is read-only, because its marker file
+/// still names the old cluster as owner.
 result restore_files(const std::vector<std::string>& copies,
                      const std::string& data, node_id self,
                      store_layout& layout);

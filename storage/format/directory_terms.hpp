@@ -14,9 +14,8 @@
 
 namespace caucus::storage {
 
-/// The key suffix, after `data_keys::directory()`, of a marker row. The row
-/// exists if the shard's user and group search index also has terms that start
-/// inside a word.
+/// The key suffix of a marker row under `data_keys::directory()`. If the row
+/// exists, the shard's index of users and groups supports mid-word matches.
 inline constexpr auto inner_terms_mark = "i";
 
 [[nodiscard]] listing_row listing_of(const user_row& user);
@@ -33,8 +32,8 @@ directory_positions(std::string_view id, const listing_row& listing,
 [[nodiscard]] std::vector<std::string>
 directory_prefixes(std::string_view text);
 
-/// Returns the one index key at which a search lists the user or group, even if
-/// several terms match. Returns an empty string if none matches.
+/// Returns the first matching index key of a user or group, or an empty string.
+/// Searches ignore its other matching keys, to avoid duplicate results.
 [[nodiscard]] std::string first_match(std::string_view id,
                                       const listing_row& listing,
                                       const std::vector<std::string>& prefixes);

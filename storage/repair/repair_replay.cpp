@@ -170,9 +170,9 @@ private:
   std::uint64_t log_;
 };
 
-/// Reapplies the Raft log entries whose WAL batches are lost. `next` is the
-/// shard state in the next intact batch. That batch contains the rows of the
-/// entry `next.applied`, so this stops before it.
+/// Reapplies the Raft log entries whose writes are missing from the WAL. `next`
+/// is the shard state in the next intact WAL batch. Stops before the entry
+/// `next.applied`, whose writes are in that batch.
 void apply_again(const rocks_handles& handles, shard_id shard,
                  const shard_state& next, repair_report& report) {
   std::string value;
@@ -234,7 +234,8 @@ std::vector<logged_batch> read_rocks_logs(const std::filesystem::path& dir) {
 void replay_rocks_logs(const rocks_handles& handles,
                        const std::vector<logged_batch>& batches,
                        const first_logs& first, repair_report& report) {
-  // The shards that may have lost WAL batches before their next intact one.
+  // A shard's bit is set if some of its writes may be missing just before this
+  // point in the WAL.
   std::bitset<limits::raft_group_count> suspect;
   suspect.set(); // writes before the first batch may be missing too
   std::uint64_t missing = 0;

@@ -46,9 +46,9 @@ public:
   /// snapshot_source. Reuses an existing snapshot whose index is `at_least` or
   /// higher, so that a repeated offer does not restart a transfer.
   ///
-  /// At limits::snapshot_frozen_max snapshots, a fully read one is evicted
-  /// first. If there is none, no snapshot is kept, and `read` will return
-  /// false. Reads one row and writes nothing.
+  /// If limits::snapshot_frozen_max snapshots exist, evicts one that has been
+  /// read to the end. If none has, the new snapshot is not kept, and `read`
+  /// will return false. Reads one row and writes nothing.
   snapshot_meta offer(shard_id shard, log_index at_least, mono_ms now);
 
   /// Returns the index of the shard's outgoing snapshot, if any. While the

@@ -97,9 +97,9 @@ struct batch_reader {
     return through;
   }
 
-  /// Indexes an edited message. The sender was rate-limited only for this
-  /// edit's text, so do no more work than that: skip the edit if a later one
-  /// has replaced it, and omit the attachment names, which are already indexed.
+  /// Indexes an edited message. The edit's rate-limit cost covers only its own
+  /// text, so do no more work than that: skip the edit if a later one has
+  /// replaced it, and omit the attachment names, which are already indexed.
   void add_edit(const conversation_row& conv, const edit_entry& edit,
                 unix_ms edited_ms) {
     auto target = store.message(conv, edit.target);

@@ -7,7 +7,8 @@
 
 namespace caucus {
 
-/// The local recipient of a message from a peer, as documented in link_actor.
+/// Where to deliver a message from a peer: to one local actor, or to all of
+/// this node's relay actors. See link_actor.
 struct link_target {
   caf::strong_actor_ptr one; // null if there is none, or with `relays`
   bool relays = false;

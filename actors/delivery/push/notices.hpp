@@ -6,8 +6,8 @@
 
 namespace caucus {
 
-/// `row` must have been read for a push notification, which sets `row.news`.
-/// Fills in `from_name` only for messages from incoming webhooks.
+/// Builds a push notification. `row.news` must be set. Fills in `from_name`
+/// only for messages from incoming webhooks.
 [[nodiscard]] outbound::notice make_notice(const user_id& user,
                                            const frame::conv_summary& row,
                                            bool shows_text);

@@ -107,8 +107,8 @@ std::string ask(const admin_options& options, std::string_view method,
     if (reply.status == 200)
       return std::move(reply.body);
     if (reply.status == 401 && has_no_key) {
-      // Retry if the node has stored its signing key by now. Otherwise this
-      // call throws.
+      // Retry with the node's signing key. `authority_of` throws if the node
+      // still has not stored one.
       (void)authority_of(options.data);
       continue;
     }

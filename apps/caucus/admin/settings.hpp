@@ -5,8 +5,8 @@
 
 namespace caucus::cli {
 
-/// Prints all settings, or the value of `name`, or changes it to `values`. Asks
-/// on the terminal before a change that removes data. Throws as `ask` does.
+/// Lists all settings, or prints or changes one. Prompts for confirmation
+/// before a change that deletes data. Throws if a request fails.
 [[nodiscard]] int manage_settings(const admin_options& options);
 
 } // namespace caucus::cli

@@ -26,7 +26,7 @@ inline std::string shard_label(std::uint16_t shard) {
 /// A node's identity, persisted in its local metadata (`storage::node_store`).
 struct identity {
   /// Unset for a new data directory. Never changes, because reusing another
-  /// node's number would produce duplicate message ids.
+  /// node's id would produce duplicate message ids.
   std::optional<node_id> node{};
   cluster_id cluster{};
   /// The newest cluster metadata (nodes, shard placement, settings) that this
@@ -66,8 +66,8 @@ inline constexpr const char* no_cluster_address = "none";
                                            bool is_synced);
 
 /// Deletes Raft logs left by a bootstrap that was interrupted before the node
-/// number was stored. Otherwise the node would lead its own Raft groups inside
-/// the cluster that it joins. Fails if a log has more than its initial entries.
+/// id was stored. Otherwise the node would lead its own Raft groups inside the
+/// cluster that it joins. Fails if a log has more than its initial entries.
 [[nodiscard]] std::string forget_groups(storage::log_store& log);
 
 /// Bootstraps all Raft groups with this node as the only voter. Keeps existing

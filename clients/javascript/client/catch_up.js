@@ -389,7 +389,7 @@ export class CatchUp {
 
   #takeList({ conversations, next, partial }) {
     for (const row of conversations) {
-      // If this conversation is not loaded yet, `news` is the number of its latest events to report as new.
+      // How many of the latest events to treat as new, if this conversation is not loaded yet.
       const news = this.#hadAll
         ? NEW_ENTRIES_MAX
         : Math.max(0, row.head + 1 - (this.#deferred.get(row.conv) ?? Infinity));

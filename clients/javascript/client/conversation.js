@@ -133,9 +133,9 @@ export class Conversation {
   }
 
   /**
-   * If a streamed message finished after the user read it, the seq to mark as read now, and otherwise 0. Fetched
-   * history omits the `message.closed` event that ends a stream, so the last loaded seq is used if that event may have
-   * been missed.
+   * The seq to mark as read when a streamed message ends after the user has read it. 0 if there is nothing to mark.
+   * This is the seq of the `message.closed` event, or the last loaded seq if the client may have missed that event,
+   * which history pages omit.
    */
   get unreadClose() {
     const { last, read } = this;

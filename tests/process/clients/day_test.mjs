@@ -23,7 +23,7 @@ const [REAL, GENERATED] = ["real", "generated"].map(prefix => `${prefix}-c${PEOP
 // @ is a placeholder for the company's name.
 const [DIRECT, SMALL, LARGE] = ["d:@-000:@-001", "a:@-4-0", "a:@-300-0"];
 
-/// Each step is an action by user 0 or 1, and the commands to wait for.
+/// Each step is [action, ...commands to wait for]. The leading 0 or 1 identifies the user.
 const STORY = {
   "the first visit": [
     ["0 connect", "0 mark.delivered"],

@@ -43,8 +43,8 @@ const sanctions = {
   blocked: [block],
 };
 
-/// Commands that stay allowed, because they only end the user's own membership or message, and
-/// cannot be repeated.
+/// Commands that stay allowed, because they only leave the group, or delete or close the user's own message, and cannot
+/// be repeated.
 const mayChange = ["conv.leave", "msg.delete", "msg.close"];
 /// Commands that stay allowed, because they store nothing that members see, or do nothing for an
 /// existing member.

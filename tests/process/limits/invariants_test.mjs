@@ -77,8 +77,8 @@ async function newScene(group = {}) {
   return { ...made, user, members: ["victim"], strangers: ["guest"], cid: "c1" };
 }
 
-/// Adds an incoming webhook, or an invite link created by `as`, to the scene if a command in `list`
-/// needs it.
+/// Adds an incoming webhook, or an invite link created by `as`, to the test data (`scene`) if a command in `list` needs
+/// it.
 async function withLink(scene, list, as = "owner") {
   if (list.some(({ needsHook }) => needsHook))
     scene = { ...scene, hook: await shop.ask("hook.create", { conv: scene.conv, name: "Old" }) };
@@ -87,7 +87,7 @@ async function withLink(scene, list, as = "owner") {
   return { ...scene, link: await shop.ask("invite.create", { conv: scene.conv, as }) };
 }
 
-/// Adds a file uploaded by this sender to the scene if a command in `list` needs it.
+/// Adds a file uploaded by this sender to the test data (`scene`) if a command in `list` needs it.
 async function withFile(scene, list, { by, as }) {
   if (!list.some(({ needsFile }) => needsFile)) return scene;
   return { ...scene, file: (await clients[by].ask("file.begin", { size: 1, type: "image/png", as })).id };

@@ -12,9 +12,8 @@ import { Node, binary, password, run, tempDir } from "../lib/node.mjs";
 import { adminToken, claims, sign } from "../lib/token.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
-/// The per-node options, which are not cluster-wide settings. Add an option here only if nodes may
-/// differ in it without a client gaining or losing anything by its choice of node. `files` is
-/// listed because the cluster stores it separately.
+/// The per-node options, which are not cluster-wide settings. Add an option here only if clients are treated the same
+/// on nodes with different values. `files` is listed because the cluster stores it separately.
 const machineOptions = RegExp(
   `^(${[
     "help|version|(check-)?config|repair|trust-clock|log-level|data|files|min-free|block-cache-mib|.*-threads|backup-.*",

@@ -1,5 +1,4 @@
-// Tests the deletion of conversations, and new ones with the id of a deleted
-// one.
+// Tests deleting conversations and reusing their ids.
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "tests/fixtures/map_rows.hpp"

@@ -38,8 +38,7 @@ struct fixture : test::machine_fixture {
     return view.keys_in(keys.begin_of(table), keys.end_of_table(table)).size();
   }
 
-  /// Whether the index has the term under which a search for `text` lists the
-  /// user.
+  /// Whether a search for `text` would find the user in the index.
   bool finds(const user_id& user, std::string_view text) {
     const auto listing = row<listing_row>(keys.listing(user.value())).value();
     return view.exists(

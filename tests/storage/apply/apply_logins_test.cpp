@@ -193,8 +193,8 @@ TEST_CASE_FIXTURE(from_rc1, "one row represents the tokens that predate the "
   CHECK(devices().empty());
   CHECK(rule().allows(old_token));
   CHECK(rule().allows(own));
-  // After all tokens have been revoked, new tokens that belong to no session
-  // are valid again, because a backend may issue them.
+  // Revoking all tokens does not block new tokens without a session, such as
+  // those that a backend issues.
   run(end_all_tokens{ann, 40});
   CHECK(rule().allows({99, 1}));
 }

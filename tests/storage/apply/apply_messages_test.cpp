@@ -220,8 +220,8 @@ TEST_CASE_FIXTURE(chat,
   CHECK(bobs().read == message_seq{2});
   CHECK(bobs().read_ordinal == 2);
   CHECK(bobs().shown == mark_pair{message_seq{1}, message_seq{1}});
-  // Repeating the read position counts as a change, because Bob is no longer
-  // invisible and other members may now see it.
+  // Bob is no longer invisible, so resending the same read position is a
+  // change: it reveals the position to other members.
   CHECK(run(advance_mark{group, bob, message_seq{3}, message_seq{2}}).fresh);
   CHECK_FALSE(bobs().shown);
   CHECK_FALSE(

@@ -210,8 +210,8 @@ class StreamCommands(Commands):
 
     async def _continue_or_close(self, conv: str, seq: int, resume: Resume, author: str | None) -> str | StreamClosed:
         try:
-            # Resending the message only returns the original ack, so append an empty string to learn the current
-            # length.
+            # Append an empty string to get the current text length. A retried `msg.send` only repeats its original
+            # response.
             if (await self.append(conv, seq, 0, "", author=author))["length"] == 0:
                 return ""
             if resume == "continue":

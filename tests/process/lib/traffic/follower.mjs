@@ -56,8 +56,8 @@ export class Follower {
     return this.#logs.get(conv);
   }
 
-  /// Opens one connection and drops it after `stay` ms, whatever the client is doing. If `word` is
-  /// true, sends a close frame instead.
+  /// Opens one connection and ends it after `stay` ms, whatever the client is doing. Closes it cleanly if `word` is
+  /// true, and abruptly otherwise.
   async visit({ node, stay, resume, word }) {
     ++this.counts.connections;
     const known = new Map(this.acked);
