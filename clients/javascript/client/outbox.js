@@ -90,7 +90,7 @@ export class Outbox {
     return this.of();
   }
 
-  /** Returns the outbox entries to display, excluding those that are already in the conversation's log. */
+  /** Returns the outbox entries to display: failed ones, and those not yet in the conversation's log. */
   of(conv) {
     return this.pending(conv).filter(({ isInLog, state }) => !isInLog || state === "failed");
   }
