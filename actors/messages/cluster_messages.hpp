@@ -202,8 +202,8 @@ struct join_request {
   std::string zone{};
   /// The cluster to join. Nodes of any other cluster reject the request.
   cluster_id cluster{};
-  /// The node has joined before, so it gets its old node id or
-  /// errc::node_taken.
+  /// True if the node has joined before. It then keeps its node id, or the
+  /// request fails with errc::node_taken if that id is no longer available.
   bool is_member = false;
 
   static constexpr std::tuple added_fields{added_field{&join_request::zone, 3}};

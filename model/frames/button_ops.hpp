@@ -40,8 +40,9 @@ struct msg_act {
 
   void describe(auto& d) {
     d.about("Clicks a button on a message.",
-            "If the message has `once`, only the first click succeeds. "
-            "Otherwise the click replaces the caller's previous vote. A retry "
+            "If the message has `once`, it is an approval: only the first "
+            "click by any user succeeds. Otherwise it is a poll, and the click "
+            "replaces the caller's previous vote. A retry "
             "with the same `cid` returns the original response.");
     d.method("act(conv, seq, action)");
     d.required("conv", conv);

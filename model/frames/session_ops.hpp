@@ -150,7 +150,9 @@ struct sync {
                "Maps each conversation to the seq up to which the client has "
                "all messages and events, or to 0 if the client has none.");
     d.optional("after", after, api::after(limits::conv_bytes_max));
-    d.optional("cursor", cursor, api::resume_cursor);
+    d.optional("cursor", cursor, api::resume_cursor,
+               "The `cursor` from the previous `sync`, to get only what has "
+               "changed since then.");
     d.error(errc::cursor_expired,
             "The cursor predates a restore from backup or a server upgrade. "
             "Discard all cached state, and sync again without a cursor.");

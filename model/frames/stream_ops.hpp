@@ -147,7 +147,7 @@ struct stream_reply {
       d.required("status", state.status, api::closed_status);
     }
     d.required("length", state.length,
-               "The final length of the text, in UTF-8 bytes.");
+               "The length of the text after this command, in UTF-8 bytes.");
   }
 };
 

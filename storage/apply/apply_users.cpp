@@ -281,8 +281,9 @@ struct user_commands : state_machine {
       command.on ? ++conv->row.reachable : --conv->row.reachable;
       view_.changed(*conv);
     }
-    // Messages for a new member may have been applied before this shard learned
-    // of the member's push device. Queue push notifications for those too.
+    // Chat messages to a new member may have been stored before this shard
+    // learned of the member's push device. Queue push notifications for those
+    // too.
     const auto known
       = version_ >= version_1_0 ? member->row.read : member->row.delivered;
     if (!command.on || known >= conv->row.last_message)

@@ -8,7 +8,8 @@ import { nextSnapshot } from "./snapshots.js";
 /** The server's limit on users per `presence.get` or `presence.watch`. */
 const BATCH_MAX = 100;
 /**
- * Maximum random delay before presence is reloaded after the server has skipped events (`heads`). Thousands of clients
+ * Maximum random delay before presence is reloaded after a `heads` event, which reports skipped events.
+ * Thousands of clients
  * may be affected at once.
  */
 const JITTER_MS = 10_000;
