@@ -960,8 +960,7 @@ export interface SyncFields {
   since?: Record<string, number>;
   /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** An opaque cursor that records which changes a client has received, across all
-   * conversations. Pass the most recent cursor to `sync`. */
+  /** The `cursor` from the previous `sync`, to get only what has changed since then. */
   cursor?: string;
 }
 
@@ -1504,7 +1503,7 @@ export interface MsgAppendFields {
 
 /** The response to `msg.append`. */
 export interface StreamLength {
-  /** The final length of the text, in UTF-8 bytes. */
+  /** The length of the text after this command, in UTF-8 bytes. */
   length: number;
 }
 
@@ -1531,7 +1530,7 @@ export interface MsgCloseFields {
 export interface StreamClosed {
   /** The final status of a streamed message. */
   status: ClosedStatus;
-  /** The final length of the text, in UTF-8 bytes. */
+  /** The length of the text after this command, in UTF-8 bytes. */
   length: number;
 }
 
@@ -3961,8 +3960,7 @@ export interface Methods<B = Body> {
   sync(since?: Record<string, number>, options?: {
     /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** An opaque cursor that records which changes a client has received, across all
-     * conversations. Pass the most recent cursor to `sync`. */
+    /** The `cursor` from the previous `sync`, to get only what has changed since then. */
     cursor?: string;
   }): Promise<SyncPage<B>>;
   /** Retrieves the caller's notification settings. */
@@ -4240,8 +4238,9 @@ export interface Methods<B = Body> {
   }): Promise<StreamClosed>;
   /** Clicks a button on a message.
    *
-   * If the message has `once`, only the first click succeeds. Otherwise the click replaces the
-   * caller's previous vote. A retry with the same `cid` returns the original response.
+   * If the message has `once`, it is an approval: only the first click by any user succeeds.
+   * Otherwise it is a poll, and the click replaces the caller's previous vote. A retry with
+   * the same `cid` returns the original response.
    *
    * Fails with `message_not_found`: The message does not exist.
    * Fails with `conflict`: The approval was already decided, the message has since been

@@ -975,7 +975,7 @@ operations:
       $ref: "#/channels/client"
     summary: Clicks a button on a message.
     description: |-
-      If the message has `once`, only the first click succeeds. Otherwise the click replaces the caller's previous vote. A retry with the same `cid` returns the original response.
+      If the message has `once`, it is an approval: only the first click by any user succeeds. Otherwise it is a poll, and the click replaces the caller's previous vote. A retry with the same `cid` returns the original response.
 
       - `message_not_found`: The message does not exist.
       - `conflict`: The approval was already decided, the message has since been edited, it is a streamed message whose status is not `done`, or the `cid` was used for a different request.
@@ -9050,7 +9050,7 @@ components:
         length:
           type: integer
           minimum: 0
-          description: The final length of the text, in UTF-8 bytes.
+          description: The length of the text after this command, in UTF-8 bytes.
     StreamLength:
       type: object
       description: The response to `msg.append`.
@@ -9060,7 +9060,7 @@ components:
         length:
           type: integer
           minimum: 0
-          description: The final length of the text, in UTF-8 bytes.
+          description: The length of the text after this command, in UTF-8 bytes.
     StreamStatus:
       type: string
       enum:
@@ -9095,6 +9095,7 @@ components:
           description: "The pagination cursor: the `next` value from the previous page."
         cursor:
           $ref: "#/components/schemas/SyncCursor"
+          description: The `cursor` from the previous `sync`, to get only what has changed since then.
       required:
         - op
     SyncCursor:

@@ -432,9 +432,10 @@ paths:
         - name: cursor
           in: query
           required: false
-          description: An opaque cursor that records which changes a client has received, across all conversations. Pass the most recent cursor to `sync`.
+          description: The `cursor` from the previous `sync`, to get only what has changed since then.
           schema:
             $ref: "#/components/schemas/SyncCursor"
+            description: The `cursor` from the previous `sync`, to get only what has changed since then.
         - name: wait_s
           in: query
           schema:
@@ -9700,6 +9701,7 @@ components:
           description: "The pagination cursor: the `next` value from the previous page."
         cursor:
           $ref: "#/components/schemas/SyncCursor"
+          description: The `cursor` from the previous `sync`, to get only what has changed since then.
       required:
         - op
     SyncCursor:
@@ -9725,6 +9727,7 @@ components:
           description: "The pagination cursor: the `next` value from the previous page."
         cursor:
           $ref: "#/components/schemas/SyncCursor"
+          description: The `cursor` from the previous `sync`, to get only what has changed since then.
         wait_s:
           description: The long-polling timeout in seconds. The server may wait up to one second longer. Values above 30 are treated as 30.
           type: integer

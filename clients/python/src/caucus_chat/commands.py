@@ -39,8 +39,8 @@ class Commands(Sender):
         `since`: Maps each conversation to the seq up to which the client has all messages
         and events, or to 0 if the client has none.
         `after`: The pagination cursor: the `next` value from the previous page.
-        `cursor`: An opaque cursor that records which changes a client has received, across
-        all conversations. Pass the most recent cursor to `sync`."""
+        `cursor`: The `cursor` from the previous `sync`, to get only what has changed since
+        then."""
         return cast(types.SyncPage, await self._persist("sync", **{
             **given(since=since),
             **given(after=after),
@@ -519,9 +519,9 @@ class Commands(Sender):
     ) -> types.Entered:
         """Clicks a button on a message.
 
-        If the message has `once`, only the first click succeeds. Otherwise the click
-        replaces the caller's previous vote. A retry with the same `cid` returns the
-        original response.
+        If the message has `once`, it is an approval: only the first click by any user
+        succeeds. Otherwise it is a poll, and the click replaces the caller's previous vote.
+        A retry with the same `cid` returns the original response.
 
         Fails with `message_not_found`: The message does not exist.
         Fails with `conflict`: The approval was already decided, the message has since been

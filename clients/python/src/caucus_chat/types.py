@@ -1467,7 +1467,7 @@ StreamLength = TypedDict("StreamLength", {
 })
 """The response to `msg.append`.
 
-`length`: The final length of the text, in UTF-8 bytes."""
+`length`: The length of the text after this command, in UTF-8 bytes."""
 
 StreamClosed = TypedDict("StreamClosed", {
     "status": ClosedStatus,
@@ -1476,7 +1476,7 @@ StreamClosed = TypedDict("StreamClosed", {
 """The response to `msg.close`.
 
 `status`: The final status of a streamed message.
-`length`: The final length of the text, in UTF-8 bytes."""
+`length`: The length of the text after this command, in UTF-8 bytes."""
 
 ConvCreated = TypedDict("ConvCreated", {
     "conv": str,
