@@ -11,7 +11,7 @@ const TEXT = String.raw`(${ERROR}("\])?(\??\.(message|text|what\(\))|\["text"\])
 const MATCHES_WORDING = new RegExp(
   [
     String.raw`${TEXT}\}?\??\.(includes|contains|r?find|indexOf|match|search|(starts|ends)_?with)\(`,
-    String.raw`${TEXT} [!=]==? "[^"]`,
+    `${TEXT} [!=]==? "[^"]`,
     String.raw`(\.(test|exec)\(|" (not )?in |re\.\w+\(.*)${TEXT}`,
   ].join("|"),
   "i",
