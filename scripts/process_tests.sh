@@ -108,8 +108,8 @@ code=0
 # asserts on timing, so it runs alone.
 jobs=6 alone=overload
 if grep -q __asan_init "$CAUCUSD"; then
-  # Sanitizer builds are slow, and partition_test asserts on the timing of five nodes.
-  jobs=4 alone='overload|partition'
+  # Sanitizer builds are slow, and partition_test and entry_points_test assert on timing.
+  jobs=4 alone='overload|partition|entry_points'
 fi
 {
   test_files "$@" | sed -E "/\/($alone)_test/d" | run_files "$jobs"
