@@ -47,7 +47,8 @@ void require_usable_data(const config& options) {
 }
 
 /// Throws unless `host` resolves to an address of this machine.
-void require_local_host(const std::string& host) {
+/// Returns that address in numeric form.
+std::string require_local_host(const std::string& host) {
   const auto failure = "cannot listen on " + host;
   addrinfo hints{};
   hints.ai_flags = AI_PASSIVE;
@@ -63,6 +64,10 @@ void require_local_host(const std::string& host) {
                sizeof on);
   if (::bind(probe.raw(), found->ai_addr, found->ai_addrlen) != 0)
     throw std::system_error{errno, std::generic_category(), failure};
+  char address[NI_MAXHOST]{};
+  ::getnameinfo(found->ai_addr, found->ai_addrlen, address, sizeof address,
+                nullptr, 0, NI_NUMERICHOST);
+  return address;
 }
 
 /// Throws if the client port and the cluster port would collide.
@@ -72,9 +77,11 @@ void require_separate_ports(const config& options) {
     const bool is_ipv6 = other.find(':') != other.npos;
     return host == other || host == "::" || (host == "0.0.0.0" && !is_ipv6);
   };
-  if (cluster.port == options.port
-      && (covers(cluster.host, options.host)
-          || covers(options.host, cluster.host)))
+  if (cluster.port != options.port)
+    return;
+  const auto clients = require_local_host(options.host);
+  const auto nodes = require_local_host(cluster.host);
+  if (covers(nodes, clients) || covers(clients, nodes))
     stop_with("--listen and --cluster-listen both use port "
               + std::to_string(cluster.port));
 }

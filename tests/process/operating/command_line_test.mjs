@@ -86,6 +86,10 @@ test("--check-config rejects what a start rejects", async t => {
   const ownMessage = {
     "data directory is a file": { data: junk },
     "one port for clients and nodes": { ...cluster, listen: cluster["cluster-listen"] },
+    "one port, with two spellings of the host": {
+      ...cluster,
+      listen: cluster["cluster-listen"].replace("127.0.0.1", "127.1"),
+    },
     "client address": { listen: "192.0.2.1:8080" },
     "cluster address": { ...cluster, "cluster-secret-file": secret, "cluster-listen": "192.0.2.1:7600" },
   };
