@@ -155,8 +155,11 @@ private:
       return die(status);
     if (how != storage::snapshot_store::staging::good)
       return end(errc::unavailable);
-    if (last)
-      end(store_->complete(shard) ? errc::none : errc::unavailable);
+    if (!last)
+      return;
+    if (auto status = store_->complete(shard); !status.ok())
+      return die(status);
+    end(store_->staged(shard) ? errc::none : errc::unavailable);
   }
 
   void end(errc how) {

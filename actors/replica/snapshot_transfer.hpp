@@ -16,9 +16,9 @@ namespace caucus {
 snapshot_source_actor spawn_snapshot_source(caf::actor_system& system,
                                             storage::snapshot_store* store);
 
-/// Downloads snapshots one shard at a time, in request order. Writes one chunk
-/// while the next is in flight, so at most two are in memory. Each replica may
-/// request one snapshot at a time. A failed write terminates the process.
+/// Downloads snapshots one shard at a time, in request order, with one chunk in
+/// flight. Each replica may request one snapshot at a time. A failed write
+/// terminates the process.
 snapshot_fetch_actor spawn_snapshot_fetch(caf::actor_system& system,
                                           const link_table& links,
                                           const node_status& status,

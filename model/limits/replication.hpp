@@ -72,6 +72,10 @@ inline constexpr std::size_t snapshot_chunk_bytes = 1024 * 1024;
 /// Larger snapshot chunks are rejected. The margin above the target size fits
 /// the largest possible database row.
 inline constexpr std::size_t snapshot_chunk_bytes_max = 4 * 1024 * 1024;
+/// The receiver buffers this many bytes of rows, and then compresses them into
+/// one SST file. A remainder below the minimum is written to the WAL instead.
+inline constexpr std::size_t snapshot_file_bytes = 16 * 1024 * 1024;
+inline constexpr std::size_t snapshot_file_bytes_min = 64 * 1024;
 /// The bandwidth limit for fetching snapshots, so that clients are not delayed.
 inline constexpr std::size_t snapshot_bytes_per_second = 32 * 1024 * 1024;
 /// Maximum snapshots that a node holds open for peers. Further peers retry

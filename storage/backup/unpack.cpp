@@ -25,7 +25,7 @@ void unpack_tables(repository& from, shard_id shard, const shard_index& index,
     if (how != staging::good)
       throw damage{path, false};
   }
-  db.snapshots().complete(shard);
+  stop_if(db.snapshots().complete(shard).error);
   const log_write install{.shard = shard,
                           .state = hard_state{index.base.term, {}},
                           .install = index.base};

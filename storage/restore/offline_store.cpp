@@ -63,7 +63,7 @@ void offline_store::copy_tables(database& from, shard_id shard) {
     if (outcome != snapshot_store::staging::good)
       throw std::runtime_error{"a row is damaged"};
   }
-  db_.snapshots().complete(shard); // required before the install below
+  stop_if(db_.snapshots().complete(shard));
   const log_write job{.shard = shard, .install = meta};
   stop_if(db_.log().write({&job, 1}));
   keys_.at(shard.value()) = data_keys{shard, state_of(shard).generation};

@@ -4,6 +4,7 @@
 #include "model/limits.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
+#include "storage/rocks/bulk_load.hpp"
 #include "storage/rocks/file_rewrite.hpp"
 #include "storage/rocks/folder_lock.hpp"
 #include "storage/rocks/rocks_handles.hpp"
@@ -368,6 +369,8 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
   auto status = table.load(handles);
   if (status.ok())
     status = snapshots.find_leftovers();
+  if (status.ok() && !options.read_only)
+    status = delete_bulk_load_file(handles);
   if (!status.ok())
     refuse_damaged(status.error);
 }

@@ -3,6 +3,7 @@
 
 #include "model/limits/jobs.hpp"
 #include "model/limits/memory.hpp"
+#include "storage/rocks/bulk_load.hpp"
 #include "storage/rocks/file_rewrite.hpp"
 
 #include <rocksdb/cache.h>
@@ -85,6 +86,7 @@ data_options(const std::shared_ptr<rocksdb::Cache>& cache,
   auto options = large_family_options();
   options.compression = fast_compression();
   options.level_compaction_dynamic_level_bytes = true;
+  options.sst_partitioner_factory = make_shard_gap_partitioner();
   // Each new message looks up its idempotency key, which almost never exists.
   // Bloom filters on SST files and memtables avoid a block read for that miss.
   auto table = table_options(cache);

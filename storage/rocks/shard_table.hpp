@@ -25,6 +25,9 @@ struct staged_tables {
   data_generation generation;
   snapshot_meta meta;
   bool is_complete = false; // all rows have arrived
+  /// Received chunks that have not been written yet, and their total size.
+  std::vector<std::string> buffered{};
+  std::size_t buffered_bytes = 0;
 };
 
 /// Readers need no lock. To change a shard's state row, hold `mutex` from

@@ -4,6 +4,7 @@
 #include "storage/rocks/snapshot_store.hpp"
 
 #include "model/limits.hpp"
+#include "storage/rocks/bulk_load.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
 #include "support/bytes.hpp"
@@ -109,7 +110,11 @@ bool snapshot_store::read(shard_id shard, log_index index,
     out.last = tail;
     return true;
   };
-  scan_rows(handles_, begin, keys.end(), visit, from->as_of.snapshot());
+  if (const auto status
+      = visit_rows(handles_, handles_.data, begin, keys.end(), visit,
+                   {.as_of = from->as_of.snapshot(), .fill_cache = false});
+      !status.ok())
+    fatal("cannot read: " + status.error);
   if (out.complete)
     from->done = true;
   counts_.chunks_read.fetch_add(1, std::memory_order_relaxed);
@@ -137,34 +142,44 @@ void snapshot_store::begin(shard_id shard, const snapshot_meta& meta) {
 
 io_status snapshot_store::stage(shard_id shard, std::string_view rows,
                                 staging& how) {
-  data_generation generation;
+  if (!is_valid_chunk(rows)) {
+    how = staging::malformed;
+    return {};
+  }
+  std::string chunk{rows};
   {
     std::lock_guard lock{table_.mutex()};
-    const auto* coming = table_.staged(shard);
+    auto* coming = table_.staged(shard);
     if (coming == nullptr || coming->is_complete) {
       how = staging::given_up;
       return {};
     }
-    generation = coming->generation;
-  }
-  const auto prefix = data_keys{shard, generation}.begin();
-  rocksdb::WriteBatch batch{rows.size() + rows.size() / 4};
-  std::string key;
-  for (byte_reader from{rows}; !from.done();) {
-    const auto tail = from.bytes();
-    const auto value = from.bytes();
-    if (!from.ok() || tail.empty()) { // a row needs a key
-      how = staging::malformed;
+    how = staging::good;
+    counts_.chunks_staged.fetch_add(1, std::memory_order_relaxed);
+    coming->buffered.push_back(std::move(chunk));
+    coming->buffered_bytes += rows.size();
+    if (coming->buffered_bytes < limits::snapshot_file_bytes)
       return {};
-    }
-    key.assign(prefix).append(tail);
-    batch.Put(handles_.data, key, rocksdb::Slice{value.data(), value.size()});
   }
-  how = staging::good;
-  counts_.chunks_staged.fetch_add(1, std::memory_order_relaxed);
-  if (batch.Count() == 0)
+  return write_buffered(shard);
+}
+
+io_status snapshot_store::write_buffered(shard_id shard) {
+  std::unique_lock lock{table_.mutex()};
+  auto* coming = table_.staged(shard);
+  if (coming == nullptr)
     return {};
-  return status_of(handles_.db->Write({}, &batch));
+  const auto generation = coming->generation;
+  const auto chunks = std::exchange(coming->buffered, {});
+  coming->buffered_bytes = 0;
+  lock.unlock();
+  auto status
+    = bulk_load(handles_, data_keys{shard, generation}.begin(), chunks);
+  lock.lock();
+  // If the snapshot was discarded meanwhile, `sweep` may have missed the rows.
+  if (!chunks.empty() && table_.staged(shard) == nullptr)
+    table_.outdate(shard, generation);
+  return status;
 }
 
 void snapshot_store::give_up(shard_id shard) {
@@ -172,10 +187,12 @@ void snapshot_store::give_up(shard_id shard) {
   table_.give_up_staging(shard);
 }
 
-bool snapshot_store::complete(shard_id shard) {
+io_status snapshot_store::complete(shard_id shard) {
+  auto status = write_buffered(shard);
   std::lock_guard lock{table_.mutex()};
-  auto* found = table_.staged(shard);
-  return found != nullptr && !std::exchange(found->is_complete, true);
+  if (auto* found = table_.staged(shard))
+    found->is_complete = status.ok();
+  return status;
 }
 
 std::optional<snapshot_meta> snapshot_store::staged(shard_id shard) {

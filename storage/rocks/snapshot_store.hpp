@@ -31,8 +31,8 @@ struct chunk_rows {
   bool complete = false;
 };
 
-/// Thread safe. On a disk error, reads abort the process and writes return an
-/// error.
+/// Thread safe, but only one thread may receive snapshots. On a disk error,
+/// reads abort the process and writes return an error.
 class snapshot_store {
 public:
   /// Both arguments must outlive this object. `table` is shared with the
@@ -72,17 +72,18 @@ public:
 
   enum class staging { good, malformed, given_up };
 
-  /// Writes a chunk's rows without syncing. Sets `how` to `given_up` if the
-  /// snapshot has been discarded, for example because its replica was dropped.
+  /// Buffers a chunk's rows, and writes the buffer when it is full. Sets `how`
+  /// to `given_up` if the snapshot has been discarded, for example because its
+  /// replica was dropped.
   io_status stage(shard_id shard, std::string_view rows, staging& how);
 
   /// Discards the snapshot that was received last, complete or not.
   void give_up(shard_id shard);
 
-  /// Call this when all rows of the incoming snapshot have been written. Then
-  /// log_write::install may use them. Returns false if the snapshot was
-  /// discarded in the meantime.
-  bool complete(shard_id shard);
+  /// Call this after the last chunk. Writes the remaining rows, so that
+  /// log_write::install may use them. Does nothing if the snapshot was
+  /// discarded in the meantime; see `staged`.
+  io_status complete(shard_id shard);
 
   /// The snapshot that is complete but not installed yet, if any.
   [[nodiscard]] std::optional<snapshot_meta> staged(shard_id shard);
@@ -107,6 +108,7 @@ private:
 
   std::shared_ptr<frozen> freeze(shard_id shard, mono_ms now);
   bool evict_finished();
+  io_status write_buffered(shard_id shard);
 
   const rocks_handles& handles_;
   shard_table& table_;

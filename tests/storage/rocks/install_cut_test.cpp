@@ -174,7 +174,7 @@ private:
     for (const auto& chunk : other_.chunks)
       if (!db.snapshots().stage(shard, chunk, how).ok())
         return false;
-    return db.snapshots().complete(shard);
+    return db.snapshots().complete(shard).ok();
   }
 
   // Syncs the received snapshot rows first, as a write to another shard might.

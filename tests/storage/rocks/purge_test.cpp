@@ -213,7 +213,7 @@ TEST_CASE_FIXTURE(
   write({.compact_to = task.through});
   // The purge must wait, because a snapshot transfer is still in progress.
   CHECK_FALSE(db->purges().is_ready(task));
-  REQUIRE(db->snapshots().complete(shard));
+  REQUIRE(db->snapshots().complete(shard).ok());
   purge();
   CHECK_FALSE(has(secret));
 }

@@ -103,7 +103,7 @@ struct snapshot_sides {
       REQUIRE(how == storage::snapshot_store::staging::good);
       ++chunks;
     }
-    REQUIRE(to.snapshots.complete(shard));
+    REQUIRE(to.snapshots.complete(shard).ok());
     return chunks;
   }
 

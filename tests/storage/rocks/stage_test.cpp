@@ -113,7 +113,8 @@ TEST_CASE_FIXTURE(two_nodes,
   snapshot_store::staging how{};
   REQUIRE(to.snapshots.stage(shard, rows.rows, how).ok());
   CHECK(how == snapshot_store::staging::given_up);
-  CHECK_FALSE(to.snapshots.complete(shard));
+  REQUIRE(to.snapshots.complete(shard).ok());
+  CHECK_FALSE(to.snapshots.staged(shard));
   // A new replica starts empty, and deleting the old replica's tables (`sweep`)
   // does not affect it.
   REQUIRE(to.db->log().create(shard, replica_id{6}, nullptr).ok());
