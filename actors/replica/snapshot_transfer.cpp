@@ -59,9 +59,10 @@ public:
 
   snapshot_fetch_state(snapshot_fetch_actor::pointer self,
                        const link_table& links, const node_status& status,
-                       storage::snapshot_store* store, fatal_handler fatal)
+                       storage::snapshot_store* store, fatal_handler fatal,
+                       std::size_t bytes_per_second)
     : self_(self), links_(links), status_(status), store_(store),
-      fatal_(std::move(fatal)), pace_(limits::snapshot_bytes_per_second) {}
+      fatal_(std::move(fatal)), pace_(bytes_per_second) {}
 
   snapshot_fetch_actor::behavior_type make_behavior() {
     tick();
@@ -225,14 +226,13 @@ snapshot_source_actor spawn_snapshot_source(caf::actor_system& system,
     snapshot_source_actor::stateful_impl<snapshot_source_state>>(system, store);
 }
 
-snapshot_fetch_actor spawn_snapshot_fetch(caf::actor_system& system,
-                                          const link_table& links,
-                                          const node_status& status,
-                                          storage::snapshot_store* store,
-                                          fatal_handler fatal) {
+snapshot_fetch_actor
+spawn_snapshot_fetch(caf::actor_system& system, const link_table& links,
+                     const node_status& status, storage::snapshot_store* store,
+                     fatal_handler fatal, std::size_t bytes_per_second) {
   return spawn_blocking<
     snapshot_fetch_actor::stateful_impl<snapshot_fetch_state>>(
-    system, links, status, store, std::move(fatal));
+    system, links, status, store, std::move(fatal), bytes_per_second);
 }
 
 } // namespace caucus

@@ -7,6 +7,7 @@
 #include "actors/runtime/fatal.hpp"
 #include "actors/services/link_table.hpp"
 #include "actors/services/node_status.hpp"
+#include "model/limits/replication.hpp"
 #include "storage/rocks/snapshot_store.hpp"
 
 namespace caucus {
@@ -19,10 +20,9 @@ snapshot_source_actor spawn_snapshot_source(caf::actor_system& system,
 /// Downloads snapshots one shard at a time, in request order, with one chunk in
 /// flight. Each replica may request one snapshot at a time. A failed write
 /// terminates the process.
-snapshot_fetch_actor spawn_snapshot_fetch(caf::actor_system& system,
-                                          const link_table& links,
-                                          const node_status& status,
-                                          storage::snapshot_store* store,
-                                          fatal_handler fatal);
+snapshot_fetch_actor spawn_snapshot_fetch(
+  caf::actor_system& system, const link_table& links, const node_status& status,
+  storage::snapshot_store* store, fatal_handler fatal,
+  std::size_t bytes_per_second = limits::snapshot_bytes_per_second);
 
 } // namespace caucus

@@ -6,19 +6,16 @@
 #include "apps/caucusd/config/dry_run.hpp"
 #include "apps/caucusd/data_folder/address_file.hpp"
 #include "apps/caucusd/data_folder/unused_folder.hpp"
-#include "apps/caucusd/file_limit.hpp"
 #include "apps/caucusd/log.hpp"
 #include "apps/caucusd/node.hpp"
 #include "apps/caucusd/restore/repair.hpp"
 #include "apps/caucusd/service_manager.hpp"
 #include "auth/password.hpp"
 #include "model/limits.hpp"
-#include "model/limits/memory.hpp"
 
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
 
-#include <algorithm>
 #include <csignal>
 #include <initializer_list>
 #include <iostream>
@@ -71,7 +68,9 @@ int report_dry_run(const config& settings) {
   if (const auto error = dry_run(settings); !error.empty())
     return refuse_to_start(error);
   std::cout << "The configuration is valid. Not checked: the database, port "
-               "availability, file and backup storage, and remote services.\n";
+               "availability, file and backup storage, and remote services.\n"
+            << "Resources: "
+            << describe_sizing(settings.sizes, settings.allowed) << '\n';
   return 0;
 }
 
@@ -124,21 +123,16 @@ void serve(node& self, const config& settings, bool has_waited) {
   spdlog::info("msg=stopped");
 }
 
-void log_limits(const config& settings, std::size_t files,
-                const file_shares& shares) {
+void log_limits(const config& settings) {
+  const auto& shares = settings.sizes.files;
   spdlog::info("msg=file_limit files={} connections_max={} store_files={}",
-               files, shares.connections, shares.store);
-  const auto& sizes = settings.sizes;
-  spdlog::info("msg=resources cores={} memory_mib={} io_threads={} "
-               "worker_threads={} account_threads={} block_cache_mib={}",
-               settings.allowed.cores, settings.allowed.memory_bytes >> 20,
-               sizes.io_threads, sizes.worker_threads, sizes.account_threads,
-               sizes.block_cache_mib);
+               settings.allowed.files, shares.connections, shares.store);
+  spdlog::info("msg=resources {}",
+               describe_sizing(settings.sizes, settings.allowed));
 }
 
 /// Returns the exit code.
-int run_node(node& self, const config& settings, std::size_t files,
-             const file_shares& shares) {
+int run_node(node& self, const config& settings) {
   bool asked = false;
   const auto stopped = [&asked, &self] {
     const timespec now{};
@@ -161,7 +155,7 @@ int run_node(node& self, const config& settings, std::size_t files,
     spdlog::info("msg=stopped reason=\"{}\"", error);
     return 0;
   }
-  log_limits(settings, files, shares);
+  log_limits(settings);
   serve(self, settings, has_waited);
   return 0;
 }
@@ -177,15 +171,11 @@ int run(int argc, const char* const* argv) {
   start_logging(settings->check_config ? "off" : settings->log_level);
   if (settings->repair)
     return repair_folder(settings->data);
-  const auto files = raise_file_limit();
+  const auto files = settings->allowed.files;
   if (files < limits::files_min)
     return refuse_to_start("the open file limit (ulimit -n) is "
                            + std::to_string(files) + "; raise it to at least "
                            + std::to_string(limits::files_min));
-  auto shares = share_files(files);
-  shares.connections = std::min<std::size_t>(
-    shares.connections,
-    settings->allowed.memory_bytes / limits::memory_bytes_per_connection);
   if (!auth::initialise())
     return refuse_to_start("the system has no source of random numbers");
   init_meta_objects();
@@ -196,13 +186,14 @@ int run(int argc, const char* const* argv) {
   options.dir = settings->data;
   options.block_cache_bytes = settings->sizes.block_cache_mib << 20;
   options.cache_percent = settings->sizes.cache_percent;
-  options.open_files_max = shares.store;
+  options.open_files_max = settings->sizes.files.store;
+  options.background_jobs = settings->sizes.background_jobs;
   auto opened = open_data_folder(options, settings->cluster);
   if (!opened)
     return refuse_to_start(opened.error());
 
-  node self{*settings, std::move(*opened), shares};
-  return run_node(self, *settings, files, shares);
+  node self{*settings, std::move(*opened)};
+  return run_node(self, *settings);
 }
 
 } // namespace caucus::node

@@ -1,24 +1,13 @@
-// Divides the file descriptor limit between sockets, RocksDB and search.
+// See getrlimit(2).
 #include "apps/caucusd/file_limit.hpp"
 
 #include "model/limits.hpp"
 
 #include <sys/resource.h>
 
-#include <algorithm>
 #include <limits>
 
 namespace caucus::node {
-
-file_shares share_files(std::size_t files) {
-  const auto reserve
-    = files < 2 * limits::files_reserve ? files / 4 : limits::files_reserve;
-  file_shares out;
-  out.connections = std::min(files - reserve, limits::connections_max);
-  out.store = std::min((files - out.connections) / 2, limits::store_files_max);
-  out.search = (files - out.connections) / 4;
-  return out;
-}
 
 std::size_t raise_file_limit() {
   rlimit files{};

@@ -189,12 +189,10 @@ remoting_options remoting_of(const cluster_config& cluster) {
   return out;
 }
 
-node::node(config options, std::unique_ptr<storage::database> db,
-           file_shares open_files)
+node::node(config options, std::unique_ptr<storage::database> db)
   : options_(std::move(options)), remoting_(remoting_of(options_.cluster)),
-    db_(std::move(db)), open_files_(open_files),
-    server_(std::make_unique<net::server>(make_server_options(), frontend_,
-                                          find_asset)),
+    db_(std::move(db)), server_(std::make_unique<net::server>(
+                          make_server_options(), frontend_, find_asset)),
     system_(std::make_unique<caf::actor_system>(
       configure(caf_config_, options_, remoting_, remoting_problem_))) {}
 
@@ -202,7 +200,7 @@ net::server_options node::make_server_options() const {
   return {options_.host,
           options_.port,
           options_.sizes.io_threads,
-          open_files_.connections,
+          options_.sizes.files.connections,
           {options_.access.tls_cert.string(), options_.access.tls_key.string()},
           {}, // `node::obey` sets client limits and allowed origins later
           options_.access.addresses,
@@ -328,9 +326,9 @@ void node::start_disk(unix_ms horizon_ms) {
                                horizon_ms, mark_writer, &services_->events}));
   services_->actors.snapshot_source
     = keep(spawn_snapshot_source(*system_, &db.snapshots()));
-  services_->actors.snapshot_fetch
-    = keep(spawn_snapshot_fetch(*system_, services_->actors.links,
-                                services_->status, &db.snapshots(), die));
+  services_->actors.snapshot_fetch = keep(spawn_snapshot_fetch(
+    *system_, services_->actors.links, services_->status, &db.snapshots(), die,
+    options_.sizes.snapshot_bytes_per_second));
 }
 
 void node::start_backups() {
@@ -348,7 +346,7 @@ void node::start_backups() {
 
 void node::start_search() {
   search::index_options options{options_.data / search::folder_name,
-                                open_files_.search};
+                                options_.sizes.files.search};
   options.has_room = [this] {
     return services_->status.space_level == disk_space_level::enough;
   };
@@ -373,12 +371,12 @@ void node::start_pusher() {
     start_filtered_sender({is_private_allowed, options_.proxy}, options_,
                           *services_),
     now_ms);
-  services_->actors.pusher = keep(
-    spawn_pusher(*system_, {services_->actors, services_->settings,
-                            services_->status.problems, services_->events,
-                            services_->now, &db_->state(), std::move(sender),
-                            [this] { return push_maker_.get(); }, push_stats_,
-                            tokens_, random_seed()}));
+  services_->actors.pusher = keep(spawn_pusher(
+    *system_,
+    {services_->actors, services_->settings, services_->status.problems,
+     services_->events, services_->now, &db_->state(), std::move(sender),
+     [this] { return push_maker_.get(); }, push_stats_, tokens_, random_seed(),
+     options_.sizes.push_scale}));
 }
 
 /// Webhooks have their own HTTP client, so slow endpoints do not delay push

@@ -16,7 +16,6 @@
 #include "apps/caucusd/bootstrap/neighbours.hpp"
 #include "apps/caucusd/config/config.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
-#include "apps/caucusd/file_limit.hpp"
 #include "apps/caucusd/metrics/metrics.hpp"
 #include "apps/caucusd/metrics/refreshed_text.hpp"
 #include "apps/caucusd/settings/node_settings.hpp"
@@ -58,8 +57,7 @@ struct wait_hooks {
 /// outlive the actor system, which must outlive the `io_unit`s.
 class node {
 public:
-  node(config options, std::unique_ptr<storage::database> db,
-       file_shares open_files);
+  node(config options, std::unique_ptr<storage::database> db);
   ~node();
   node(const node&) = delete;
   node& operator=(const node&) = delete;
@@ -178,7 +176,6 @@ private:
   remoting_options remoting_;
   std::string remoting_problem_; // error message, or empty
   std::unique_ptr<storage::database> db_;
-  file_shares open_files_;
   std::unique_ptr<search::node_index> index_;
   std::optional<refreshed_text> store_sizes_; // set by `start`
   cluster_gauges gauges_;

@@ -122,7 +122,7 @@ void node::append_state(std::string& out) const {
       static_cast<std::uint64_t>(services_->status.pending_write_ms / 1000)},
      {"caucus_disk_min_free_bytes", "The value of --min-free.", min_free_},
      {"caucus_connections_max", "Maximum number of open connections.",
-      open_files_.connections},
+      options_.sizes.files.connections},
      {"caucus_file_store_failing",
       "Whether the last check of the file store found a problem.",
       !services_->file_store->view()->report.problem.empty()},

@@ -9,11 +9,12 @@
 
 namespace caucus::limits {
 
-/// With this much memory, caches and write buffers have their full size. With
-/// less they shrink in proportion, down to `cache_percent_min`.
+/// With this much memory, caches and write buffers have their nominal size.
+/// With less they shrink in proportion, down to `cache_percent_min`. With more,
+/// only the caches grow (machine.hpp).
 inline constexpr std::uint64_t full_caches_memory_bytes = 2ULL << 30;
 inline constexpr std::size_t cache_percent_min = 10;
-/// The full size of RocksDB's LRU block cache.
+/// The nominal size of RocksDB's LRU block cache.
 inline constexpr std::size_t block_cache_mib = 64;
 /// The maximum size of each of RocksDB's six write buffers (memtables).
 inline constexpr std::size_t write_buffer_bytes = 32 * 1024 * 1024;

@@ -22,8 +22,8 @@ inline constexpr std::size_t connections_max = 200'000;
 inline constexpr std::size_t files_reserve = 512;
 /// If the process may open fewer files than this, the node does not start.
 inline constexpr std::size_t files_min = 256;
-/// Maximum SST files that RocksDB keeps open. It closes the least recently
-/// used.
+/// Maximum SST files that RocksDB keeps open, or more on a large machine
+/// (machine.hpp). RocksDB closes the least recently used.
 inline constexpr std::size_t store_files_max = 4096;
 /// Maximum concurrent TLS handshakes per I/O thread. Above this limit, the
 /// oldest is aborted.

@@ -1,4 +1,5 @@
-// Limits for push notifications.
+// Limits for push notifications. `pusher_deps::scale` multiplies the limits on
+// a node's total jobs and requests.
 #pragma once
 
 #include "support/version_marks.hpp"

@@ -77,6 +77,7 @@ inline constexpr std::size_t snapshot_chunk_bytes_max = 4 * 1024 * 1024;
 inline constexpr std::size_t snapshot_file_bytes = 16 * 1024 * 1024;
 inline constexpr std::size_t snapshot_file_bytes_min = 64 * 1024;
 /// The bandwidth limit for fetching snapshots, so that clients are not delayed.
+/// It grows with the machine (machine.hpp).
 inline constexpr std::size_t snapshot_bytes_per_second = 32 * 1024 * 1024;
 /// Maximum snapshots that a node holds open for peers. Further peers retry
 /// later.

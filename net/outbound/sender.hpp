@@ -52,7 +52,7 @@ class sender {
 public:
   virtual ~sender() = default;
   /// Calls `done` at most once, on any thread, and never after the destructor.
-  /// The caller must limit its pending requests to limits::push_requests_max.
+  /// The caller must limit the number of its pending requests.
   virtual void send(request request, on_answer done) = 0;
 };
 

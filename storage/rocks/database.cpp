@@ -181,6 +181,7 @@ void open_stores(const database_options& options, rocksdb::Env* env,
   const auto families
     = rocks_family_options(cache, filter, options.cache_percent);
   auto how = rocks_db_options(env, options.open_files_max);
+  how.max_background_jobs = static_cast<int>(options.background_jobs);
   if (options.read_only) // in read-only mode, RocksDB aborts on background work
     how.avoid_unnecessary_blocking_io = false;
   if (on_disk)

@@ -34,10 +34,13 @@ struct database_options {
   /// The block cache, shared by all reads. 0 selects RocksDB's default.
   std::size_t block_cache_bytes = limits::block_cache_mib << 20;
   /// Scales the write buffers and the state machine's row caches, in percent of
-  /// their limits.
+  /// their limits. Write buffers only shrink.
   std::size_t cache_percent = 100;
   /// The limit for open SST files. RocksDB opens a few dozen other files too.
   std::size_t open_files_max = 512;
+  /// Concurrent flushes and compactions. RocksDB uses a quarter, but at least
+  /// one, for flushes.
+  std::size_t background_jobs = 2;
   /// For tests: keeps everything in memory (RocksDB's MemEnv).
   bool in_memory = false;
   /// For reading backups. The directory must exist, and the database's files

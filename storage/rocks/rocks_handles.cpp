@@ -124,8 +124,6 @@ rocksdb::DBOptions rocks_db_options(rocksdb::Env* env, std::size_t open_files) {
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
   // Bounds the WAL's disk usage and its replay at startup (about 100 MB/s).
   options.max_total_wal_size = 64 * mib;
-  // One flush and one compaction at a time. More would slow the I/O threads.
-  options.max_background_jobs = 2;
   // Without a limit, every SST file stays open and file descriptors can run
   // out. Opening a socket would then fail, or worse, opening the next WAL,
   // which is fatal.
@@ -163,8 +161,10 @@ rocks_family_options(const std::shared_ptr<rocksdb::Cache>& cache,
                      std::size_t cache_percent) {
   auto raft = raft_options(cache);
   auto data = data_options(cache, filter);
+  // Larger write buffers would make restarts slower and purges more expensive.
   raft.write_buffer_size = data.write_buffer_size
-    = limits::write_buffer_bytes * cache_percent / 100;
+    = limits::write_buffer_bytes * std::min<std::size_t>(cache_percent, 100)
+      / 100;
   return {raft, data, node_options()};
 }
 

@@ -312,8 +312,9 @@ private:
       schedule_check(key.shard, now + in_ms(limits::push_delay));
       return true;
     }
-    if (requests_.size() >= limits::push_backlog_max
-        || (at == jobs_.end() && jobs_.size() >= limits::push_jobs_max))
+    if (requests_.size() >= limits::push_backlog_max * deps_.scale
+        || (at == jobs_.end()
+            && jobs_.size() >= limits::push_jobs_max * deps_.scale))
       return false;
     if (at == jobs_.end()) {
       at = jobs_.emplace(key, std::make_shared<tracked_job>()).first;
@@ -491,7 +492,8 @@ private:
       if (devices.empty())
         co_return error_with(errc::bad_request, "you have no such push device");
     }
-    if (!has_room(user) || requests_.size() >= limits::push_backlog_max)
+    if (!has_room(user)
+        || requests_.size() >= limits::push_backlog_max * deps_.scale)
       co_return error_with(errc::overloaded);
     std::vector<task<>> results;
     for (const auto& device : devices)
@@ -540,7 +542,7 @@ private:
   void send_waiting() {
     for (auto user = waiting_users_.begin();
          user != waiting_users_.end()
-         && in_flight_ < limits::push_requests_max;) {
+         && in_flight_ < limits::push_requests_max * deps_.scale;) {
       auto& own = by_user_.at(*user);
       send_share(own);
       const bool has_more = !own.waiting.empty();
@@ -551,7 +553,8 @@ private:
 
   void send_share(user_requests& own) {
     while (!own.waiting.empty()
-           && limits::push_request_share.allows(own.in_flight, in_flight_)) {
+           && limits::push_request_share.allows(own.in_flight,
+                                                in_flight_ / deps_.scale)) {
       const auto number = own.waiting.front();
       own.waiting.pop_front();
       if (const auto& row = requests_.at(number);
@@ -732,7 +735,7 @@ private:
   }
 
   [[nodiscard]] bool is_crowded() const {
-    constexpr auto max = limits::push_waiting_max;
+    const auto max = limits::push_waiting_max * deps_.scale;
     if (jobs_.size() <= max) // fast path
       return false;
     const auto waiting = std::ranges::count_if(
@@ -743,7 +746,7 @@ private:
   /// Whether the user may queue more HTTP requests. A job makes one per device.
   [[nodiscard]] bool has_room(const user_id& user) const {
     const auto own = by_user_.find(user);
-    return requests_.size() < limits::push_jobs_max
+    return requests_.size() < limits::push_jobs_max * deps_.scale
            && (own == by_user_.end()
                || own->second.size() < limits::push_user_requests_max);
   }

@@ -24,6 +24,8 @@ struct pusher_deps {
   std::shared_ptr<push_stats> stats;
   std::shared_ptr<const auth::token_authority> tokens;
   std::uint32_t seed = 0; // for retry jitter
+  /// Multiplies the limits on the node's total jobs and requests.
+  std::size_t scale = 1;
 };
 
 pusher_actor spawn_pusher(caf::actor_system& system, pusher_deps deps);

@@ -102,8 +102,8 @@ constexpr std::array<std::string_view, 9> other_envs{
 
 void describe_tuning(CLI::App& app, config& c) {
   add(app, "block-cache-mib", "N", c.sizes.block_cache_mib,
-      "Size of the database block cache, in MiB. 0 means 64, or less if memory "
-      "is limited")
+      "Size of the database block cache, in MiB. 0 means up to a sixteenth of "
+      "the memory")
     ->check(CLI::Range(std::size_t{0}, std::size_t{1} << 20));
   const auto threads = CLI::Range(std::size_t{0}, std::size_t{256});
   add(app, "io-threads", "N", c.sizes.io_threads,
@@ -114,7 +114,7 @@ void describe_tuning(CLI::App& app, config& c) {
       "core")
     ->check(threads);
   add(app, "reader-threads", "N", c.sizes.reader_threads,
-      "Threads for disk reads. 0 means two")
+      "Threads for disk reads. 0 means half the CPU cores, but at least two")
     ->check(threads);
   add(app, "account-threads", "N", c.sizes.account_threads,
       "Threads for password hashing. 0 means half the CPU cores, or fewer if "

@@ -1,6 +1,7 @@
 // Reads the CPU affinity and the limits of cgroups. See cgroups(7) and proc(5).
 #include "apps/caucusd/resources/resources.hpp"
 
+#include "apps/caucusd/file_limit.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -119,7 +120,8 @@ resources read_resources() {
   const auto memory_bytes
     = static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES))
       * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
-  return apply_cgroup_limits({count_allowed_cores(), memory_bytes}, "/");
+  return apply_cgroup_limits(
+    {count_allowed_cores(), memory_bytes, raise_file_limit()}, "/");
 }
 
 } // namespace caucus::node

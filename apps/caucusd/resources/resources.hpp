@@ -1,4 +1,4 @@
-// Finds out how many cores and how much memory this process may use.
+// Finds out how many cores, files and bytes of memory this process may use.
 #pragma once
 
 #include <cstddef>
@@ -11,6 +11,7 @@ struct resources {
   /// At least 1. Fractional CPU quotas are rounded up.
   std::size_t cores = 1;
   std::uint64_t memory_bytes = 0;
+  std::size_t files = 0; // the open file limit
 
   bool operator==(const resources&) const = default;
 };
@@ -22,6 +23,7 @@ struct resources {
                                             const std::filesystem::path& root);
 
 /// Detects the available cores and memory, respecting CPU affinity and cgroups.
+/// Tries to raise the soft open file limit to the hard limit.
 [[nodiscard]] resources read_resources();
 
 } // namespace caucus::node

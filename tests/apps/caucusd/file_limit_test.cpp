@@ -1,5 +1,6 @@
 // Tests how a node budgets its file descriptors.
 #include "apps/caucusd/file_limit.hpp"
+#include "apps/caucusd/resources/sizing.hpp"
 #include "model/limits.hpp"
 
 #include <doctest/doctest.h>
@@ -12,28 +13,34 @@ namespace file_limit_test {
 using namespace caucus;
 using namespace caucus::node;
 
+file_shares shares_of(std::size_t files, std::uint64_t memory_gib = 8) {
+  return choose_sizing({}, {2, memory_gib << 30, files}).files;
+}
+
 TEST_CASE("sockets get all file descriptors except the reserve, and the store "
           "gets half of the reserve") {
-  const auto got = share_files(20'000);
+  const auto got = shares_of(20'000);
   CHECK(got.connections == 20'000 - limits::files_reserve);
   CHECK(got.store == limits::files_reserve / 2);
 }
 
 TEST_CASE("with few file descriptors, the reserve is a quarter of them") {
-  const auto got = share_files(700);
+  const auto got = shares_of(700);
   CHECK(got.connections == 525);
   CHECK(got.store == 87);
 }
 
 TEST_CASE("with many file descriptors, both budgets are capped") {
-  const auto got = share_files(std::numeric_limits<std::size_t>::max());
+  const auto got = shares_of(std::numeric_limits<std::size_t>::max());
   CHECK(got.connections == limits::connections_max);
-  CHECK(got.store == limits::store_files_max);
+  CHECK(got.store == 16'384);
+  CHECK(shares_of(1'000'000, 1).connections == 32'768);
+  CHECK(shares_of(1'000'000, 1).store == limits::store_files_max);
 }
 
 TEST_CASE("both budgets together never exceed the file descriptor limit") {
   for (std::size_t files = 0; files < 5000; files += 7) {
-    const auto got = share_files(files);
+    const auto got = shares_of(files);
     CHECK(got.connections + 2 * got.store <= files);
   }
 }

@@ -1,10 +1,12 @@
 // Tests apps/caucusd/resources/.
 #include "apps/caucusd/resources/resources.hpp"
 #include "apps/caucusd/resources/sizing.hpp"
+#include "model/limits/push.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
 #include <doctest/doctest.h>
 
+#include <array>
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
@@ -76,17 +78,53 @@ TEST_CASE("missing and malformed files of cgroups set no limit") {
         == large_host);
 }
 
+/// I/O, worker, reader and account threads, block cache, and cache percentage.
+using basics = std::array<std::size_t, 6>;
+
+basics basics_of(const resources& allowed, const sizing& given = {}) {
+  const auto got = choose_sizing(given, allowed);
+  return {got.io_threads,      got.worker_threads,  got.reader_threads,
+          got.account_threads, got.block_cache_mib, got.cache_percent};
+}
+
 TEST_CASE("thread counts scale with the cores, password hashing and caches "
           "with the memory") {
-  CHECK(choose_sizing({}, large_host) == sizing{16, 16, 2, 16, 64, 100});
-  CHECK(choose_sizing({}, {32, 1024 * mib}) == sizing{16, 16, 2, 2, 32, 50});
-  CHECK(choose_sizing({}, {3, 4096 * mib}) == sizing{1, 2, 2, 1, 64, 100});
-  CHECK(choose_sizing({}, {1, 64 * mib}) == sizing{1, 1, 2, 1, 6, 10});
+  CHECK(basics_of(large_host) == basics{16, 16, 16, 16, 4032, 800});
+  CHECK(basics_of({32, 1024 * mib}) == basics{16, 16, 16, 2, 32, 50});
+  CHECK(basics_of({32, 2048 * mib}) == basics{16, 16, 16, 4, 64, 100});
+  CHECK(basics_of({3, 4096 * mib}) == basics{1, 2, 2, 1, 192, 100});
+  CHECK(basics_of({1, 64 * mib}) == basics{1, 1, 2, 1, 6, 10});
+}
+
+TEST_CASE("background work scales with the scarcest resource") {
+  // Flushes and compactions, the factor for pushes, and MiB/s for snapshots.
+  using work = std::array<std::size_t, 3>;
+  const auto work_of = [](const resources& allowed) {
+    const auto got = choose_sizing({}, allowed);
+    return work{got.background_jobs, got.push_scale,
+                got.snapshot_bytes_per_second / mib};
+  };
+  CHECK(work_of({1, 64 * mib, 256}) == work{2, 1, 32});
+  CHECK(work_of({2, 65536 * mib, 500'000}) == work{2, 1, 32});
+  CHECK(work_of({32, 65536 * mib, 500'000}) == work{16, 16, 512});
+  CHECK(work_of({256, 65536 * mib, 500'000}) == work{16, 16, 512});
+  CHECK(work_of({32, 2048 * mib, 500'000}) == work{4, 4, 128});
+  CHECK(work_of({32, 65536 * mib, 1024}) == work{16, 1, 512});
+}
+
+TEST_CASE("a large node reserves two sockets for each push request") {
+  for (std::size_t files = 1024; files < 2'000'000; files += files / 3) {
+    const auto got = choose_sizing({}, {32, 65536 * mib, files});
+    CHECK(got.files.connections + got.files.store + got.files.search
+            + 2 * caucus::limits::push_requests_max * got.push_scale
+          <= files);
+  }
 }
 
 TEST_CASE("explicitly configured sizes override the detected limits") {
-  CHECK(choose_sizing({3, 4, 5, 6, 700}, {1, 512 * mib})
-        == sizing{3, 4, 5, 6, 700, 25});
+  const sizing given{3, 4, 5, 6, 700};
+  CHECK(basics_of({1, 512 * mib}, given) == basics{3, 4, 5, 6, 700, 25});
+  CHECK(basics_of(large_host, given) == basics{3, 4, 5, 6, 700, 800});
 }
 
 } // namespace resources_test

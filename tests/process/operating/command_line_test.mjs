@@ -55,6 +55,7 @@ test("--check-config accepts a valid configuration, and creates nothing", async 
   const { code, stdout, stderr } = await run(["--check-config", ...args, ...makeCertificate(dir, "node").args]);
   assert.deepEqual({ code, stderr }, { code: 0, stderr: "" });
   assert.match(stdout, /configuration is valid/);
+  assert.match(stdout, /^Resources: cores=\d+ .* reader_threads=\d+ /m);
   assert(!existsSync(data));
 });
 

@@ -53,15 +53,15 @@ struct pusher_fixture : replica_node {
     kill(services->actors.relays.front());
   }
 
-  void start() {
+  void start(std::size_t scale = 1) {
     const auto maker = std::make_shared<const outbound::request_maker>(
       outbound::accounts{"secret", "", {}, {}});
     pusher = keep(spawn_pusher(
-      system(),
-      {services->actors, services->settings, services->status.problems,
-       services->events, services->now, &disk.db->state(), sender,
-       [maker] { return maker; }, stats,
-       std::make_shared<auth::token_authority>(std::string(32, 'k')), 1U}));
+      system(), {services->actors, services->settings,
+                 services->status.problems, services->events, services->now,
+                 &disk.db->state(), sender, [maker] { return maker; }, stats,
+                 std::make_shared<auth::token_authority>(std::string(32, 'k')),
+                 1U, scale}));
     for (const auto& [shard, replica] : *replicas) {
       const leadership message{shard, true, true, log_term{1}};
       tell(outbox_worker, message);

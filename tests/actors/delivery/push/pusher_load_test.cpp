@@ -34,6 +34,15 @@ TEST_CASE_FIXTURE(pusher_fixture,
   CHECK(sent == 2 * limits::push_requests_max);
 }
 
+TEST_CASE_FIXTURE(pusher_fixture,
+                  "a large machine has more requests in flight") {
+  kill(pusher);
+  start(2);
+  say(make_hub(limits::push_requests_max, 4));
+  settle();
+  CHECK(sender->requests.size() == 2 * limits::push_requests_max);
+}
+
 TEST_CASE_FIXTURE(pusher_fixture, "pushes wait on disk behind a backlog") {
   say(make_hub(limits::push_backlog_max / 8, 8));
   settle();
