@@ -26,7 +26,7 @@ log_writer_actor spawn_log_writer(caf::actor_system& system,
                                   std::shared_ptr<disk_stats> stats,
                                   fatal_handler fatal);
 
-/// Spawns the applier, which applies committed Raft log entries to the tables.
+/// Spawns an applier, which applies committed Raft log entries to the tables.
 ///
 /// It batches like the log writer but does not sync, because the log is
 /// replayed after a crash. Queued jobs for the same shard are merged, so each

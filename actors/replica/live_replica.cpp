@@ -394,7 +394,8 @@ void live_replica::apply(std::vector<log_entry> entries) {
   for (const auto& entry : entries)
     tables_.send(entry);
   services_->status.reads.showing(shard_, tables_.sent());
-  self_->send(services_->actors.applier,
+  const auto& appliers = services_->actors.appliers;
+  self_->send(appliers[storage::applier_of(shard_, appliers.size())],
               apply_job{replica_actor{self_}, {shard_, std::move(entries)}});
 }
 

@@ -29,7 +29,7 @@ struct actor_handles {
   broker_actor broker; // null: the node has no cluster port
   sequencer_actor sequencer;
   log_writer_actor log_writer;
-  applier_actor applier;
+  std::vector<applier_actor> appliers; // indexed by `storage::applier_of`
   outbox_worker_actor outbox_worker;
   pusher_actor pusher;
   webhooks_actor webhooks;

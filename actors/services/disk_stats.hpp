@@ -21,6 +21,12 @@ struct disk_stats {
   power_histogram batch_us;
   /// When the current batch began, on the actor clock. 0 while idle.
   std::atomic<std::int64_t> busy_since_ms{0};
+
+  void merge_histograms(const disk_stats& other) noexcept {
+    jobs_per_batch.merge(other.jobs_per_batch);
+    entries_per_batch.merge(other.entries_per_batch);
+    batch_us.merge(other.batch_us);
+  }
 };
 
 /// Times one write batch, which counts as in flight while this object exists.

@@ -24,6 +24,12 @@ public:
     sum_.fetch_add(value * times, std::memory_order_relaxed);
   }
 
+  void merge(const power_histogram& other) noexcept {
+    for (std::size_t at = 0; at < bucket_count; ++at)
+      buckets_[at].fetch_add(other.bucket(at), std::memory_order_relaxed);
+    sum_.fetch_add(other.sum(), std::memory_order_relaxed);
+  }
+
   /// The largest value of a bucket, inclusive.
   [[nodiscard]] static constexpr std::uint64_t
   upper_bound(std::size_t bucket) noexcept {

@@ -188,6 +188,7 @@ int run(int argc, const char* const* argv) {
   options.cache_percent = settings->sizes.cache_percent;
   options.open_files_max = settings->sizes.files.store;
   options.background_jobs = settings->sizes.background_jobs;
+  options.appliers = settings->sizes.applier_threads;
   auto opened = open_data_folder(options, settings->cluster);
   if (!opened)
     return refuse_to_start(opened.error());

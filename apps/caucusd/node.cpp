@@ -317,8 +317,11 @@ void node::start_disk(unix_ms horizon_ms) {
   services_->actors.background_reader = new_reader();
   auto mark_writer = keep(spawn_high_water_mark_writer(
     *system_, &db.node(), die, high_water_mark_stats_));
-  services_->actors.applier
-    = keep(spawn_applier(*system_, &db.writer(), apply_stats_, die));
+  for (std::size_t i = 0; i < options_.sizes.applier_threads; ++i) {
+    apply_stats_.push_back(std::make_shared<disk_stats>());
+    services_->actors.appliers.push_back(
+      keep(spawn_applier(*system_, &db.writer(), apply_stats_.back(), die)));
+  }
   services_->actors.log_writer
     = keep(spawn_log_writer(*system_, &db.log(), log_stats_, die));
   services_->actors.sequencer = keep(
@@ -560,7 +563,9 @@ void node::leave(std::string_view event, std::string_view reason) {
 void node::start_disk_guard() {
   disk_guard_deps deps;
   deps.services = services_;
-  deps.writers = {log_stats_, apply_stats_, high_water_mark_stats_};
+  deps.writers = {log_stats_, high_water_mark_stats_};
+  deps.writers.insert(deps.writers.end(), apply_stats_.begin(),
+                      apply_stats_.end());
   deps.free = [dir = options_.data, db = db_.get()] {
     const auto space = measure_disk(dir, *db);
     return space ? std::optional{space->free} : std::nullopt;

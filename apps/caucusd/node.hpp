@@ -192,7 +192,7 @@ private:
   std::shared_ptr<auth::token_refusals> refusals_; // null before `start`
   std::shared_ptr<const auth::token_authority> tokens_;
   std::shared_ptr<disk_stats> log_stats_ = std::make_shared<disk_stats>();
-  std::shared_ptr<disk_stats> apply_stats_ = std::make_shared<disk_stats>();
+  std::vector<std::shared_ptr<disk_stats>> apply_stats_; // by applier
   std::shared_ptr<disk_stats> high_water_mark_stats_
     = std::make_shared<disk_stats>();
   std::shared_ptr<push_stats> push_stats_ = std::make_shared<push_stats>();

@@ -164,7 +164,10 @@ std::string node::metrics_text() {
   gauges_.append(out, services_->actors.links);
   append_server_metrics(out, server_->counts());
   append_disk_metrics(out, "caucus_log_writer", *log_stats_);
-  append_disk_metrics(out, "caucus_applier", *apply_stats_);
+  disk_stats appliers;
+  for (const auto& one : apply_stats_)
+    appliers.merge_histograms(*one);
+  append_disk_metrics(out, "caucus_applier", appliers);
   out += store_sizes_->get();
   out += db_->counters();
   append_caf_metrics(out, *system_);

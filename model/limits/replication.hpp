@@ -49,6 +49,9 @@ inline constexpr auto follower_reads_idle = 5s;
 inline constexpr std::size_t log_window_bytes_max = 512 * 1024;
 /// A replica checks its Raft log at least this often, even if it is idle.
 inline constexpr auto replica_tick_max = 5s;
+/// Maximum threads that apply Raft log entries. `--applier-threads` rejects
+/// more.
+inline constexpr std::size_t appliers_max = 16;
 /// The sizes of the state machine's LRU caches of decoded rows.
 inline constexpr std::size_t apply_conversations_max = 32 * 1024;
 inline constexpr std::size_t apply_members_max = 64 * 1024;

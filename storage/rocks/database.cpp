@@ -298,8 +298,8 @@ std::string find_version_problem(const std::filesystem::path& dir) {
 // -- opening and closing ------------------------------------------------------
 
 struct database::parts {
-  explicit parts(std::size_t cache_percent)
-    : writer(handles, table, cache_percent) {}
+  parts(std::size_t cache_percent, std::size_t appliers)
+    : writer(handles, table, cache_percent, appliers) {}
 
   /// Throws `refusal` if the database cannot be opened.
   void open(const database_options& options, rocksdb::Env* env);
@@ -325,7 +325,8 @@ struct database::parts {
 expected<std::unique_ptr<database>>
 database::open(const database_options& options, rocksdb::Env* env) {
   try {
-    auto opened = std::make_unique<parts>(options.cache_percent);
+    auto opened
+      = std::make_unique<parts>(options.cache_percent, options.appliers);
     opened->open(options, env);
     return std::unique_ptr<database>{new database{std::move(opened)}};
   } catch (const std::exception& e) { // std::filesystem throws too

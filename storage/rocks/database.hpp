@@ -46,6 +46,8 @@ struct database_options {
   /// For reading backups. The directory must exist, and the database's files
   /// are not modified.
   bool read_only = false;
+  /// The number of threads that apply Raft log entries (see `applier_of`).
+  std::size_t appliers = 1;
 };
 
 /// A key-value store for the node's own metadata. `put` syncs to disk.

@@ -30,6 +30,30 @@ struct staged_tables {
   std::size_t buffered_bytes = 0;
 };
 
+/// One mutex per applier thread. An applier locks only its own part, and may
+/// then change only the entries of its own shards. `lock` excludes all
+/// appliers. With `std::shared_mutex`, overlapping appliers would starve the
+/// log writer.
+class shard_table_mutex {
+public:
+  [[nodiscard]] std::mutex& part(std::size_t applier) {
+    return parts_.at(applier);
+  }
+
+  void lock() {
+    for (auto& one : parts_)
+      one.lock();
+  }
+
+  void unlock() {
+    for (auto& one : parts_)
+      one.unlock();
+  }
+
+private:
+  std::array<std::mutex, limits::appliers_max> parts_;
+};
+
 /// Readers need no lock. To change a shard's state row, hold `mutex` from
 /// reading the state until after calling `set`. `state_writer::apply` always
 /// does so, as does the log store when it installs a snapshot or drops a
@@ -75,7 +99,7 @@ public:
 
   // -- functions that require the mutex ---------------------------------------
 
-  [[nodiscard]] std::mutex& mutex() noexcept { return mutex_; }
+  [[nodiscard]] shard_table_mutex& mutex() noexcept { return mutex_; }
 
   [[nodiscard]] const shard_state& state(shard_id shard) const {
     return states_[shard.value()];
@@ -126,7 +150,7 @@ public:
 private:
   change_tracker tracker_;
   std::array<change_filter, limits::raft_group_count> filters_;
-  std::mutex mutex_;
+  shard_table_mutex mutex_;
   std::array<shard_state, limits::raft_group_count> states_;
   std::array<std::uint32_t, limits::raft_group_count> newest_generation_{};
   std::uint64_t replacements_ = 0;

@@ -10,6 +10,7 @@
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
 
+#include <algorithm>
 #include <map>
 #include <mutex>
 #include <utility>
@@ -53,9 +54,6 @@ public:
   io_status apply(std::span<const apply_request> requests,
                   std::vector<std::vector<applied_entry>>& out) {
     out.assign(requests.size(), {});
-    // The lock prevents a snapshot install between reading a shard's state and
-    // writing it back.
-    std::lock_guard lock{table_.mutex()};
     if (std::exchange(replacements_seen_, table_.replacements())
         != table_.replacements())
       view_.forget();
@@ -175,14 +173,26 @@ private:
 };
 
 state_writer::state_writer(const rocks_handles& handles, shard_table& table,
-                           std::size_t cache_percent)
-  : impl_(std::make_unique<impl>(handles, table, cache_percent)) {}
+                           std::size_t cache_percent, std::size_t appliers)
+  : table_(table) {
+  const auto share = std::max<std::size_t>(1, cache_percent / appliers);
+  while (appliers_.size() < appliers)
+    appliers_.push_back(std::make_unique<impl>(handles, table, share));
+}
 
 state_writer::~state_writer() = default;
 
 io_status state_writer::apply(std::span<const apply_request> requests,
                               std::vector<std::vector<applied_entry>>& out) {
-  return impl_->apply(requests, out);
+  const auto applier
+    = requests.empty() ? 0 : applier_of(requests[0].shard, appliers_.size());
+  for (const auto& request : requests)
+    if (applier_of(request.shard, appliers_.size()) != applier)
+      return {"a batch contains the shards of several appliers"};
+  // The lock prevents a snapshot install between reading a shard's state and
+  // writing it back.
+  std::lock_guard lock{table_.mutex().part(applier)};
+  return appliers_[applier]->apply(requests, out);
 }
 
 } // namespace caucus::storage

@@ -28,13 +28,21 @@ struct applied_entry {
   std::vector<apply_result> results{}; // one per command of the batch
 };
 
-/// Not thread safe: only the state machine's thread may use it.
+/// Assigns a shard to one of `appliers` threads. Uses Fibonacci hashing,
+/// because the shards on one node may be consecutive or evenly spaced.
+[[nodiscard]] inline std::size_t applier_of(shard_id shard,
+                                            std::size_t appliers) {
+  return std::size_t{shard.value()} * 40'503 % 65'536 * appliers / 65'536;
+}
+
+/// Thread safe. Each applier has its own row caches and write batch, so calls
+/// for different appliers run in parallel.
 class state_writer {
 public:
   /// `handles` and the shared `table` must outlive this object. `cache_percent`
   /// scales the row caches.
   state_writer(const rocks_handles& handles, shard_table& table,
-               std::size_t cache_percent = 100);
+               std::size_t cache_percent = 100, std::size_t appliers = 1);
   ~state_writer();
 
   /// Applies Raft log entries of one or more shards. Writes the rows and each
@@ -42,14 +50,15 @@ public:
   /// neither. Skips entries that were applied before; their results are empty.
   /// Returns one item per entry, in order. Fails if a payload cannot be
   /// decoded: the node must stop, or its tables would differ from other
-  /// replicas'.
+  /// replicas'. All shards must have the same `applier_of`.
   io_status apply(std::span<const apply_request> requests,
                   std::vector<std::vector<applied_entry>>& out);
 
 private:
   class impl;
 
-  std::unique_ptr<impl> impl_;
+  shard_table& table_;
+  std::vector<std::unique_ptr<impl>> appliers_;
 };
 
 } // namespace caucus::storage

@@ -66,8 +66,8 @@ using log_writer_actor = caf::typed_actor<
   // INTERNAL: writes and syncs the queued jobs after the mailbox is drained.
   caf::result<void>(caf::flush_atom)>;
 
-/// APPLIER: one thread per node. Applies all queued committed Raft log entries
-/// to the state machine in one write batch, without a sync.
+/// APPLIER: one thread for several shards. Applies all queued committed Raft
+/// log entries to the state machine in one write batch, without a sync.
 using applier_actor = caf::typed_actor<
   // Queues Raft log entries to apply. The replica receives the results in
   // entries_applied.

@@ -116,6 +116,10 @@ void describe_tuning(CLI::App& app, config& c) {
   add(app, "reader-threads", "N", c.sizes.reader_threads,
       "Threads for disk reads. 0 means half the CPU cores, but at least two")
     ->check(threads);
+  add(app, "applier-threads", "N", c.sizes.applier_threads,
+      "Threads that apply committed writes to the database. 0 means a quarter "
+      "of the CPU cores")
+    ->check(CLI::Range(std::size_t{0}, limits::appliers_max));
   add(app, "account-threads", "N", c.sizes.account_threads,
       "Threads for password hashing. 0 means half the CPU cores, or fewer if "
       "memory is limited")

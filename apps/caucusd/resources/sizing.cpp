@@ -52,6 +52,7 @@ sizing choose_sizing(sizing given, const resources& allowed) {
   set_default(given.io_threads, half);
   set_default(given.worker_threads, allowed.cores - half);
   set_default(given.reader_threads, std::max<std::size_t>(2, half));
+  set_default(given.applier_threads, std::min(half / 2, limits::appliers_max));
   const auto hash_kib = memory / 1024 * limits::hash_memory_percent / 100;
   set_default(
     given.account_threads,
@@ -82,6 +83,7 @@ std::string describe_sizing(const sizing& sizes, const resources& allowed) {
     {"account_threads", sizes.account_threads},
     {"block_cache_mib", sizes.block_cache_mib},
     {"reader_threads", sizes.reader_threads},
+    {"applier_threads", sizes.applier_threads},
     {"cache_percent", sizes.cache_percent},
     {"background_jobs", sizes.background_jobs},
     {"push_requests", limits::push_requests_max * sizes.push_scale},

@@ -26,6 +26,7 @@ struct sizing {
   /// Each thread hashes one password at a time.
   std::size_t account_threads = 0;
   std::size_t block_cache_mib = 0;
+  std::size_t applier_threads = 0;
 
   // -- always derived ---------------------------------------------------------
 

@@ -84,7 +84,7 @@ TEST_CASE("an applier that hangs gets few entries, and the rest later") {
   replica_cluster cluster;
   const auto leader = *cluster.leader();
   const auto slow = (leader + 1) % 3;
-  auto& applier = cluster.node(slow).services->actors.applier;
+  auto& applier = cluster.node(slow).services->actors.appliers.at(0);
   const auto hangs = std::make_shared<bool>(true);
   const auto held = cluster.spawn<test::held_applier>(applier, hangs);
   applier = held;

@@ -127,4 +127,11 @@ TEST_CASE("explicitly configured sizes override the detected limits") {
   CHECK(basics_of(large_host, given) == basics{3, 4, 5, 6, 700, 800});
 }
 
+TEST_CASE("a node has one applier per four cores") {
+  CHECK(choose_sizing({}, {1, 64 * mib}).applier_threads == 1);
+  CHECK(choose_sizing({}, large_host).applier_threads == 8);
+  CHECK(choose_sizing({}, {256, 65536 * mib}).applier_threads == 16);
+  CHECK(choose_sizing({.applier_threads = 1}, large_host).applier_threads == 1);
+}
+
 } // namespace resources_test

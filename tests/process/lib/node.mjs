@@ -88,6 +88,7 @@ function environment() {
   const env = { ...process.env };
   for (const name of Object.keys(env)) if (name.startsWith("CAUCUS_")) delete env[name];
   env.CAUCUS_TEST_ASSERTIONS = "abort";
+  if (process.env.CAUCUS_TEST_APPLIERS) env.CAUCUS_APPLIER_THREADS = process.env.CAUCUS_TEST_APPLIERS;
   const asan = env.ASAN_OPTIONS ? `${env.ASAN_OPTIONS}:` : "";
   // Disable AddressSanitizer's check of the library load order, because tests preload a library ahead
   // of the sanitizer runtime.

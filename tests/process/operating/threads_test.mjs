@@ -18,7 +18,7 @@ function threadNames(pid) {
 }
 
 test("each thread is named after its work", async t => {
-  const node = await Node.start();
+  const node = await Node.start({ args: ["--applier-threads", "3"] });
   t.after(() => node.remove());
   const wanted = [
     "io-0",
@@ -36,7 +36,8 @@ test("each thread is named after its work", async t => {
     const names = threadNames(node.pid);
     // One unnamed thread is allowed: CAF's printer actor, which Caucus does not use.
     const unnamed = names.filter(name => name === "caf.thread");
-    return wanted.every(name => names.includes(name)) && unnamed.length <= 1;
+    const appliers = names.filter(name => name === "applier");
+    return wanted.every(name => names.includes(name)) && appliers.length === 3 && unnamed.length <= 1;
   });
   assert.equal(readFileSync(`/proc/${node.pid}/comm`, "utf8"), "caucusd\n");
 });
