@@ -97,6 +97,10 @@ void client_calls::call_conversation(command_ref ref, const acting_user& by,
   call.privileged = by.role == user_role::service || by.needs_role;
   if (ref.stats != nullptr && holds_alternative<frame::msg_send>(call.op))
     call.arrived_ms = client_.node().now() - in_ms(client_.now() - ref.since);
+  if (holds_alternative<frame::msg_send>(call.op) && by.user == client_.user
+      && !is_direct(call.conv)
+      && client_.node().settings.cluster_version() >= version_1_1)
+    call.author = client_.author;
   // Remember the typing indicator, to clear it on disconnect. REST API requests
   // are exempt, because they always disconnect at once.
   if (holds_alternative<frame::typing_set>(call.op) && client_.out

@@ -82,6 +82,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   // Clear any permissions that an earlier, failed `hello` has set.
   client_.is_operator = false;
   client_.rights.reset();
+  client_.author.reset();
   denied_.reset();
   client_.has_key = claims.role != user_role::member;
   calls_.admit_as(claims.user);
@@ -172,6 +173,9 @@ void client_session::learn_user_row(const frame::reply& reply) {
     client_.status = own->row.chosen;
     client_.role = own->row.role;
     client_.is_operator = own->row.is_operator;
+    client_.author.reset();
+    if (!own->row.name.empty() && own->row.name != own->row.user.value())
+      client_.author = frame::author_profile{own->row.name, own->row.avatar};
     denied_ = client_.node().settings.get().denied_rights;
     const auto before
       = std::exchange(client_.rights, rights_of_user(own->row, *denied_));

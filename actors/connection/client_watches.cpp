@@ -10,6 +10,8 @@ namespace caucus {
 
 void client_watches::watch(command_ref ref, const acting_user& by,
                            frame::presence_watch request) {
+  if (!request.replaces.value().empty())
+    drop_group(std::exchange(request.replaces, {}));
   if (!request.conv.value().empty())
     return watch_group(ref, by, std::move(request));
   request.users = sorted_unique(std::move(request.users));
@@ -33,7 +35,7 @@ void client_watches::watch(command_ref ref, const acting_user& by,
 void client_watches::unwatch(command_ref ref,
                              const frame::presence_unwatch& request) {
   if (request.users.empty())
-    watch_relay(request.conv, false);
+    drop_group(request.conv);
   if (request.conv.value().empty()) {
     std::vector<user_id> rest;
     if (watched_ && !request.users.empty())
@@ -61,11 +63,10 @@ void client_watches::watch_group(command_ref ref, const acting_user& by,
                                  frame::presence_watch request) {
   auto then = [this, ref, conv = request.conv](const frame::reply* reply,
                                                const caf::error& why) {
-    watch_relay(conv, reply != nullptr);
     if (reply != nullptr)
-      commands_.answer(ref, *reply);
-    else
-      commands_.pass_error(ref, why);
+      return grant_group(ref, conv);
+    drop_group(conv);
+    commands_.pass_error(ref, why);
   };
   client_.self
     ->request(client_.services->relay, caf::infinite,
@@ -80,12 +81,26 @@ void client_watches::watch_group(command_ref ref, const acting_user& by,
       });
 }
 
-/// Confirms or cancels a subscription to a chat group's presence events. An
-/// empty `conv` means all groups.
-void client_watches::watch_relay(const conv_id& conv, bool on) {
-  using step = caucus::watch_group::step;
+void client_watches::grant_group(command_ref ref, const conv_id& conv) {
+  client_.self
+    ->request(client_.services->relay, caf::infinite, caf::ok_atom_v,
+              caucus::watch_group{conv}, connection_actor{client_.self})
+    .then(
+      [this, ref](std::uint32_t unchanged_ms) {
+        // A 1.0.0 node does not send its profile changes to all nodes.
+        if (unchanged_ms == 0
+            || client_.node().settings.cluster_version() < version_1_1)
+          return commands_.answer(ref, frame::done{});
+        commands_.answer(ref, frame::presence_list{{}, unchanged_ms});
+      },
+      [this, ref](const caf::error& why) { commands_.pass_error(ref, why); });
+}
+
+/// Cancels a subscription to a chat group's presence events. An empty `conv`
+/// means all groups.
+void client_watches::drop_group(const conv_id& conv) {
   client_.self->send(client_.services->relay,
-                     caucus::watch_group{conv, on ? step::grant : step::drop},
+                     caucus::watch_group{conv, caucus::watch_group::step::drop},
                      connection_actor{client_.self});
 }
 

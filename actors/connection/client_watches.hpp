@@ -25,7 +25,8 @@ private:
   watch_list set_watched(std::vector<user_id> users);
   void watch_group(command_ref ref, const acting_user& by,
                    frame::presence_watch request);
-  void watch_relay(const conv_id& conv, bool on);
+  void grant_group(command_ref ref, const conv_id& conv);
+  void drop_group(const conv_id& conv);
 
   client_context& client_;
   client_commands& commands_;

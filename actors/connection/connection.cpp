@@ -16,6 +16,7 @@
 #include "actors/connection/rights.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/conversations/mentions.hpp"
 #include "model/limits.hpp"
@@ -136,6 +137,9 @@ private:
   void on_delivery(const delivery& delivery) {
     if (delivery.own != presence_status::offline)
       client_.status = delivery.own;
+    if (client_.author && delivery.outgoing.conv.value().empty()
+        && delivery.outgoing.topic == profile_topic(client_.user))
+      client_.author.reset();
     if (client_.rights)
       client_.note_recent(delivery.outgoing.conv);
     if (client_.out)

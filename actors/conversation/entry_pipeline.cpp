@@ -31,9 +31,10 @@ membership_row membership_of(const conversation_row& group,
 
 } // namespace
 
-void entry_pipeline::add_entry(caucus::command command, const user_id& caller,
-                               const reply_promise& promise, unix_ms arrived_ms,
-                               std::optional<std::string> check_reason) {
+void entry_pipeline::add_entry(
+  caucus::command command, const user_id& caller, const reply_promise& promise,
+  unix_ms arrived_ms, std::optional<std::string> check_reason,
+  const std::optional<frame::author_profile>& author) {
   if (!admit_entry(caller))
     return context_.refuse_for_overload(promise);
   context_.start_deadline(promise);
@@ -48,6 +49,8 @@ void entry_pipeline::add_entry(caucus::command command, const user_id& caller,
                                       mono_now(context_.self));
   made->check_reason = std::move(check_reason);
   made->arrived_ms = arrived_ms;
+  if (context_.cached->row().member_count >= limits::author_profile_members_min)
+    made->author = author;
   const auto queue_draft = [this, made] {
     drafts_.push_back(made);
     propose_drafts();
@@ -296,7 +299,8 @@ void entry_pipeline::finish_entry(const draft& made,
   auto receivers = context_.cached->readers_of(entry.seq);
   if (row.has_channel && !had_channel)
     receivers = {.users = context_.cached->everyone(), .joins = true};
-  context_.send_frame(receivers, net::encode_event(context_.conv, entry),
+  context_.send_frame(receivers,
+                      net::encode_event(context_.conv, entry, made.author),
                       context_.ordered(entry.seq), made.arrived_ms);
 }
 

@@ -19,7 +19,8 @@ public:
   /// parameters.
   void add_entry(caucus::command command, const user_id& caller,
                  const reply_promise& promise, unix_ms arrived_ms,
-                 std::optional<std::string> check_reason = {});
+                 std::optional<std::string> check_reason = {},
+                 const std::optional<frame::author_profile>& author = {});
   /// Rejects a request for missing permissions, unless it retries a message
   /// that is already stored: the sender must not get `forbidden` for a message
   /// that others can read. Only the state machine can look up the idempotency
@@ -51,6 +52,7 @@ private:
     // retry of an already stored message can succeed.
     right_set missing_rights{};
     unix_ms arrived_ms = 0; // see `conv_call`
+    std::optional<frame::author_profile> author{};
   };
 
   [[nodiscard]] bool admit_entry(const user_id& caller) const;

@@ -37,9 +37,13 @@ void member_state::on(const conv_call& call, const frame::conv_members& request,
         ? limits::list_page_max
         : std::min<std::size_t>(request.limit, limits::list_page_max);
   const auto users = sorted_unique(request.users);
+  std::optional<right_set> rights;
+  if (context_.services->settings.cluster_version() >= version_1_1)
+    rights = usable_rights(call);
   const auto answer = [this, user = call.user, after = request.after, limit,
-                       users, promise](const conversation_cache& rows) {
-    answer_page(user, rows.page(user, after, limit + 1, users), limit, promise);
+                       users, rights, promise](const conversation_cache& rows) {
+    answer_page(user, rows.page(user, after, limit + 1, users), limit, rights,
+                promise);
   };
   if (context_.cached->is_complete())
     return answer(*context_.cached);
@@ -57,6 +61,7 @@ void member_state::on(const conv_call& call, const frame::conv_members& request,
 void member_state::answer_page(const user_id& reader,
                                std::vector<member_row> members,
                                std::size_t limit,
+                               std::optional<right_set> rights,
                                const reply_promise& promise) {
   std::string next;
   if (members.size() > limit) {
@@ -69,11 +74,12 @@ void member_state::answer_page(const user_id& reader,
   context_.ask(
     context_.services->actors.router,
     presence_seen_by(reader, std::move(users)), promise,
-    [this, promise, members = std::move(members),
+    [this, promise, rights, members = std::move(members),
      next = std::move(next)](const frame::reply& known) mutable {
       auto page
         = page_of(context_.conv, std::move(members), presence_in(known));
       page.next = std::move(next);
+      page.rights = rights;
       context_.finish(promise, frame::with_units(std::move(page), known.units));
     });
 }

@@ -39,7 +39,8 @@ public:
 private:
   /// `members` has `limit + 1` rows if there is a next page.
   void answer_page(const user_id& reader, std::vector<member_row> members,
-                   std::size_t limit, const reply_promise& promise);
+                   std::size_t limit, std::optional<right_set> rights,
+                   const reply_promise& promise);
   void propose_preference(const user_id& user, const command& command,
                           const reply_promise& promise);
   [[nodiscard]] right_set usable_rights(const conv_call& call) const;

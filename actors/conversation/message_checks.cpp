@@ -24,7 +24,8 @@ void message_checks::check_and_add(const conv_call& call,
         update != nullptr && (update->title || update->topic || update->data))
       return queue_check(call, std::move(*update), promise);
   }
-  entries_.add_entry(std::move(command), call.user, promise, call.arrived_ms);
+  entries_.add_entry(std::move(command), call.user, promise, call.arrived_ms,
+                     {}, call.author);
 }
 
 void message_checks::queue_check(const conv_call& call, checked_command command,

@@ -82,6 +82,11 @@ private:
   /// Publishes a client event to other nodes. Event feed consumers read stored
   /// events from disk, so their nodes get only a wake-up message.
   void on_frame(const fan_out& frame) {
+    // Every node records all profile changes: see `profile_changes`.
+    if (frame.about.is_profile)
+      return actors_.links.each([this](node_id, const link_actor& link) {
+        post_shared(self_, link, current_message(self_));
+      });
     constexpr caf::actor_id no_actor = 0;
     const auto& sender = self_->current_sender();
     frames_.publish(sender ? sender->id() : no_actor, audience_of(frame),

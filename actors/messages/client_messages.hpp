@@ -45,6 +45,10 @@ struct conv_call {
   std::optional<user_rights> rights{};
   /// When a `msg.send` arrived from the client, for /metrics. 0 if unknown.
   unix_ms arrived_ms = 0;
+  /// For a `msg.send` to a group: see `client_context::author`.
+  std::optional<frame::author_profile> author{};
+
+  static constexpr std::tuple added_fields{added_field{&conv_call::author, 4}};
 };
 
 /// A command that runs on a user's shard, routed by `user`.
@@ -282,10 +286,10 @@ struct watch_list {
 
 /// Subscribes a connection to a group's presence and typing events. The
 /// connection first registers with its relay actor (`ask`), and then asks the
-/// conversation for permission (`grant`). This order ensures that a user who is
+/// conversation for permission. This order ensures that a user who is
 /// removed from the group between the two steps receives nothing.
 struct watch_group {
-  enum class step : std::uint8_t { ask, grant, drop, last = drop };
+  enum class step : std::uint8_t { ask, drop, last = drop };
   conv_id conv; // with `drop`, empty means all groups
   step stage = step::ask;
 };

@@ -50,6 +50,10 @@ block_frame(const frame::block_event& event) {
           net::topic_of("block", {}, event.user.value())};
 }
 
+[[nodiscard]] inline auto profile_topic(const user_id& user) {
+  return net::topic_of("profile", {}, user.value());
+}
+
 /// Encodes a profile update. A slow client receives only the latest profile of
 /// each user.
 [[nodiscard]] inline net::outgoing
@@ -59,7 +63,7 @@ profile_frame(const frame::profile& profile) {
           net::traffic::ephemeral,
           {},
           {},
-          net::topic_of("profile", {}, profile.user.value())};
+          profile_topic(profile.user)};
 }
 
 /// Addresses an event to all members of a conversation. `members` may be empty

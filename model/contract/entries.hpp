@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/contract/rows.hpp"
+#include "model/frames/directory_ops.hpp"
 
 #include <array>
 
@@ -206,6 +207,10 @@ void describe_entry_events(auto take) {
     "If the author had read everything before this message, the author's read "
     "position advances to it, unless the message is `thread_only`.");
   message.include(entry);
+  message.optional(
+    "author", std::optional<frame::author_profile>{},
+    "May be present in groups, so that members can display the message without "
+    "`profile.get`. Not stored, and omitted from history and the event feed.");
   take(message);
   const auto describe_kind = [&](const auto& kind) {
     Visitor d;

@@ -199,6 +199,20 @@ struct profile {
           row.avatar, row.disabled && !row.removal};
 }
 
+/// The part of a profile that clients display next to a message.
+struct author_profile {
+  static constexpr version_number added_in = 4;
+
+  std::string name{};
+  file_id avatar{};
+
+  void describe(auto& d) const {
+    d.object("Author", "The display name and avatar of a message's author.");
+    d.required("name", name, api::display_name);
+    d.optional("avatar", avatar, api::avatar);
+  }
+};
+
 struct profile_page {
   static constexpr unsigned wire_id = 28;
 

@@ -549,7 +549,8 @@ struct typing_set {
   void describe(auto& d) {
     d.about("Starts or stops the caller's typing indicator.",
             "Typing indicators are not stored, and may be lost. Repeat the "
-            "command with `on` every 3 s while the user is typing.");
+            "command with `on` every 3 s while the user is typing. A message "
+            "from the user also ends the indicator.");
     d.method("typing(conv, on)");
     d.required("conv", conv);
     d.required("on", on);

@@ -78,6 +78,10 @@ struct presence_watch {
 
   std::vector<user_id> users;
   conv_id conv{};
+  conv_id replaces{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&presence_watch::replaces, 4}};
 
   static constexpr declaration declared{.name = "presence.watch",
                                         .where = runs_at::session,
@@ -95,7 +99,7 @@ struct presence_watch {
       "The subscription lasts until the connection closes. A connection can "
       "watch up to 100 users and 20 groups. With `users`, the response has the "
       "current presence of each existing user, sorted by user id. With `conv`, "
-      "the response is empty: call `conv.members` for the current presence. "
+      "call `conv.members` for the current presence. "
       "Watch a group while it is on screen, because only subscribers receive "
       "its presence and typing events.");
     d.check(d.has("users") || d.has("conv"), "`users` or `conv` is missing");
@@ -103,6 +107,9 @@ struct presence_watch {
     d.either({"users"}, {"conv"});
     d.optional("users", users, api::watched);
     d.optional("conv", conv);
+    d.optional("replaces", replaces,
+               "A group to unsubscribe from first, which saves a "
+               "`presence.unwatch`. Requires cluster version 4.");
     d.error(
       errc::too_large,
       "The connection would exceed the limit on watched users or groups.");

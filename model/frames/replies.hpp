@@ -7,6 +7,8 @@
 #include "model/notifications/attention.hpp"
 #include "support/large_variant.hpp"
 
+#include <algorithm>
+
 namespace caucus::frame {
 
 struct done {
@@ -331,6 +333,11 @@ struct conv_summary {
     d.optional("rights", rights,
                "The caller's current permissions in this conversation. "
                "Returned only by `conv.info`.");
+    const auto is_readable
+      = [this](message_seq seq) { return seq >= conv.first_seq; };
+    d.optional("has_pins", std::ranges::any_of(conv.pins, is_readable),
+               "True if the conversation has pinned messages. Before cluster "
+               "version 4, a node may omit this field even then.");
     d.optional("avatar", conv.avatar, api::avatar);
     d.optional("data", conv.data, api::data);
     d.entries_of(conv.conv);
@@ -383,14 +390,21 @@ struct presence_list {
   static constexpr unsigned wire_id = 11;
 
   std::vector<presence_row> rows;
+  std::uint32_t profiles_unchanged_ms = 0; // only for a group subscription
+
+  static constexpr std::tuple added_fields{
+    added_field{&presence_list::profiles_unchanged_ms, 4}};
 
   void describe(auto& d) const {
     d.object("PresenceList",
              "The response to `presence.get` and `presence.watch`.");
-    // The field is optional, because `presence.watch` returns an empty response
-    // when it subscribes to a whole conversation.
-    d.optional("presence", &rows, api::list(0, limits::watches_max),
+    d.optional("presence", api::when(profiles_unchanged_ms == 0, rows),
+               api::list(0, limits::watches_max),
                "The presence of the users requested in `users`.");
+    d.optional("profiles_unchanged_ms", profiles_unchanged_ms,
+               "For `presence.watch` with `conv`: no member has changed their "
+               "profile for at least this many milliseconds. Reload only the "
+               "profiles that you fetched earlier. Defaults to 0.");
   }
 };
 
@@ -461,12 +475,19 @@ struct member_page {
   conv_id conv;
   std::vector<member_info> members;
   std::string next;
+  std::optional<right_set> rights{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&member_page::rights, 4}};
 
   void describe(auto& d) const {
     d.object("MemberPage", "The response to `conv.members`.");
     d.required("conv", conv);
     d.required("members", members, api::rows);
     d.optional("next", next, api::next);
+    d.optional("rights", rights,
+               "The caller's current permissions in this conversation, as in "
+               "`conv.info`. Present from cluster version 4.");
   }
 };
 

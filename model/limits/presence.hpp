@@ -23,6 +23,10 @@ inline constexpr auto away_delay = 5s;
 inline constexpr std::size_t presence_peers_max = 2000;
 /// Presence changes in a group are batched into one event per interval.
 inline constexpr auto presence_batch_time = 1s;
+/// Each batch costs one socket write per subscriber, so the interval grows with
+/// the group's subscribers on an I/O thread, up to `presence_batch_time_max`.
+inline constexpr auto presence_batch_time_per_watcher = 100ms;
+inline constexpr auto presence_batch_time_max = 3s;
 /// Maximum members per `presence.batch` event. The rest go into the next event.
 inline constexpr std::size_t presence_batch_max = 500;
 /// Rate limits on `presence.batch` events and on the user statuses in them,
@@ -42,6 +46,13 @@ inline constexpr auto presence_repeat_age_max = 30s;
 inline constexpr std::size_t presence_gone_per_tick = 100;
 /// The page size for reading which users were online under the previous leader.
 inline constexpr std::size_t online_page_max = 1000;
+
+/// The slots in which an I/O thread records each group's last profile change.
+/// If two groups share a slot, their clients reload profiles more often.
+inline constexpr std::size_t profile_change_slots = 65'536;
+/// From this group size, a `message` event includes the author's name and
+/// avatar. In smaller groups, clients usually have them cached.
+inline constexpr std::size_t author_profile_members_min = 10;
 
 /// Clients show a typing indicator for this long after the last event that
 /// reports the user as typing.

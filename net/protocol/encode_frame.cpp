@@ -190,11 +190,14 @@ std::size_t encoded_size(const frame::sync_row& row) {
   return measure(row.summary.conv.conv, row);
 }
 
-std::string encode_event(const conv_id& conv, const conv_entry& entry) {
+std::string encode_event(const conv_id& conv, const conv_entry& entry,
+                         const std::optional<frame::author_profile>& author) {
   std::string result;
   result.reserve(size_hint(conv, entry));
   result.push_back('{');
   write_entry(result, conv, entry, true);
+  if (author)
+    field_encoder{result}.required("author", *author);
   result.push_back('}');
   return result;
 }

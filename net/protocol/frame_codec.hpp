@@ -36,9 +36,11 @@ namespace caucus::net {
 /// Returns `{"ev":...}`.
 [[nodiscard]] std::string encode_event(const frame::event& event);
 
-/// Encodes a `frame::entry_event` without copying the entry.
-[[nodiscard]] std::string encode_event(const conv_id& conv,
-                                       const conv_entry& entry);
+/// Encodes a `frame::entry_event` without copying the entry. Pass `author` only
+/// for a message.
+[[nodiscard]] std::string
+encode_event(const conv_id& conv, const conv_entry& entry,
+             const std::optional<frame::author_profile>& author = {});
 
 /// A row's JSON size in bytes, for page size limits. It is measured by encoding
 /// the row, so new fields are counted automatically.

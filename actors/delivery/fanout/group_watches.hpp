@@ -184,22 +184,29 @@ private:
     mono_ms due = 0; // when `changes` is sent
   };
 
+  static mono_ms interval_of(const group& watched) {
+    const auto count = static_cast<mono_ms>(watched.watchers.size());
+    return std::max<mono_ms>(
+      std::clamp<mono_ms>(count
+                            * in_ms(limits::presence_batch_time_per_watcher),
+                          in_ms(limits::presence_batch_time),
+                          in_ms(limits::presence_batch_time_max)),
+      count * 1000 / mono_ms{limits::presence_batches_per_second});
+  }
+
   void wait(const conv_id& conv, group& watched, mono_ms now) {
-    const auto paced_ms = static_cast<mono_ms>(
-      watched.watchers.size() * 1000 / limits::presence_batches_per_second);
-    watched.due
-      = now + std::max<mono_ms>(in_ms(limits::presence_batch_time), paced_ms);
+    watched.due = now + interval_of(watched);
     waiting_.emplace(watched.due, conv);
   }
 
   /// Builds the next batch of presence changes. Low user ids go first, because
   /// those members are on the first page of `conv.members`.
   batch take(const conv_id& conv, group& watched) const {
-    const auto events_per_second
-      = std::min(watched.watchers.size(), limits::presence_batches_per_second);
     const auto rows_max
       = std::min(limits::presence_batch_max,
-                 limits::presence_rows_per_second / events_per_second);
+                 limits::presence_rows_per_second
+                   * static_cast<std::size_t>(interval_of(watched)) / 1000
+                   / watched.watchers.size());
     batch result{{conv, {}}, watchers_of(conv)};
     auto& rows = result.event.rows;
     while (!watched.changes.empty() && rows.size() < rows_max) {

@@ -5,6 +5,7 @@
 #include "actors/delivery/fanout/fan_out_queue.hpp"
 #include "actors/delivery/fanout/group_channels.hpp"
 #include "actors/delivery/fanout/group_watches.hpp"
+#include "actors/delivery/fanout/profile_changes.hpp"
 #include "actors/delivery/fanout/recent_revocations.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -58,6 +59,11 @@ public:
       },
       [this](const watch_group& request, const connection_actor& conn) {
         return on_watch_group(request, conn);
+      },
+      [this](caf::ok_atom, const watch_group& request,
+             const connection_actor& conn) {
+        group_watches_.grant(conn.id(), request.conv);
+        return profile_changes_.unchanged_ms(request.conv, mono_now(self_));
       },
       [this](const announce_sessions& announcement) {
         on_announce(announcement);
@@ -144,6 +150,8 @@ private:
   void on_fan_out(const fan_out& broadcast) {
     if (broadcast.joins)
       add_to_channel(broadcast);
+    if (broadcast.about.is_profile)
+      profile_changes_.note(broadcast.about.groups, mono_now(self_));
     if (is_outdated(broadcast.by))
       return;
     // `feed_awaited` flags that event feed consumers are waiting. A relaxed
@@ -304,6 +312,7 @@ private:
   /// grows with the number of connections.
   void on_resync() {
     group_watches_.clear(); // a member removal may have been missed
+    profile_changes_ = profile_changes{mono_now(self_)};
     const auto spread = in_ms(limits::resync_spread)
                         + static_cast<std::int64_t>(clients_.size()) * 1000
                             / limits::resync_per_second;
@@ -593,9 +602,6 @@ private:
         if (!group_watches_.ask(id, request.conv))
           return caf::make_error(errc::too_large);
         break;
-      case watch_group::step::grant:
-        group_watches_.grant(id, request.conv);
-        break;
       case watch_group::step::drop:
         if (request.conv.value().empty())
           group_watches_.drop_all(id);
@@ -666,6 +672,7 @@ private:
   std::unordered_map<caf::actor_id, people> watching_;
   std::unordered_map<user_id, std::vector<connection_actor>> watchers_;
   group_watches group_watches_;
+  profile_changes profile_changes_{mono_now(self_)};
   /// The highest Raft term seen in an event, per shard. Used to drop events
   /// from deposed leaders.
   std::array<log_term, limits::shard_count> terms_{};

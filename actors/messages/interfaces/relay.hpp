@@ -34,6 +34,9 @@ using relay_actor = caf::typed_actor<
   // Starts or ends a subscription to a chat group's presence and typing events.
   // Fails with errc::too_large if there are too many subscriptions.
   caf::result<void>(watch_group, connection_actor),
+  // Activates a subscription that the conversation has authorised. Returns for
+  // how many milliseconds the profiles of the group's members are unchanged.
+  caf::result<std::uint32_t>(caf::ok_atom, watch_group, connection_actor),
   // After a leader change, reports all connections of the shard's users to the
   // router, followed by the end marker `sessions_told`.
   caf::result<void>(announce_sessions),

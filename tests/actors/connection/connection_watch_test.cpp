@@ -128,4 +128,41 @@ TEST_CASE_FIXTURE(watching_groups,
   CHECK(told("g:1") == 1);
 }
 
+TEST_CASE_FIXTURE(watching_groups,
+                  "one command moves a watch to another group") {
+  auto conn = enter("alice", out);
+  say(conn, watch);
+  say(conn, R"({"op":"presence.watch","conv":"g:2","replaces":"g:1"})");
+  out->take();
+  CHECK(told("g:1") == 0);
+  CHECK(told("g:2") == 1);
+}
+
+TEST_CASE_FIXTURE(watching_groups, "a watch reports the time since the group's "
+                                   "last profile change or the last resync") {
+  auto conn = enter("alice", out);
+  const auto rename_in = [&](const char* conv) {
+    fan_out change;
+    change.users = std::make_shared<const std::vector<user_id>>();
+    change.about = {{user_id{"bob"}}, {conv_id{conv}}};
+    change.about.is_profile = true;
+    change.content.outgoing.frame = std::make_shared<const std::string>("name");
+    tell(relay, change);
+  };
+  const auto watch_later = [&] {
+    run();
+    advance(std::chrono::milliseconds{100});
+    out->take();
+    say(conn, watch);
+    return out->take().at(0);
+  };
+  advance(std::chrono::seconds{1});
+  rename_in("g:1");
+  CHECK(watch_later() == R"({"re":2,"ok":{"profiles_unchanged_ms":100}})");
+  rename_in("g:2");
+  CHECK(has(watch_later(), ":200}"));
+  tell(relay, resync_clients{});
+  CHECK(has(watch_later(), ":100}"));
+}
+
 } // namespace connection_watch_test

@@ -35,6 +35,12 @@ void known_names::want(const people_set& people) {
   fresh_ |= people;
 }
 
+bool known_names::take_author(std::size_t person) {
+  const bool was_fresh = fresh_[person];
+  fresh_.set(person);
+  return !was_fresh;
+}
+
 std::string known_names::begin_request(const company& firm) {
   if (wanted_.reset(firm.size).none() || std::exchange(is_loading_, true))
     return {};
@@ -42,7 +48,8 @@ std::string known_names::begin_request(const company& firm) {
 }
 
 void known_presence::want(const people_set& people, bool with_last_seen) {
-  const auto whole = people & ~(with_last_seen ? online_ : online_ | offline_);
+  const auto& offline = by_status_.front();
+  const auto whole = people & (with_last_seen ? ~known_ | offline : ~known_);
   wanted_ |= (people & ~fresh_status_) | (whole & ~fresh_last_seen_);
   fresh_status_ |= people;
   fresh_last_seen_ |= whole;
@@ -53,11 +60,17 @@ void known_presence::mark_unverified(const people_set& people) {
   fresh_last_seen_ &= ~people;
 }
 
+void known_presence::set_status(const people_set& people,
+                                std::string_view status) {
+  known_ |= people;
+  for (std::size_t i = 0; i < statuses.size(); ++i)
+    by_status_[i] = statuses[i] == status ? by_status_[i] | people
+                                          : by_status_[i] & ~people;
+}
+
 void known_presence::take(const company& firm, std::string_view row) {
   const auto person = firm.person_of(string_after(row, R"("user")"));
-  const auto is_online = string_after(row, R"("status")") == "online";
-  online_.set(person, is_online);
-  offline_.set(person, !is_online);
+  set_status(people_set{}.set(person), string_after(row, R"("status")"));
   fresh_status_.set(person);
   fresh_last_seen_.set(person);
   wanted_.reset(person);
@@ -67,11 +80,24 @@ std::string known_presence::begin_request(const company& firm) {
   if (wanted_.reset(firm.size).none() || std::exchange(is_loading_, true))
     return {};
   const auto to_confirm = wanted_ & ~fresh_last_seen_;
-  if (const auto chosen = to_confirm & online_; chosen.any())
-    return take_users_field(firm, chosen, wanted_) + R"(,"unless":"online")";
-  if (const auto chosen = to_confirm & offline_; chosen.any())
-    return take_users_field(firm, chosen, wanted_) + R"(,"unless":"offline")";
-  return take_users_field(firm, wanted_, wanted_);
+  if (to_confirm.none())
+    return take_users_field(firm, wanted_, wanted_);
+  constexpr std::size_t minority_max = 16;
+  people_set chosen;
+  people_set majority;
+  std::string_view unless;
+  for (std::size_t i = 0; i < statuses.size(); ++i) {
+    const auto people = to_confirm & by_status_[i];
+    if (people.count() <= minority_max)
+      chosen |= people;
+    if (people.count() > majority.count()) {
+      majority = people;
+      unless = statuses[i];
+    }
+  }
+  const auto users = take_users_field(firm, chosen | majority, wanted_);
+  set_status(to_confirm & ~wanted_, unless); // the response has the exceptions
+  return fmt::format(R"({},"unless":"{}")", users, unless);
 }
 
 } // namespace caucus::cli

@@ -5,6 +5,7 @@
 #include "apps/caucus/load/day/company.hpp"
 #include "apps/caucus/load/day/habits.hpp"
 
+#include <array>
 #include <bitset>
 #include <string>
 #include <string_view>
@@ -19,6 +20,8 @@ class known_names {
 public:
   void want(const people_set& people);
   void mark_unverified(const people_set& people) { fresh_ &= ~people; }
+  /// Takes a name from a `message` event. Returns false if it was not needed.
+  [[nodiscard]] bool take_author(std::size_t person);
 
   /// The fields for the next `profile.get`. Empty if nothing is needed, or a
   /// request is in flight.
@@ -43,8 +46,13 @@ public:
   void end_request() { is_loading_ = false; }
 
 private:
-  people_set online_;
-  people_set offline_;
+  static constexpr std::array<std::string_view, 4> statuses{"offline", "online",
+                                                            "away", "busy"};
+
+  void set_status(const people_set& people, std::string_view status);
+
+  std::array<people_set, statuses.size()> by_status_;
+  people_set known_;
   people_set fresh_status_;
   people_set fresh_last_seen_;
   people_set wanted_;

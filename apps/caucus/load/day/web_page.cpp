@@ -1,6 +1,7 @@
 // Simulates one user's web client in the `day` scenario.
 #include "apps/caucus/load/day/web_page.hpp"
 
+#include "model/version.hpp"
 #include "support/text.hpp"
 
 #include <fmt/format.h>
@@ -19,7 +20,7 @@ constexpr std::size_t small_group_members_max = 100;
 constexpr auto delivered_mark_wait = std::chrono::milliseconds{250};
 constexpr auto pause_between_marks = std::chrono::seconds{1};
 constexpr std::ptrdiff_t touched_chats_max = 4;
-constexpr double checkpoint_seconds = 30;
+constexpr double checkpoint_seconds = 120;
 constexpr double sync_soon_seconds = 0.5;
 constexpr double name_life_seconds = 600;
 constexpr auto settings_life = std::chrono::minutes{1};
@@ -133,7 +134,7 @@ void web_page::close() {
   settings_expire_ = {};
   names_ = {};
   presence_ = {};
-  has_contacts_ = has_pins_ = was_watched_ = false;
+  has_contacts_ = was_watched_ = false;
   for (auto& each : chats_)
     each = {.room = each.room};
 }
@@ -142,10 +143,12 @@ void web_page::open(std::size_t index) {
   const auto* before = std::exchange(current_, &chats_.at(index));
   if (before == current_ || !is_online_)
     return;
-  has_pins_ = was_watched_ = false;
-  if (before && !before->room->is_direct())
+  was_watched_ = false;
+  const bool was_group = before && !before->room->is_direct();
+  const bool moves = was_group && is_upgraded_ && !current_->room->is_direct();
+  if (was_group && !moves)
     ask("presence.unwatch", conv_field_of(*before));
-  watch_current();
+  watch_current(moves ? R"(,"replaces":")" + before->room->conv + '"' : "");
   draw();
 }
 
@@ -160,7 +163,6 @@ void web_page::type() {
 
 void web_page::send(const std::string& text, loop::clock::time_point due) {
   auto& shown = *current_;
-  session_.tell("typing", conv_field_of(shown) + R"(,"on":false)");
   // The idempotency key (`cid`) carries the scheduled send time, for measuring
   // delivery latency.
   session_.ask(
@@ -198,7 +200,10 @@ void web_page::on_open() {
   const auto fields = fmt::format(
     R"(,"token":"{}","device":"load","agent":"caucus load","active":{})",
     run_.accounts[session_.number].token, is_looking_);
-  ask("hello", fields, [this](std::string_view) {
+  ask("hello", fields, [this](std::string_view hello) {
+    is_upgraded_ = number_after(hello, R"("cluster_version")") >= version_1_1;
+    if (cursor_.empty())
+      names_since_ = loop::clock::now();
     verify_newest();
     catch_up();
   });
@@ -345,6 +350,8 @@ void web_page::take_row(std::string_view row) {
   begin_chat_at(shown, head);
   if (value_after(row, R"("marks_changed")").starts_with("true"))
     shown.has_members = false;
+  shown.may_have_pins
+    |= !is_upgraded_ || !value_after(row, R"("has_pins")").empty();
   shown.head = std::max(shown.head, head);
   shown.read.seq = std::max(shown.read.seq, read);
   shown.delivered.seq = std::max({shown.delivered.seq, delivered, read});
@@ -373,6 +380,9 @@ void web_page::take_message(chat& shown, std::string_view message,
     if (&shown != current_ || !is_looking_)
       alert();
   }
+  if (!value_after(message, R"("author")").empty()
+      && names_.take_author(author))
+    shown.hinted.set(author);
   note_newest(shown, message);
   take_entry(shown, seq, author);
 }
@@ -488,12 +498,12 @@ void web_page::alert() {
   ask("notifications.get", "");
 }
 
-void web_page::watch_current() {
+void web_page::watch_current(const std::string& fields) {
   is_watching_ = false;
   if (!current_ || current_->room->is_direct())
     return;
-  ask("presence.watch", conv_field_of(*current_),
-      [this, shown = current_](std::string_view) {
+  ask("presence.watch", conv_field_of(*current_) + fields,
+      [this, shown = current_](std::string_view answer) {
         if (shown != current_)
           return;
         is_watching_ = true;
@@ -501,9 +511,14 @@ void web_page::watch_current() {
         presence_.mark_unverified(shown->members & others);
         if (std::exchange(was_watched_, true))
           return;
-        names_.mark_unverified(others);
-        if (is_large_chat(*shown) && shown->members.any())
-          shown->has_members = false;
+        names_.mark_unverified(std::exchange(shown->hinted, {}) & others);
+        const std::chrono::milliseconds unchanged{
+          number_after(answer, R"("profiles_unchanged_ms")")};
+        if (const auto now = loop::clock::now();
+            names_since_ <= now - unchanged) {
+          names_.mark_unverified(others);
+          names_since_ = now;
+        }
       });
 }
 
@@ -527,7 +542,7 @@ void web_page::draw() {
 }
 
 void web_page::prepare(chat& shown) {
-  if (!std::exchange(has_pins_, true))
+  if (shown.may_have_pins && !std::exchange(shown.has_pins, true))
     ask("conv.pins",
         fmt::format(R"({},"seen":{})", conv_field_of(shown), shown.head));
   if (shown.base > 0 && shown.seen - shown.base < screen_lines) {
@@ -539,8 +554,6 @@ void web_page::prepare(chat& shown) {
   }
   if (!std::exchange(shown.has_members, true))
     load_members(shown);
-  if (!std::exchange(shown.has_rights, true))
-    ask("conv.info", conv_field_of(shown));
   names_.want(shown.authors);
   if (is_watching_ || shown.room->is_direct())
     presence_.want(people_set{shown.members}.reset(me_),
@@ -570,6 +583,8 @@ void web_page::load_members(chat& shown) {
           presence_.take(firm_, row);
         });
         names_.want(shown.members);
+        if (!std::exchange(shown.has_rights, true) && !is_upgraded_)
+          ask("conv.info", conv_field_of(shown));
       });
 }
 

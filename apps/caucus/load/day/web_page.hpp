@@ -42,6 +42,7 @@ public:
     std::uint64_t last = 0;         // the newest message
     std::size_t last_author = 0;
     people_set authors{};
+    people_set hinted{};  // authors whose name came with a `message` event
     people_set members{}; // from the first page of the member list
     own_mark delivered{};
     own_mark read{};
@@ -52,6 +53,8 @@ public:
     bool is_filling = false;
     bool has_members = false;
     bool has_rights = false;
+    bool may_have_pins = false;
+    bool has_pins = false;
   };
 
   /// `session` and `firm` must outlive this object.
@@ -122,7 +125,7 @@ private:
 
   // These functions imitate the web client in web/.
   void on_ready();
-  void watch_current();
+  void watch_current(const std::string& fields = {});
   void alert();
   void draw();
   void prepare(chat& shown);
@@ -145,15 +148,16 @@ private:
   loop::clock::time_point sync_due_ = loop::clock::time_point::max();
   people_set partners_; // users who share a direct chat with this one
   known_names names_;
+  loop::clock::time_point names_since_; // when the oldest name was fetched
   loop::clock::time_point names_expire_;
   known_presence presence_;
   loop::clock::time_point settings_expire_{};
+  bool is_upgraded_ = false; // the cluster version is that of 1.1 or later
   bool is_looking_ = true;
   bool is_online_ = false;
   bool is_catching_up_ = false;
   bool has_contacts_ = false;
   // State of the open conversation.
-  bool has_pins_ = false;
   bool is_watching_ = false;
   bool was_watched_ = false;
 };

@@ -133,6 +133,18 @@ TEST_CASE("a block hides a presence change from one watcher, even if it is "
   }
 }
 
+TEST_CASE("the interval between batches grows with the watchers") {
+  for (const auto& [count, interval] :
+       {std::pair{10U, 1000}, {20U, 2000}, {900U, 3000}}) {
+    group_watches groups;
+    for (group_watches::watcher who = 1; who <= count; ++who)
+      watch(groups, who, tea);
+    groups.changed(row("ann"), {tea}, 0);
+    const mono_ms expected = interval;
+    CHECK(groups.next() == expected);
+  }
+}
+
 TEST_CASE("with many watchers, batches are smaller and less frequent") {
   group_watches groups;
   for (group_watches::watcher who = 1; who <= 5000; ++who)
