@@ -406,7 +406,7 @@ export class CaucusClient<B extends object = Body> {
    * ends on a disconnect or when the server requests a resync, so call this again on the `ready` and `heads` events.
    * For the current presence, call `members` afterwards.
    */
-  watchGroup(conv: string): Promise<Empty>;
+  watchGroup(conv: string): Promise<{ profiles_unchanged_ms?: number }>;
   /** Cancels a `watchGroup` subscription. */
   unwatchGroup(conv: string): Promise<Empty>;
 

@@ -24,7 +24,7 @@
 //   rights        {conv?, rights}: the user's permissions, server-wide or in `conv` (see `loadRights`)
 //   outbox        {conv, cid}: an unsent message was added, removed or changed
 //   mark, presence, presence.batch, profile, block   forwarded unchanged from the server
-//   typing        forwarded too. If the server's `on: false` never arrives, the client emits it
+//   typing        forwarded too. The client also emits `on: false` when the user's message arrives, or after 7 s
 //   marks.changed {conv}: other members' receipts may have been missed. Call `members` to reload them
 //   heads         the server skipped events, so profiles and presence may be stale
 //   goaway        the node is shutting down. The client reconnects automatically
@@ -54,6 +54,7 @@ import { ALL_THREADS, raiseThreadMark } from "./client/threads.js";
 import { TokenManager } from "./client/token_manager.js";
 import { Typists } from "./client/typists.js";
 import { Upload } from "./client/upload.js";
+import { hasVersion11 } from "./client/versions.js";
 
 export * from "./client/account.js";
 export * from "./client/second_factor.js";
@@ -127,6 +128,9 @@ export class CaucusClient extends BatchCommands {
     this.#rights = new Rights({ ...shared, client: this, random: this.#options.random });
     this.#typists = new Typists({ ...shared, emit: event => this.emit("typing", event) });
     this.on("state", ({ state }) => state !== "online" && this.#typists.endAll());
+    this.on("messages", ({ conversation, messages }) =>
+      messages.forEach(({ from }) => this.#typists.endFor(conversation.conv, from)),
+    );
     this.#tokenManager = new TokenManager(options.token, {
       ...shared,
       random: this.#options.random,
@@ -140,6 +144,7 @@ export class CaucusClient extends BatchCommands {
       longestHole: this.#options.longestHole,
       onMarked: conv => this.#onMarked(conv),
       hasAll: () => this.#catchUp.hasAll,
+      reportsPins: () => hasVersion11(this),
       emit: (name, detail) => this.emit(name, detail),
     });
     this.#catchUp = new CatchUp({
@@ -481,6 +486,11 @@ export class CaucusClient extends BatchCommands {
     return this.#rights.load(conv);
   }
 
+  /** Like `loadRights`, but uses the response to a `conv.members` request that was just sent. Not public API. */
+  _loadRightsFrom(conv, memberPage) {
+    return this.#rights.load(conv, memberPage);
+  }
+
   async loadOlder(conv, limit = 50) {
     const one = this.conversations.get(conv) ?? (await this.known(conv));
     return (await this.#inbox.loadOlder(one, limit)).length;
@@ -571,6 +581,12 @@ export class CaucusClient extends BatchCommands {
 
   #onEvent(event) {
     switch (event.ev) {
+      case "message": {
+        // Do not store the author's name with the message, where a rename or an account deletion would not reach it.
+        const { author, ...message } = event;
+        if (author) this.emit("_author", { ...author, user: message.from, conv: message.conv });
+        return this.#inbox.takeEntry(message);
+      }
       case "heads":
         this.#inbox.takeHeads(event.heads);
         this.#catchUp.runWithin();

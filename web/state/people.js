@@ -139,6 +139,14 @@ export class People extends Emitter {
     return this.loadMembers(conv);
   }
 
+  /**
+   * Reloads the member list of a group of over 100 members, which sends no event when a user joins. A failed reload is
+   * retried at the conversation's next event.
+   */
+  refreshLargeGroup(conv) {
+    if (this.membersOf(conv) && isLargeGroup(this.#client.conversations.get(conv))) this.reloadMembers(conv).catch(() => {});
+  }
+
   loadMoreMembers(conv) {
     return this.#users.members.loadPage(conv, { after: this.#users.members.lists.get(conv).next });
   }
@@ -175,13 +183,11 @@ export class People extends Emitter {
   }
 
   /** Invalidates the member data that may have changed while the client was not subscribed to this group. */
-  #onGroupWatched({ conv, isNew }) {
+  #onGroupWatched({ conv, isNew, unchangedMs }) {
     const needsWatch = user => user !== this.me && !this.#isFriend(user);
-    if (isNew) this.#users.profiles.invalidate(needsWatch);
+    if (isNew) this.#users.profiles.invalidateGroup(conv, unchangedMs, needsWatch);
     this.#users.presence.invalidate([...(this.membersOf(conv)?.keys() ?? [])].filter(needsWatch));
-    // Groups of over 100 members send no event when a user joins, so reload the member list. A failed reload is retried
-    // at the conversation's next event.
-    if (isNew && this.membersOf(conv) && isLargeGroup(this.#client.conversations.get(conv)))
-      this.reloadMembers(conv).catch(() => {});
+    // A list that was complete before the group became large must not be taken as complete any more.
+    if (isNew && !this.hasMoreMembers(conv)) this.refreshLargeGroup(conv);
   }
 }

@@ -1,6 +1,6 @@
-// The pinned messages of the open conversation. The list is reloaded whenever one of them changes.
+// The pinned messages of the open conversation. Each conversation's list is cached until one of its messages changes.
 
-import { StaleGuard } from "../client/stale_guard.js";
+import { isAboutPin } from "../client/entries.js";
 
 export class Pins {
   /** The pinned messages, newest first. */
@@ -8,23 +8,27 @@ export class Pins {
   #client;
   #onChange;
   #conv = null;
-  #isLoaded = false;
-  #guard = new StaleGuard();
+  /** Conversation -> {messages}, or while loading {changed: the seqs of the messages that have changed meanwhile}. */
+  #lists = new WeakMap();
 
   constructor(client, onChange) {
     this.#client = client;
     this.#onChange = onChange;
-    client.on("ready", () => this.#isLoaded || this.#load());
-    client.on("restarted", ({ conv }) => conv === this.#conv && this.#load());
-    client.on("expired", ({ conv, log }) => {
-      if (conv === this.#conv && this.messages.some(({ seq }) => seq < log.firstSeq)) this.#load();
+    for (const name of ["ready", "conversation"]) client.on(name, () => this.#load());
+    client.on("restarted", conversation => this.#invalidate(conversation));
+    client.on("expired", conversation => {
+      if (this.#lists.get(conversation)?.messages?.some(({ seq }) => seq < conversation.log.firstSeq) ?? true)
+        this.#invalidate(conversation);
+    });
+    client.on("removed", ({ conv }) => {
+      if (conv === this.#conv) this.messages = [];
     });
     client.on("entries", ({ conversation, entries, changed }) => {
-      const isAboutPin = ({ ev, pinned, seq, target = seq }) => ev === "message.pinned" || pinned || this.has(target);
-      if (conversation.conv !== this.#conv) return;
       const news = [...changed, ...entries];
-      news.forEach(({ seq, target = seq }) => this.#guard.record(target));
-      if (news.some(isAboutPin)) this.#load();
+      const targets = news.map(({ seq, target = seq }) => target);
+      const list = this.#lists.get(conversation);
+      list?.changed?.push(...targets);
+      if (news.some(isAboutPin) || list?.messages?.some(({ seq }) => targets.includes(seq))) this.#invalidate(conversation);
     });
   }
 
@@ -37,22 +41,32 @@ export class Pins {
   open(conv) {
     if (conv === this.#conv) return;
     this.#conv = conv;
-    this.messages = [];
+    this.messages = this.#lists.get(this.#current)?.messages ?? [];
     this.#load();
   }
 
-  #load() {
-    this.#isLoaded = false;
-    this.#guard.cancel();
-    if (this.#conv === null || this.#client.state !== "online") return;
-    const apply = (messages, changed) => {
-      if (messages.some(({ seq }) => changed.has(seq))) return this.#load();
-      this.#isLoaded = true;
-      this.messages = messages;
-      this.#onChange();
-    };
-    // A failed load is retried when a pin changes or the client reconnects.
-    this.#guard.run(() => this.#loadPages(this.#conv), apply).catch(() => {});
+  get #current() {
+    return this.#client.conversations.get(this.#conv);
+  }
+
+  #invalidate(conversation) {
+    this.#lists.delete(conversation);
+    this.#load();
+  }
+
+  /** Loads the open conversation's list if necessary. A failed load is retried when a conversation changes. */
+  async #load() {
+    const conversation = this.#current;
+    if (!conversation?.mayHavePins || this.#lists.has(conversation) || this.#client.state !== "online") return;
+    const loading = { changed: [] };
+    this.#lists.set(conversation, loading);
+    const messages = await this.#loadPages(conversation.conv).catch(({ retry }) => (retry ? null : []));
+    if (this.#lists.get(conversation) !== loading) return;
+    if (!messages) return void this.#lists.delete(conversation);
+    if (messages.some(({ seq }) => loading.changed.includes(seq))) return this.#invalidate(conversation);
+    this.#lists.set(conversation, { messages });
+    if (conversation === this.#current) this.messages = messages;
+    this.#onChange();
   }
 
   async #loadPages(conv, before) {

@@ -362,13 +362,12 @@ export class Store extends People {
     if (one.log.hasOlder && one.log.lines.length < PAGE) this.loadNewest(one.conv);
     else this.#prepared.add(one.conv);
     this.reading.loadTarget();
-    this.loadMembers(one.conv).catch(
-      ({ retry, retry_after_ms }) =>
-        retry && setTimeout(() => this.#prepareCurrent(), Math.max(RETRY_MS, retry_after_ms)),
-    );
+    const memberPage = this.loadMembers(one.conv).catch(({ retry, retry_after_ms }) => {
+      if (retry) setTimeout(() => this.#prepareCurrent(), Math.max(RETRY_MS, retry_after_ms));
+    });
     if (this.client.hello.rights && !this.#withRights.has(one)) {
       this.#withRights.add(one);
-      this.client.loadRights(one.conv).catch(() => {}); // the SDK retries
+      this.client._loadRightsFrom(one.conv, memberPage).catch(() => {}); // the SDK retries
     }
   }
 

@@ -365,6 +365,8 @@ export class Composer {
       this.problem.textContent = t("Too many messages are waiting to be sent. Please wait for the connection.");
       return;
     }
+    // The message itself ends the typing indicator, unless it must wait for an upload.
+    if (!this.#tray.hasFiles) this.#toldAt = -Infinity;
     this.#stopTyping();
     this.#suggestions.close();
     // Send before the draft is deleted, so that an error does not lose the text.

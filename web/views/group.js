@@ -153,6 +153,7 @@ export class GroupDialog {
       this.leaveButton,
     );
     this.#dialog.classList.add("group-dialog");
+    this.#store.refreshLargeGroup(this.#conv);
     this.#draw();
   }
 

@@ -17,8 +17,11 @@ const SINCE_MAX = 200;
  * `sync` (a checkpoint), so that the next reconnect does not fetch those changes again.
  */
 const TOUCHED_MAX = 4;
-/** Minimum delay before a `sync` whose only purpose is to advance the sync cursor. Jitter can double the delay. */
-const CHECKPOINT_MS = 30_000;
+/**
+ * Minimum delay before a `sync` whose only purpose is to advance the sync cursor. Jitter can double the delay. Such a
+ * `sync` costs as much as it saves at the next reconnect, so it must be rare.
+ */
+const CHECKPOINT_MS = 120_000;
 /**
  * Maximum random delay of a sync that a server event triggers. The delay spreads the load, because such events come in
  * bursts and reach many clients at once.

@@ -58,6 +58,8 @@ export class Conversation {
   data = null;
   /** The file id of the group's avatar, or null. */
   avatar = null;
+  /** False if no message is pinned. Once true, it stays true, so that a stale summary cannot hide a new pin. */
+  mayHavePins = false;
   /** `read` and `delivered` are the seqs up to which the user has read and received messages. They only increase. */
   read = 0;
   /** The latest `message.closed` event, which ends a streamed message, as {seq, target: that message's seq}. */
@@ -198,6 +200,8 @@ export class Conversation {
       this.keepMessagesS = row.keep_messages_s ?? 0;
       this.avatar = row.avatar || null;
       this.topic = row.topic ?? "";
+      this.readOnly = row.read_only ?? "off";
+      this.history = row.history ?? "shared";
       this.#asOf = row.head;
     }
     const last = row.last ?? row.messages?.findLast(isMessage);

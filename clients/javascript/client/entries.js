@@ -153,3 +153,8 @@ export function changed(message, change, me) {
       return message;
   }
 }
+
+/** Whether this is a pinned message, or an event that pins or unpins a message. */
+export function isAboutPin({ ev, pinned }) {
+  return ev === "message.pinned" || pinned === true;
+}

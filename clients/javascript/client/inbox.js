@@ -2,7 +2,7 @@
 // messages from the outbox, and sends delivery receipts.
 
 import { Conversation, isLargeGroup } from "./conversation.js";
-import { bodyTextOf, isMessage } from "./entries.js";
+import { bodyTextOf, isAboutPin, isMessage } from "./entries.js";
 import { Holes } from "./holes.js";
 import { Marks } from "./marks.js";
 import { mayChangeMentions, unreadMentions } from "./mentions.js";
@@ -36,6 +36,7 @@ export class Inbox {
   #timers;
   #emit;
   #hasAll;
+  #reportsPins;
   #holes;
   #streams;
   /** In-flight `conv.info` requests: conv -> {promise, isStale, wasAdded}. */
@@ -46,8 +47,10 @@ export class Inbox {
    * `emit(name, detail)` emits the events listed in caucus.js.
    * `onMarked(conv)` is called after sending a receipt, because the server does not echo it as an event.
    * `hasAll()` returns whether all conversations are loaded, in which case any unknown conversation is new.
+   * `reportsPins()` returns whether the server sets `has_pins` in conversation summaries.
    */
-  constructor({ socket, outbox, timers, random, emit, onMarked, hasAll, longestHole }) {
+  constructor({ socket, outbox, timers, random, emit, onMarked, hasAll, reportsPins, longestHole }) {
+    this.#reportsPins = reportsPins;
     this.#hasAll = hasAll;
     this.#socket = socket;
     this.#outbox = outbox;
@@ -177,6 +180,7 @@ export class Inbox {
     this.#takeFirstSeq(one, row);
     const known = unreadMentions(one).map(({ seq }) => seq);
     one.absorb(row);
+    one.mayHavePins ||= row.has_pins ?? !this.#reportsPins();
     one.log.noteHead(head);
     // A response without `changed` omits edits to older messages, so appending it to an existing log would lose those
     // edits. In that case, holes.js fetches the missing events.
@@ -321,6 +325,7 @@ export class Inbox {
   /** Processes the conversation events that were just appended to the log, and notifies the client's listeners. */
   #announce(one, joined, changed = [], pageAfter) {
     this.#streams.follow(one, [...changed, ...joined]);
+    one.mayHavePins ||= [...changed, ...joined].some(isAboutPin);
     // Look the messages up in the log, because the same batch may already have edited or deleted them.
     const messages = joined
       .filter(isMessage)

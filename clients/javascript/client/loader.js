@@ -31,21 +31,27 @@ export class Loader {
     return this.#counts.has(key);
   }
 
+  /** Whether the key's last watch has just ended, and `unload` is about to be called. */
+  isEnding(key) {
+    return this.#counts.get(key) === 0;
+  }
+
   /**
    * Loads a key's data, and reloads it after each reconnect. Returns a function that ends this watch and must be called
    * only once.
    */
   watch(key) {
-    const count = this.#counts.get(key) ?? 0;
-    this.#counts.set(key, count + 1);
-    if (count === 0) this.request(key);
+    if (!this.isWatched(key)) this.request(key);
+    this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
     if (this.#options.batch === 1) this.flush();
-    // End the watch in a microtask, because one UI render may end a watch and start it again.
-    return () => queueMicrotask(() => this.#unwatch(key));
+    return () => {
+      this.#counts.set(key, Math.max(0, (this.#counts.get(key) ?? 0) - 1));
+      // Unload in a microtask, because one UI render may end a watch and start it again.
+      queueMicrotask(() => this.isEnding(key) && this.#unwatch(key));
+    };
   }
 
   #unwatch(key) {
-    if (this.#counts.get(key) > 1) return void this.#counts.set(key, this.#counts.get(key) - 1);
     this.#counts.delete(key);
     this.cancel(key);
     this.#options.unload?.(key);

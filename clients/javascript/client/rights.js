@@ -78,20 +78,24 @@ export class Rights {
     this.#client.emit("rights", { rights });
   }
 
-  /** See `CaucusClient.loadRights`. */
-  load(conv) {
+  /** See `CaucusClient.loadRights`. `memberPage` is an optional promise of a `conv.members` response. */
+  load(conv, memberPage) {
     const watch = this.#watches.get(conv) ?? { tries: 0 };
     this.#watches.set(conv, watch);
     this.#timers.clear(watch.timer);
     watch.isStale = true; // an in-flight response may be outdated
-    return (watch.loading ??= this.#ask(conv, watch));
+    return (watch.loading ??= this.#ask(conv, watch, memberPage));
   }
 
-  async #ask(conv, watch) {
+  async #ask(conv, watch, memberPage) {
     let conversation, info;
+    watch.isStale = false;
     try {
       conversation = await this.#client.known(conv);
-      while (watch.isStale) {
+      const rights = memberPage && (await memberPage)?.rights;
+      // A user who may not send may be timed out, and only `conv.info` reports until when.
+      if (rights?.includes("send")) info = { rights, read_only: conversation.readOnly, history: conversation.history };
+      while (watch.isStale || !info) {
         watch.isStale = false;
         info = await this.#client.conversation(conv);
       }

@@ -3,21 +3,17 @@
 // docs/reference/protocol/sync.md.
 
 import { CaucusError } from "./errors.js";
+import { hasVersion11 } from "./versions.js";
 
 /**
  * Maximum number of conversations to try when checking whether the server's data was rolled back. If the user can read
  * none of them, the client assumes that there was no rollback.
  */
 const CANDIDATES_MAX = 10;
-/**
- * From this cluster version (the feature level of all nodes), the server can verify the id of the message that a
- * command targets.
- */
-const PRECONDITIONS_VERSION = 4;
 const MESSAGE_OPS = ["msg.edit", "msg.delete", "msg.react", "msg.pin", "msg.act", "msg.close", "msg.report"];
 
 /** Whether the server can verify that the message at a command's `seq` has the expected `id`. */
-export const acceptsIds = ({ hello }) => hello.cluster_version >= PRECONDITIONS_VERSION;
+export const acceptsIds = hasVersion11;
 
 /** Returns the latest event of each recently active conversation as [{conv, seq, id}], newest first. */
 export function newestEntries(conversations) {

@@ -24,6 +24,12 @@ export class Typists {
     this.#emit(event);
   }
 
+  /** Ends the user's typing indicator, if it is shown. */
+  endFor(conv, user) {
+    const lease = this.#leases.get(`${conv} ${user}`);
+    if (lease) this.#end(lease.event);
+  }
+
   endAll() {
     this.#leases.forEach(({ event }) => this.#end(event));
   }

@@ -66,20 +66,24 @@ export class Members extends Emitter {
     this.receiptWatches.reload(conv);
   }
 
-  /** Loads the first page of a conversation's member list, unless it is up to date or already loading. */
+  /**
+   * Loads the first page of a conversation's member list, unless it is up to date or already loading. Resolves with the
+   * response, if there was a request.
+   */
   async load(conv) {
     if ((this.lists.has(conv) && !this.#stale.has(conv)) || this.#loading.has(conv)) return;
     this.#loading.add(conv);
     this.#stale.delete(conv);
+    let page;
     try {
-      await this.loadPage(conv);
+      page = await this.loadPage(conv);
     } catch (error) {
       this.#stale.add(conv);
       throw error;
     } finally {
       this.#loading.delete(conv);
     }
-    if (this.#stale.has(conv)) await this.load(conv);
+    return this.#stale.has(conv) ? this.load(conv) : page;
   }
 
   /** Adds the members selected by {after} or {users}. Without a selection, replaces the list with its first page. */

@@ -15,6 +15,9 @@ const BATCH_MAX = 100;
 const JITTER_MS = 10_000;
 /** Freshness levels: which fields of a user's presence are up to date or already requested. */
 const [NOTHING, STATUS, LAST_SEEN] = [0, 1, 2];
+const STATUSES = ["offline", "online", "away", "busy"];
+/** If more users than this share a status, confirming them in a separate request is cheaper than receiving them. */
+const MINORITY_MAX = 16;
 
 export class Presence {
   watches;
@@ -47,13 +50,12 @@ export class Presence {
     client.on("entries", ({ conversation: { peer }, entries }) => {
       if (peer && entries[0]?.seq === 1) this.invalidate([peer]);
     });
-    // Send the cached status as `unless`, so that the response omits the users who still have that status.
-    const unless = user => (this.#freshness.get(user) === STATUS ? this.get(user)?.status : undefined);
+    const needsOnlyStatus = user => this.#freshness.get(user) === STATUS && this.#rows.has(user);
     const options = { client, timers, batch: BATCH_MAX };
     this.#loader = new Loader({
       ...options,
-      groupOf: unless,
-      load: users => this.fetch(() => client.presence(users, { unless: unless(users[0]) })),
+      groupOf: needsOnlyStatus,
+      load: users => (needsOnlyStatus(users[0]) ? this.#confirm(users) : this.fetch(() => client.presence(users, {}))),
     });
     this.watches = new Loader({
       ...options,
@@ -107,14 +109,31 @@ export class Presence {
     this.#onChange();
   }
 
+  /** Refreshes cached statuses. The response omits the users who have the most common status, `unless`. */
+  #confirm(wanted) {
+    const countOf = status => wanted.filter(user => this.get(user).status === status).length;
+    const [unless, ...others] = [...STATUSES].sort((a, b) => countOf(b) - countOf(a));
+    const separate = others.filter(status => countOf(status) > MINORITY_MAX);
+    const users = [];
+    for (const user of wanted)
+      if (separate.includes(this.get(user).status)) this.#loader.request(user);
+      else users.push(user);
+    return this.fetch(
+      () => this.#client.presence(users, { unless }),
+      ({ presence }) => [...users.filter(user => this.get(user).status !== unless).map(user => ({ user, status: unless })), ...presence],
+    );
+  }
+
   #applyEvent(row) {
     this.#guard.record(row.user);
     this.#store(row);
   }
 
+  /** `last_seen` is undefined if only the status is known. */
   #store({ user, status, last_seen }) {
-    this.#rows.set(user, nextSnapshot(this.get(user), { user, status, last_seen }));
-    this.#freshness.set(user, LAST_SEEN);
+    const known = this.get(user);
+    this.#rows.set(user, nextSnapshot(known, { user, status, last_seen: last_seen ?? known?.last_seen }));
+    this.#freshness.set(user, last_seen === undefined ? STATUS : LAST_SEEN);
     if (this.watches.isWatched(user)) this.#confirmed.add(user);
     this.#loader.cancel(user);
     this.#onChange();

@@ -24,6 +24,8 @@ export class Profiles extends Emitter {
   #profiles = new Map();
   #placeholders = new Map();
   #requestedAt = new Map();
+  /** The users whose profile is fresh only because of the `author` field of a message: user -> conversation id. */
+  #hinted = new Map();
   #guard = new StaleGuard();
 
   constructor(client, { timers, onChange }) {
@@ -37,10 +39,13 @@ export class Profiles extends Emitter {
       this.#guard.record(profile.user);
       this.#store([profile]);
     });
+    client.on("_author", author => this.#takeAuthor(author));
     // Expire the profile of a user who leaves. In a group of over 100 members, `conv.member_removed` is the only sign
-    // that a member's account was deleted.
+    // that a member's account was deleted. A user who joins may have changed their profile unnoticed.
     client.on("entries", ({ entries }) => {
-      for (const { ev, from } of entries) if (ev === "conv.member_removed") this.expire(from);
+      for (const { ev, from, members } of entries)
+        if (ev === "conv.member_removed") this.expire(from);
+        else if (ev === "conv.member_added") members.forEach(user => this.expire(user));
     });
     // Keep the profiles after an incremental sync: mobile clients reconnect too often to reload them each time.
     client.on("ready", ({ resumed }) => (resumed ? onChange() : this.invalidate()));
@@ -70,8 +75,9 @@ export class Profiles extends Emitter {
 
   /** Runs a request, caches the profiles in its response, and returns the response. */
   fetch(request, rowsOf = ({ profiles }) => profiles) {
+    const requestedAt = this.#timers.now();
     return this.#guard.run(request, (response, changed) =>
-      this.#store(rowsOf(response).filter(({ user }) => !changed.has(user))),
+      this.#store(rowsOf(response).filter(({ user }) => !changed.has(user)), requestedAt),
     );
   }
 
@@ -83,6 +89,19 @@ export class Profiles extends Emitter {
   invalidate(isAffected = () => true) {
     for (const user of this.#requestedAt.keys()) if (isAffected(user)) this.expire(user);
     this.#onChange();
+  }
+
+  /**
+   * Expires the profiles that may have changed before a subscription to the group began. The server has confirmed that
+   * the profiles of the current members have not changed for `unchangedMs`.
+   */
+  invalidateGroup(conv, unchangedMs, isAffected) {
+    const changedAt = this.#timers.now() - unchangedMs;
+    const lines = this.#client.conversations.get(conv)?.log.lines ?? [];
+    const former = new Set(lines.flatMap(({ ev, members }) => (ev === "conv.member_removed" ? members : [])));
+    this.invalidate(
+      user => isAffected(user) && (this.#requestedAt.get(user) <= changedAt || former.has(user) || this.#hinted.get(user) === conv),
+    );
   }
 
   save() {
@@ -98,7 +117,20 @@ export class Profiles extends Emitter {
     return this.#timers.now() - (this.#requestedAt.get(user) ?? -Infinity) < FRESH_MS;
   }
 
-  #store(profiles) {
+  /**
+   * Uses the name and avatar that came with a message. A rename can overtake a message, so they never overwrite a cached
+   * profile, and are verified when the user opens the group.
+   */
+  #takeAuthor({ conv, ...author }) {
+    const { user, name, avatar } = author;
+    const known = this.get(user);
+    if (known && (known.name !== name || known.avatar !== avatar || known.disabled)) return this.expire(user);
+    if (this.#isFresh(user) || this.loader.isWatched(user)) return;
+    this.#store([known ?? { ...author, about: "" }]);
+    this.#hinted.set(user, conv);
+  }
+
+  #store(profiles, requestedAt = this.#timers.now()) {
     if (this.#profiles.size + this.#placeholders.size > KEPT_MAX)
       for (const user of [...this.#profiles.keys(), ...this.#placeholders.keys()])
         if (!this.#isFresh(user) && !this.loader.isWatched(user)) this.#remove(user);
@@ -106,7 +138,7 @@ export class Profiles extends Emitter {
       const profile = nextSnapshot(this.get(row.user) ?? this.#placeholders.get(row.user), row);
       this.#remove(row.user);
       this.#profiles.set(row.user, profile);
-      this.#requestedAt.set(row.user, this.#timers.now());
+      this.#requestedAt.set(row.user, requestedAt);
       this.emit("added", profile);
     }
     this.#onChange();
@@ -114,6 +146,6 @@ export class Profiles extends Emitter {
 
   #remove(user) {
     if (this.get(user)) this.emit("removed", this.get(user));
-    for (const map of [this.#profiles, this.#placeholders, this.#requestedAt]) map.delete(user);
+    for (const map of [this.#profiles, this.#placeholders, this.#requestedAt, this.#hinted]) map.delete(user);
   }
 }

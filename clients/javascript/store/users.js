@@ -2,16 +2,17 @@
 // pushes the typing, presence and profile changes of a group's members only while the group is watched.
 
 import { Emitter } from "../client/emitter.js";
-import { isMessage } from "../client/entries.js";
 import { Loader } from "../client/loader.js";
+import { hasVersion11 } from "../client/versions.js";
 import { Members } from "./members.js";
 import { Presence } from "./presence.js";
 import { Profiles } from "./profiles.js";
 import { EMPTY } from "./snapshots.js";
 
 /**
- * Emits `change`, and `watching` {conv, isNew} when the server has acknowledged a subscription to a group's events.
- * `isNew` is false if the subscription was only renewed, for example after a reconnect.
+ * Emits `change`, and `watching` {conv, isNew, unchangedMs} when the server has acknowledged a subscription to a group's
+ * events. `isNew` is false if the subscription was only renewed, for example after a reconnect. The members' profiles
+ * have not changed for `unchangedMs`.
  */
 export class Users extends Emitter {
   #client;
@@ -48,9 +49,6 @@ export class Users extends Emitter {
     // `heads` event.
     client.on("heads", ({ heads }) => Object.keys(heads).length === 0 && this.groupWatches.reloadAll());
     client.on("typing", event => this.#setTyping(event));
-    client.on("entries", ({ conversation: { conv }, entries }) => {
-      for (const { from } of entries.filter(isMessage)) this.#setTyping({ conv, user: from, on: false });
-    });
   }
 
   typing(conv) {
@@ -66,11 +64,23 @@ export class Users extends Emitter {
     if (this.#client.conversations.get(conv)?.kind !== "group" || !this.#client.knows("presence.watch")) return;
     const isNew = this.#groups.get(conv)?.isNew ?? true;
     this.#groups.set(conv, { isActive: false, isNew });
-    await this.#client.watchGroup(conv);
+    const { profiles_unchanged_ms: unchangedMs = 0 } = await this.#subscribe(conv);
     if (!this.#groups.has(conv)) return;
     this.#groups.set(conv, { isActive: true, isNew: false });
     this.presence.watches.reloadAll(); // members' presence may have changed before the watch started
-    this.emit("watching", { conv, isNew });
+    this.emit("watching", { conv, isNew, unchangedMs });
+  }
+
+  /** Subscribes to a group. If a view has just left another group, the same command ends that subscription. */
+  #subscribe(conv) {
+    const replaces = [...this.#groups.keys()].find(other => other !== conv && this.groupWatches.isEnding(other));
+    if (!replaces || !hasVersion11(this.#client)) return this.#client.watchGroup(conv);
+    this.#groups.delete(replaces);
+    this.groupWatches.reload(replaces); // in case a view watches that group again before it is unloaded
+    return this.#client.request("presence.watch", { conv, replaces }).catch(error => {
+      this.#client.unwatchGroup(replaces).catch(() => {});
+      throw error;
+    });
   }
 
   #setTyping({ conv, user, on }) {

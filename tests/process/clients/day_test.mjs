@@ -18,7 +18,8 @@ import { until } from "../lib/wait.mjs";
 
 const PEOPLE = 101; // the smallest company with a large group
 const CONVERSATIONS = 11; // per user
-const CHECKPOINT_MS = 30_000;
+const CHECKPOINT_MS = 120_000;
+const LONG_TIMER_MS = 30_000;
 const [REAL, GENERATED] = ["real", "generated"].map(prefix => `${prefix}-c${PEOPLE}`);
 // @ is a placeholder for the company's name.
 const [DIRECT, SMALL, LARGE] = ["d:@-000:@-001", "a:@-4-0", "a:@-300-0"];
@@ -60,9 +61,9 @@ const STORY = {
   searching: [["0 search tea", "0 msg.search"]],
   "a checkpoint": [["0 wait", "0 sync"]],
   "a second look": [
-    [`0 open ${SMALL}`, "0 conv.pins"],
-    [`0 open ${LARGE}`, "0 conv.pins"],
-    [`0 open ${DIRECT}`, "0 conv.pins"],
+    [`0 open ${SMALL}`, "0 presence.watch"],
+    [`0 open ${LARGE}`, "0 presence.get"],
+    [`0 open ${DIRECT}`, "0 presence.unwatch"],
   ],
   "a reconnect": [
     ["1 disconnect", "1 closed"],
@@ -102,7 +103,7 @@ function makePage(user) {
   let checkpoint;
   const set = (task, ms) => {
     if (ms === CHECKPOINT_MS) checkpoint = task;
-    return realTimers.set(ms < CHECKPOINT_MS ? task : () => {}, ms);
+    return realTimers.set(ms < LONG_TIMER_MS ? task : () => {}, ms);
   };
   const page = new HeadlessPage(tap.ws, mint(node, user).token, { random: () => 0, timers: { ...realTimers, set } });
   return Object.assign(page, { wait: () => checkpoint() });

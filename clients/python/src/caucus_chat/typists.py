@@ -23,6 +23,11 @@ class Typists:
         if event["on"]:
             self._leases[key] = asyncio.get_running_loop().call_later(LEASE_S, self._expire, dict(event))
 
+    def end(self, conv: str, user: str) -> None:
+        """Ends the user's typing indicator, if it is shown, because the user has sent a message."""
+        if (conv, user) in self._leases:
+            self._expire({"ev": "typing", "conv": conv, "user": user, "on": True})
+
     def close(self) -> None:
         while self._leases:
             self._leases.popitem()[1].cancel()

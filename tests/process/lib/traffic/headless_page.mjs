@@ -78,7 +78,6 @@ export class HeadlessPage {
   }
 
   send(text) {
-    this.client.typing(this.store.openConv, false);
     this.store.send(text);
   }
 
