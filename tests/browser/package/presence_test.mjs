@@ -43,6 +43,21 @@ describe("the presence of visible users", () => {
     );
   });
 
+  it("is confirmed with one command for each common status", async () => {
+    const { calls, client, presence } = makeScene();
+    const rows = Object.entries({ online: 30, offline: 20, away: 2 }).flatMap(([status, length]) =>
+      Array.from({ length }, (_, i) => ({ user: status + i, status, last_seen: 5 })),
+    );
+    client.emit("presence.batch", { presence: rows });
+    client.emit("ready");
+    rows.forEach(({ user }) => presence.want(user));
+    await settled();
+    calls[0].resolve({ presence: [rows.at(-1)] });
+    await settled();
+    assert.deepEqual(calls.map(({ users, unless }) => `${users.length} ${unless}`), ["32 online", "20 offline"]);
+    assert.deepEqual([presence.get("away0").status, presence.get("away1").status], ["online", "away"]);
+  });
+
   it("is requested again after the retry delay of a rejection", async () => {
     const { calls, presence, timers } = makeScene();
     for (const [waitMs, count] of [

@@ -24,7 +24,8 @@ function profilesOf(names) {
       return { profiles: users.filter(user => user in names).map(user => ({ user, name: names[user], about: "" })) };
     },
   });
-  return { client, asked, timers, profiles: new Profiles(client, new ProfileCache(client, { timers, onChange() {} })) };
+  const cache = new ProfileCache(client, { timers, onChange() {} });
+  return { client, asked, timers, cache, profiles: new Profiles(client, cache) };
 }
 
 describe("names", () => {
@@ -71,6 +72,32 @@ describe("names", () => {
     );
     client.emit("profile", { user: "b", name: "Bea", about: "" });
     assert.equal(profiles.nameOf("a"), "Zoë");
+  });
+
+  it("are reloaded when a group is opened only if they may have changed", async () => {
+    const { profiles, cache, client, timers, asked } = profilesOf({ early: "E", late: "L", former: "F" });
+    const lines = [{ ev: "conv.member_removed", members: ["former"] }];
+    client.conversations = new Map([["g:1", { log: { lines } }]]);
+    // The change happens while the first response is in flight.
+    client.beforeAnswer = () => timers.advance(2000);
+    await profiles.load(["early"]);
+    client.beforeAnswer = null;
+    await profiles.load(["late", "former"]);
+    client.emit("_author", { conv: "g:1", user: "here", name: "H" });
+    client.emit("_author", { conv: "g:2", user: "there", name: "T" });
+    cache.invalidateGroup("g:1", 1000, () => true);
+    await profiles.load(["early", "late", "former", "here", "there"]);
+    assert.deepEqual(asked.at(-1), ["early", "former", "here"]);
+  });
+
+  it("come with a message, which cannot undo an account deletion", async () => {
+    const { profiles, client, asked } = profilesOf({});
+    client.emit("_author", { conv: "g:1", user: "a", name: "Ann" });
+    await profiles.load(["a"]);
+    assert.deepEqual([profiles.nameOf("a"), asked], ["Ann", []]);
+    client.emit("profile", { user: "a", name: "", about: "", removed: true });
+    client.emit("_author", { conv: "g:1", user: "a", name: "Ann" });
+    assert.equal(profiles.nameOf("a"), "Former member");
   });
 
   it("are compared as in the node's directory", () => {

@@ -140,6 +140,23 @@ test("a profile change reaches the user's connections, friends and subscribers o
   assert.deepEqual([await search(ann, "lind"), await search(ann, "aberg")], [["ann"], []]);
 });
 
+test("a node without subscribers records a profile change, and messages never carry the old name", async () => {
+  const [author, reader] = await Promise.all([connect("zoe7", nodes[0]), connect("u104", nodes[2])]);
+  const authorOf = async text => {
+    await author.send(hall, text);
+    return (await reader.event(text, ({ body }) => body?.text === text)).author;
+  };
+  assert.deepEqual(await authorOf("before"), { name: names.zoe7 });
+  const began = performance.now();
+  await author.ask("profile.set", { name: "Zoë Dam" });
+  await hears(author, "Zoë Dam");
+  assert.notEqual((await authorOf("after"))?.name, names.zoe7);
+  await until("the change", async () => {
+    const { profiles_unchanged_ms } = await reader.ask("presence.watch", { conv: hall });
+    return profiles_unchanged_ms <= performance.now() - began;
+  });
+});
+
 test("user.put announces the name of an offline user", async () => {
   await ann.ask("presence.watch", { users: ["u109"] });
   await shop.ask("user.put", { user: "u109", name: "Nine" });

@@ -17,6 +17,7 @@ import { HeadlessPage } from "../lib/traffic/headless_page.mjs";
 import { until } from "../lib/wait.mjs";
 
 const PEOPLE = 101; // the smallest company with a large group
+const ACTORS = [0, 1, 5]; // user 5 has no direct conversation with the others
 const CONVERSATIONS = 11; // per user
 const CHECKPOINT_MS = 120_000;
 const LONG_TIMER_MS = 30_000;
@@ -24,7 +25,7 @@ const [REAL, GENERATED] = ["real", "generated"].map(prefix => `${prefix}-c${PEOP
 // @ is a placeholder for the company's name.
 const [DIRECT, SMALL, LARGE] = ["d:@-000:@-001", "a:@-4-0", "a:@-300-0"];
 
-/// Each step is [action, ...commands to wait for]. The leading 0 or 1 identifies the user.
+/// Each step is [action, ...commands to wait for]. The leading digit identifies the user.
 const STORY = {
   "the first visit": [
     ["0 connect", "0 mark.delivered"],
@@ -46,10 +47,15 @@ const STORY = {
     ["1 look back", "1 mark.read"],
   ],
   "a small group": [
-    [`0 open ${SMALL}`, "0 msg.history"],
+    [`0 open ${SMALL}`, "0 msg.history", "0 conv.pins"],
     ["0 type", "0 typing"],
     ["0 send tea", "1 mark.delivered"],
     [`1 open ${SMALL}`, "1 mark.read"],
+  ],
+  "an unknown author": [
+    ["5 connect", "5 mark.delivered"],
+    [`5 open ${LARGE}`, "5 msg.history"],
+    ["5 send welcome", "5 msg.send"],
   ],
   "a large group": [
     [`0 open ${LARGE}`, "0 presence.watch"],
@@ -77,6 +83,14 @@ const STORY = {
   ],
 };
 
+/// All the commands that user 0 sends in some parts of the story.
+const COSTS = {
+  "writing to one person": ["msg.history", "conv.members", "typing", "msg.send"],
+  "an unknown author": [],
+  // The checkpoint has reported new receipts in the small and the direct conversation. `profile.get` is absent.
+  "a second look": ["presence.watch", "conv.members", "presence.watch", "presence.get", "conv.members", "presence.unwatch"],
+};
+
 let node, tap, generator, pages;
 
 const startGenerator = (url, key, prefix) =>
@@ -90,9 +104,10 @@ async function createCompany(key, prefix) {
   const child = startGenerator(node.ws, key, prefix);
   child.stdin.end();
   assert.deepEqual(await once(child, "close"), [0, null]);
-  for (const person of [0, 1]) {
+  for (const person of ACTORS) {
     const client = await Client.open(node, mint(node, `${prefix}-c${PEOPLE}-00${person}`));
     await until("all memberships", async () => (await client.ask("conv.list")).conversations.length === CONVERSATIONS);
+    if (person === 0) await client.ask("msg.pin", { conv: SMALL.replace("@", `${prefix}-c${PEOPLE}`), seq: 1, on: true });
     await client.close();
   }
 }
@@ -115,12 +130,12 @@ before(async () => {
   const key = await addKey(node, "day");
   await Promise.all(["real", "generated"].map(prefix => createCompany(key, prefix)));
   generator = startGenerator(tap.ws, key, "generated");
-  pages = [0, 1].map(person => makePage(`${REAL}-00${person}`));
+  pages = Object.fromEntries(ACTORS.map(person => [person, makePage(`${REAL}-00${person}`)]));
 });
 
 after(async () => {
   generator?.kill();
-  pages?.forEach(page => page.disconnect());
+  Object.values(pages ?? {}).forEach(page => page.disconnect());
   tap?.stop();
   await node?.remove();
 });
@@ -169,8 +184,11 @@ async function perform(action, ...awaited) {
 }
 
 test("for each action, the generator sends the commands of the real web client", async t => {
+  const sent = () => tap.sessions.find(({ user }) => user === `${REAL}-000`)?.commands.map(({ op }) => op) ?? [];
   for (const [title, steps] of Object.entries(STORY)) {
     t.diagnostic(title);
+    const before = sent().length;
     for (const step of steps) await perform(...step);
+    if (title in COSTS) assert.deepEqual(sent().slice(before), COSTS[title]);
   }
 });
