@@ -27,6 +27,14 @@ inline constexpr std::uint64_t hash_memory_percent = 25;
 /// connections receive HTTP 503.
 inline constexpr std::uint64_t memory_bytes_per_connection = 32 * 1024;
 
+// -- the row cache ------------------------------------------------------------
+
+/// The size of the cache for profiles, conversations and memberships, which
+/// scales like the other caches. The least recently used rows are evicted.
+inline constexpr std::size_t read_cache_bytes = 32 * 1024 * 1024;
+/// A larger row or list of rows is read from RocksDB each time.
+inline constexpr std::size_t read_cache_entry_bytes_max = 16 * 1024;
+
 // -- the memory budget for client buffers -------------------------------------
 
 /// The memory budget for client connections' buffers, as a percentage of total

@@ -2,6 +2,7 @@
 #include "storage/rocks/database.hpp"
 
 #include "model/limits.hpp"
+#include "model/limits/memory.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
 #include "storage/rocks/bulk_load.hpp"
@@ -187,6 +188,8 @@ void open_stores(const database_options& options, rocksdb::Env* env,
   if (on_disk)
     check_synced(how, families, rocks_dir);
   refuse_if(open_rocks(how, rocks_dir, families, handles, options.read_only));
+  handles.hot_rows.set_capacity(limits::read_cache_bytes / 100
+                                * options.cache_percent);
 }
 
 /// Marks a new database with our schema version.
@@ -468,6 +471,9 @@ std::string database::counters() {
     {{"caucus_rows_read_total", "Database rows read.", rows.rows_read},
      {"caucus_row_bytes_read_total", "Bytes of database rows read.",
       rows.bytes_read},
+     {"caucus_row_cache_hits_total",
+      "Rows served from the row cache instead of the database.",
+      rows.cache_hits},
      {"caucus_rows_written_total", "Database rows written or deleted.",
       rows.rows_written},
      {"caucus_row_bytes_written_total",

@@ -189,6 +189,7 @@ rocksdb::Status open_rocks(const rocksdb::DBOptions& options,
   handles.raft = opened[1];
   handles.data = opened[2];
   handles.node = opened[3];
+  handles.db = evict_on_write(handles.db, handles.data, handles.hot_rows);
   return status;
 }
 
@@ -219,9 +220,19 @@ io_status read_value(const rocks_handles& handles,
                      rocksdb::ColumnFamilyHandle* family,
                      const std::string& key,
                      std::optional<std::string>& value) {
+  const bool is_hot = family == handles.data && read_cache::holds_row(key);
+  const auto cached
+    = is_hot ? handles.hot_rows.find(key) : read_cache::lookup{};
+  if (cached.value) { // an empty value stands for a missing row
+    ++handles.counts.cache_hits;
+    value = cached.value->empty() ? std::nullopt : std::optional{*cached.value};
+    return {};
+  }
   const auto status = handles.db->Get({}, family, key, &value.emplace());
   if (family == handles.data)
     handles.counts.add_read(1, value->size());
+  if (is_hot && (value->empty() ? status.IsNotFound() : status.ok()))
+    handles.hot_rows.store(key, *value, cached.version);
   if (!status.ok())
     value.reset();
   return status.IsNotFound() ? io_status{} : status_of(status);
@@ -251,12 +262,67 @@ io_status visit_rows(const rocks_handles& handles,
   return status_of(row->status());
 }
 
+namespace {
+
+/// Visits the rows from `begin` on in the cached list `prefix`. Returns their
+/// number.
+std::size_t visit_cached_list(std::string_view rows, const std::string& prefix,
+                              const std::string& begin,
+                              const row_visitor& visit) {
+  std::size_t count = 0;
+  std::string key;
+  for (byte_reader from{rows}; !from.done();) {
+    key.assign(prefix).append(from.bytes());
+    const auto value = from.bytes();
+    if (key < begin)
+      continue;
+    ++count;
+    if (!visit(key, value))
+      break;
+  }
+  return count;
+}
+
+/// Visits the rows of the list `prefix` from `begin` on. Caches the list if the
+/// caller has read all of it.
+io_status visit_hot_list(const rocks_handles& handles,
+                         const std::string& prefix, const std::string& begin,
+                         const row_visitor& visit) {
+  const auto cached = handles.hot_rows.find(prefix);
+  if (cached.value) {
+    handles.counts.cache_hits += std::max<std::size_t>(
+      visit_cached_list(*cached.value, prefix, begin, visit), 1);
+    return {};
+  }
+  std::string rows;
+  bool is_whole = begin == prefix;
+  const auto collect = [&](std::string_view key, std::string_view value) {
+    const bool continues = visit(key, value);
+    is_whole &= continues && rows.size() <= limits::read_cache_entry_bytes_max;
+    if (is_whole) {
+      byte_writer{rows}.bytes(rest_of(key, prefix));
+      byte_writer{rows}.bytes(value);
+    }
+    return continues;
+  };
+  auto status
+    = visit_rows(handles, handles.data, begin, end_of(prefix), collect);
+  if (is_whole && status.ok())
+    handles.hot_rows.store(prefix, rows, cached.version);
+  return status;
+}
+
+} // namespace
+
 void scan_rows(const rocks_handles& handles, const std::string& begin,
                const std::string& end, const row_visitor& visit,
                const rocksdb::Snapshot* as_of) {
-  if (const auto status
-      = visit_rows(handles, handles.data, begin, end, visit, {.as_of = as_of});
-      !status.ok())
+  const std::string list{read_cache::find_list(begin)};
+  const auto status = as_of == nullptr && !list.empty() && end == end_of(list)
+                        ? visit_hot_list(handles, list, begin, visit)
+                        : visit_rows(handles, handles.data, begin, end, visit,
+                                     {.as_of = as_of});
+  if (!status.ok())
     fatal("cannot read: " + status.error);
 }
 

@@ -105,10 +105,10 @@ struct fixture {
   template <class Request>
   frame::history_page read(const Request& request) {
     const auto row = store.conversation(tea).value();
-    const auto rows_before = rocks.counts.rows_read.load();
+    const auto rows_before = rocks.counts.rows_read + rocks.counts.cache_hits;
     page_budget budget;
     auto page = history_reader{store, row, budget}.read(request);
-    rows_read = rocks.counts.rows_read - rows_before;
+    rows_read = rocks.counts.rows_read + rocks.counts.cache_hits - rows_before;
     return page;
   }
 

@@ -2,6 +2,7 @@
 // between two nodes.
 #include "actors/reading/lists/list_pages.hpp"
 #include "model/limits/directory.hpp"
+#include "storage/rocks/rocks_handles.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>
@@ -64,10 +65,10 @@ struct fixture {
     return found;
   }
 
-  /// Returns how many rows the database has read, according to its own counter.
+  /// Returns how many rows were read, from the database or from its cache.
   std::size_t rows_read() const {
-    const auto text = db->counters();
-    return std::stoul(text.substr(text.find(' ', text.rfind("rows_read"))));
+    const auto& counts = db->handles().counts;
+    return counts.rows_read + counts.cache_hits;
   }
 
   std::unique_ptr<storage::database> db = test::open_in_memory();

@@ -155,14 +155,20 @@ async function run({ op, fields, sender }, scene, at = node) {
 
 const counters = ["work_units", "rows_read", "rows_written", "row_bytes_read", "row_bytes_written"];
 
+/// Rows from the cache count as rows read, because the rate-limit cost must also cover a cold cache.
+async function readCounters() {
+  const [hits, units, rowsRead, ...others] = await node.counters("row_cache_hits", ...counters);
+  return [units, rowsRead + hits, ...others];
+}
+
 /// Returns the node's counters once cross-shard updates (the outbox) and presence updates have
 /// finished. Other background work pauses between steps, so detecting its end needs a higher `polls`.
 async function atRest(polls = 2) {
-  let quiet = { since: Date.now(), counts: await node.counters(...counters), polls: 0 };
+  let quiet = { since: Date.now(), counts: await readCounters(), polls: 0 };
   return until(
     "the node to rest",
     async () => {
-      const counts = await node.counters(...counters);
+      const counts = await readCounters();
       const [, rowsRead, rowsWritten, bytesRead] = counts.map((n, i) => n - quiet.counts[i]);
       const rowsMax = idleRows + idleRowsPerMs * (Date.now() - quiet.since);
       if (rowsWritten === 0 && rowsRead < rowsMax && bytesRead < idleBytes) ++quiet.polls;

@@ -62,7 +62,7 @@ test("the newest conversations come first, and the first page has a cursor", asy
 });
 
 test("if nothing is new, sync is small and reads no conversation", async () => {
-  const readRows = async () => (await node.counters("rows_read"))[0];
+  const readRows = async () => (await node.counters("rows_read", "row_cache_hits")).reduce((a, b) => a + b);
   await until("a sync without background reads", async () => {
     const before = await readRows();
     const page = await bob.ask("sync", { cursor });
