@@ -339,10 +339,13 @@ private:
                to.deliver(std::move(found));
              },
              query.by, mono_now(self_) + in_ms(limits::read_wait_max)};
-    if (pages_.empty())
-      self_->send(self_, caf::flush_atom_v);
+    const bool was_idle = pages_.empty();
     if (const auto dropped = pages_.push(query.user, std::move(job)))
       dropped->finish(errc::overloaded);
+    if (was_idle && has_mail(self_))
+      self_->send(self_, caf::flush_atom_v);
+    else if (was_idle)
+      next_turn();
     return to;
   }
 
@@ -353,12 +356,12 @@ private:
       });
   }
 
-  /// Serves one queued page read, then yields to other messages in the mailbox.
+  /// Serves queued page reads, and yields to the mailbox after each read.
   void next_turn() {
     while (const auto job = pages_.pop()) {
       const bool waits = !job->by.has_left() && mono_now(self_) < job->until;
       job->finish(waits ? errc::none : errc::overloaded);
-      if (waits)
+      if (waits && has_mail(self_))
         break;
     }
     if (!pages_.empty())

@@ -16,6 +16,12 @@ template <class Self>
   return self->current_mailbox_element()->payload;
 }
 
+/// Whether messages wait behind the one that `self` is handling.
+template <class Self>
+[[nodiscard]] bool has_mail(Self* self) {
+  return !self->mailbox().empty();
+}
+
 /// Sends `message` without a sender, and without checking its type.
 template <class Self, class Handle>
 void post_shared(Self* self, const Handle& dest, const caf::message& message) {

@@ -160,11 +160,6 @@ std::optional<frame::profile> load_row(list_source source,
 
 // -- profile.get --------------------------------------------------------------
 
-std::vector<std::string> find_positions(list_source source,
-                                        const profiles_query& query) {
-  return ids_in_shard(query.users, source.shard);
-}
-
 std::optional<frame::profile> load_row(list_source source,
                                        const profiles_query&,
                                        const std::string& position) {

@@ -11,8 +11,8 @@
 #include "storage/search/finder.hpp"
 #include "support/encoding/base64.hpp"
 
+#include <array>
 #include <map>
-#include <set>
 
 namespace caucus {
 
@@ -31,10 +31,14 @@ std::optional<std::string> start_position(const read_list& request) {
 
 template <class Id>
 std::vector<shard_id> shards_of_ids(const std::vector<Id>& ids) {
-  std::set<shard_id> shards;
+  std::array<bool, limits::shard_count> is_needed{};
   for (const auto& id : ids)
-    shards.insert(shard_of(id));
-  return {shards.begin(), shards.end()};
+    is_needed[shard_of(id).value()] = true;
+  std::vector<shard_id> shards;
+  for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+    if (is_needed[i])
+      shards.emplace_back(i);
+  return shards;
 }
 
 /// A k-way merge of a list's sort keys (positions) in all requested shards,
@@ -48,6 +52,12 @@ public:
     const auto after = start_position(request).value_or("");
     if constexpr (requires { ranges_of(query); })
       ranges_ = ranges_of(query);
+    if constexpr (std::is_same_v<Query, profiles_query>)
+      for (const auto& user : query.users)
+        if (const auto shard = shard_of(user);
+            user.value() > after
+            && std::ranges::count(request.shards, shard) > 0)
+          heads_.emplace(user.value(), origin{shard, nullptr});
     for (const auto shard : request.shards) {
       for (const auto& range : ranges_)
         if (range.shard.value_or(shard) == shard)
@@ -71,7 +81,7 @@ public:
 private:
   struct origin {
     shard_id shard;
-    const storage::key_range* range; // null for `find_positions` results
+    const storage::key_range* range; // null unless read from a key range
   };
 
   void read_head(origin from, const std::string& after) {
@@ -106,12 +116,26 @@ struct page_filler {
   /// Returns false, without adding the row, if the page is full.
   template <class Row>
   bool add(Row row) {
-    Page alone{};
-    rows_in_page(alone).push_back(row);
-    if (rows_in_page(page).size() == limit
-        || !budget.take(net::encode_reply(0, std::move(alone)).size()))
+    if (rows_in_page(page).size() == limit || !take_bytes(row))
       return false;
     rows_in_page(page).push_back(std::move(row));
+    return true;
+  }
+
+  bool take_bytes(const auto& row) {
+    Page alone{};
+    rows_in_page(alone).push_back(row);
+    return budget.take(net::encode_reply(0, std::move(alone)).size());
+  }
+
+  /// A page of profiles always fits, so profiles need no trial encoding.
+  bool take_bytes(const frame::profile&) {
+    constexpr std::size_t escaped_character_bytes = 6;
+    constexpr std::size_t other_fields_bytes = 512;
+    constexpr auto characters
+      = limits::name_characters_max + limits::about_characters_max;
+    static_assert(characters * escaped_character_bytes + other_fields_bytes
+                  <= limits::page_bytes_max / limits::list_page_max);
     return true;
   }
 };
@@ -241,10 +265,13 @@ std::vector<shard_id> shards_to_ask(const read_list& request) {
 read_list narrow_to_shards(read_list request, std::vector<shard_id> shards) {
   visit(
     [&shards](auto& query) {
+      [[maybe_unused]] const auto is_elsewhere = [&shards](const auto& id) {
+        return std::ranges::find(shards, shard_of(id)) == shards.end();
+      };
       if constexpr (requires { query.convs; })
-        std::erase_if(query.convs, [&shards](const conv_id& conv) {
-          return std::ranges::find(shards, shard_of(conv)) == shards.end();
-        });
+        std::erase_if(query.convs, is_elsewhere);
+      if constexpr (requires { query.users; })
+        std::erase_if(query.users, is_elsewhere);
     },
     request.query);
   request.shards = std::move(shards);

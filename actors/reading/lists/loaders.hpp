@@ -47,8 +47,6 @@ std::optional<frame::profile> load_row(list_source source,
                                        const people_query& query,
                                        const std::string& position);
 
-std::vector<std::string> find_positions(list_source source,
-                                        const profiles_query& query);
 std::optional<frame::profile> load_row(list_source source,
                                        const profiles_query& query,
                                        const std::string& position);
