@@ -1,4 +1,5 @@
-// CAF's scheduler with a clock whose timers cost O(log n).
+// CAF's scheduler with a clock whose timers cost O(log n), and a run queue
+// that wakes fewer threads.
 #include "actors/runtime/scheduler.hpp"
 
 #include <caf/all.hpp>
@@ -24,10 +25,12 @@ class ordered_clock final : public caf::detail::thread_safe_actor_clock {
 public:
   caf::disposable schedule_periodically(time_point due, caf::action action,
                                         duration_type period) override {
-    const std::lock_guard lock{mutex_};
+    std::unique_lock lock{mutex_};
     const auto added
       = timers_.emplace(due, schedule_entry{due, action, period});
-    if (added == timers_.begin())
+    const bool must_wake = added == timers_.begin() && due < next_sweep_;
+    lock.unlock();
+    if (must_wake)
       changed_.notify_one();
     return action.as_disposable();
   }
@@ -83,8 +86,48 @@ private:
   bool is_stopped_ = false;
 };
 
+/// CAF's work sharing with fewer context switches. A worker is woken after the
+/// queue's lock is released, because it would otherwise block on that lock at
+/// once. No worker is woken if another worker adds the only job in the queue,
+/// so a request that passes several actors stays on one thread.
+class quiet_work_sharing : public caf::policy::work_sharing {
+public:
+  void central_enqueue(auto* scheduler, caf::resumable* job) {
+    push(d(scheduler), job, false);
+  }
+  void external_enqueue(auto* worker, caf::resumable* job) {
+    push(d(worker->parent()), job, false);
+  }
+  /// Another thread gets here if it destroys an actor that ran on `worker`.
+  void internal_enqueue(auto* worker, caf::resumable* job) {
+    push(d(worker->parent()), job, worker == this_worker_);
+  }
+  void resume_job_later(auto* worker, caf::resumable* job) {
+    internal_enqueue(worker, job);
+  }
+
+  caf::resumable* dequeue(auto* worker) {
+    this_worker_ = worker;
+    return work_sharing::dequeue(worker);
+  }
+
+private:
+  static void push(coordinator_data& shared, caf::resumable* job,
+                   bool is_from_worker) {
+    queue_type added{job};
+    std::unique_lock lock{shared.lock};
+    const bool must_wake = !is_from_worker || !shared.queue.empty();
+    shared.queue.splice(shared.queue.end(), added);
+    lock.unlock();
+    if (must_wake)
+      shared.cv.notify_one();
+  }
+
+  static inline thread_local const void* this_worker_ = nullptr;
+};
+
 class sharing_scheduler final
-  : public caf::scheduler::coordinator<caf::policy::work_sharing> {
+  : public caf::scheduler::coordinator<quiet_work_sharing> {
 public:
   using coordinator::coordinator;
 
