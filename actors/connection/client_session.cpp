@@ -100,11 +100,8 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   // Subscribe to the user's events before verifying the token, so that this
   // node cannot miss a revocation or a new group membership that happens in
   // between.
-  if (wants_events() && client_.node().actors.broker)
-    return subscribe({hello_->user}, &client_session::check_first_token);
   if (wants_events())
-    client_.self->send(client_.services->relay, expect_session{hello_->user},
-                       connection_actor{client_.self});
+    return subscribe({hello_->user}, &client_session::check_first_token);
   check_first_token();
 }
 

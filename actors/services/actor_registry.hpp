@@ -17,6 +17,7 @@
 #include "actors/messages/interfaces/transfers.hpp"
 #include "actors/runtime/actor_scoped.hpp"
 #include "actors/services/link_table.hpp"
+#include "actors/services/relay_filter.hpp"
 
 #include <atomic>
 
@@ -61,6 +62,7 @@ struct actor_handles {
 struct actor_registry : actor_handles, actor_scoped {
   node_id node;     // this node
   link_table links; // changes at runtime
+  relay_filter subscriptions;
 
   /// Returns the next disk reader actor, round-robin.
   [[nodiscard]] const reader_actor& reader() const noexcept {

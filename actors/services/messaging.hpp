@@ -57,13 +57,26 @@ void propose_command(caf::scheduled_actor* self, const actor_registry& actors,
 
 // -- publishing to client connections -----------------------------------------
 
+/// Sends `message` to this node's relay actors. A `fan_out` skips the relays
+/// that have no receiver.
+template <class Self>
+void post_to_relays(Self* self, const actor_registry& actors,
+                    const caf::message& message) {
+  const auto skipped
+    = message.match_elements<fan_out>()
+        ? actors.subscriptions.find_skipped(message.get_as<fan_out>(0))
+        : 0;
+  for (std::size_t i = 0; i < actors.relays.size(); ++i)
+    if ((skipped & relay_filter::bit_of(i)) == 0)
+      post_shared(self, actors.relays[i], message);
+}
+
 /// Sends a `fan_out` or `revoke_sessions` to the relay actors of this node and
 /// of all reachable subscribed nodes. `self` is the sending actor.
 template <class Self>
 void publish(Self* self, const actor_registry& actors,
              const caf::message& message) { // shared by all recipients
-  for (const auto& relay : actors.relays)
-    post_shared(self, relay, message);
+  post_to_relays(self, actors, message);
   if (actors.broker && !actors.links.empty())
     send_shared(self, actors.broker, message);
 }

@@ -442,7 +442,8 @@ void node::start_sockets() {
       *system_, [&context](std::function<void()> work) {
         boost::asio::post(context, std::move(work));
       }));
-    auto relay = keep(spawn_relay(*units_.back(), services_));
+    auto relay = keep(
+      spawn_relay(*units_.back(), services_, services_->actors.relays.size()));
     services_->actors.relays.push_back(relay);
     auto shared = std::make_shared<connection_services>();
     shared->node_services = services_;

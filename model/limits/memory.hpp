@@ -27,6 +27,10 @@ inline constexpr std::uint64_t hash_memory_percent = 25;
 /// connections receive HTTP 503.
 inline constexpr std::uint64_t memory_bytes_per_connection = 32 * 1024;
 
+/// The size of the hash table that finds the I/O threads with receivers for an
+/// event. After a collision, a thread receives an event and discards it.
+inline constexpr std::size_t relay_filter_slots = 64 * 1024;
+
 // -- the row cache ------------------------------------------------------------
 
 /// The size of the cache for profiles, conversations and memberships, which

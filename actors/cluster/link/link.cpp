@@ -11,6 +11,7 @@
 #include "actors/runtime/fresh_seed.hpp"
 #include "actors/runtime/mailbox.hpp"
 #include "actors/services/dropped_frames.hpp"
+#include "actors/services/messaging.hpp"
 #include "cluster/map_rules.hpp"
 #include "cluster/version_rules.hpp"
 
@@ -340,8 +341,7 @@ private:
         || message.match_elements<revoke_sessions>())
       ++deps_.services->metrics.frames.from_links;
     if (to.relays)
-      for (const auto& relay : deps_.services->actors.relays)
-        post_shared(self_, relay, message);
+      post_to_relays(self_, deps_.services->actors, message);
   }
 
   void hand_on_request(link_item& item) {

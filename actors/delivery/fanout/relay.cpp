@@ -38,8 +38,10 @@ class relay_state {
 public:
   static inline const char* name = "relay";
 
-  relay_state(relay_actor::pointer self, services_ptr services, io_unit* unit)
-    : self_(self), services_(std::move(services)), unit_(*unit) {}
+  relay_state(relay_actor::pointer self, services_ptr services, io_unit* unit,
+              std::size_t index)
+    : self_(self), services_(std::move(services)), unit_(*unit),
+      subscriber_(services_->actors.subscriptions, index) {}
 
   relay_actor::behavior_type make_behavior() {
     self_->set_down_handler([this](caf::down_msg& down) { on_down(down); });
@@ -429,12 +431,10 @@ private:
   // -- pub/sub subscriptions --------------------------------------------------
 
   /// Reconciles the client's subscriptions with the pub/sub channels that it
-  /// needs; other nodes forward events only for subscribed channels. If the
+  /// needs; the relay receives events only for subscribed channels. If the
   /// current message is a request, the response is sent once the subscriptions
   /// are active.
   caf::result<void> update_channels(client& own) {
-    if (!services_->actors.broker)
-      return {};
     const auto before = std::exchange(own.channels, needed_channels(own));
     subscribe_channels added;
     unsubscribe_channels removed;
@@ -442,6 +442,12 @@ private:
                                 std::back_inserter(added.names));
     std::ranges::set_difference(before, own.channels,
                                 std::back_inserter(removed.names));
+    for (const auto& name : added.names)
+      subscriber_.add(name);
+    for (const auto& name : removed.names)
+      subscriber_.remove(name);
+    if (!services_->actors.broker)
+      return {};
     if (!removed.names.empty())
       self_->send(services_->actors.broker, std::move(removed));
     if (added.names.empty())
@@ -654,6 +660,7 @@ private:
   relay_actor::pointer self_;
   services_ptr services_;
   io_unit& unit_;
+  relay_filter::subscriber subscriber_;
   fan_out_queue queue_; // deliveries postponed because `budget_` ran out
   turn_budget budget_;
   std::unordered_map<caf::actor_id, client> clients_;
@@ -686,10 +693,12 @@ private:
 
 } // namespace
 
-relay_actor spawn_relay(io_unit& unit, services_ptr services) {
+relay_actor spawn_relay(io_unit& unit, services_ptr services,
+                        std::size_t index) {
   using impl = pinned<relay_actor::stateful_impl<relay_state>,
                       limits::relay_messages_per_turn>;
-  return spawn_pinned<impl>(unit.system(), unit, std::move(services), &unit);
+  return spawn_pinned<impl>(unit.system(), unit, std::move(services), &unit,
+                            index);
 }
 
 } // namespace caucus

@@ -9,6 +9,8 @@ namespace caucus {
 
 /// Starts the actor that delivers events to the connections of one I/O thread.
 /// It runs on that thread's executor, `unit`.
-relay_actor spawn_relay(io_unit& unit, services_ptr services);
+/// `index` is the relay's position in `actor_handles::relays`.
+relay_actor spawn_relay(io_unit& unit, services_ptr services,
+                        std::size_t index = 0);
 
 } // namespace caucus
