@@ -186,12 +186,11 @@ private:
       if (message.match_elements<propose>())
         send_proposal(id, message.get_as<propose>(0));
       else
-        request_shared<frame::reply>(client_.self, client_.node().actors.router,
-                                     message)
-          .then(handler<frame::reply>(
-                  [this, id](auto& reply) { calls_.answered(id, reply); }),
-                handler<caf::error>(
-                  [this, id](auto& why) { calls_.failed(id, why); }));
+        client_.services->route(client_.self, client_.node(), message)
+          .then(handler<caf::expected<frame::reply>>([this, id](auto& reply) {
+            reply ? calls_.answered(id, *reply)
+                  : calls_.failed(id, reply.error());
+          }));
     }
     return !due.empty();
   }
@@ -643,6 +642,12 @@ private:
 
 std::shared_ptr<net::session_events> connection_spawner::accept() {
   return std::make_shared<socket_bridge>(unit_, services_);
+}
+
+task<frame::reply> route_via_router(caf::scheduled_actor* self,
+                                    node_services& services,
+                                    const caf::message& request) {
+  return ask_shared<frame::reply>(self, services.actors.router, request);
 }
 
 connection_actor

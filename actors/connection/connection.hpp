@@ -3,6 +3,7 @@
 
 #include "actors/connection/admission_queue.hpp"
 #include "actors/runtime/pinned.hpp"
+#include "actors/runtime/task.hpp"
 #include "actors/services/services.hpp"
 #include "auth/token.hpp"
 #include "net/admission/quota_table.hpp"
@@ -21,6 +22,10 @@ using user_quotas = net::quota_table<user_id>;
           {},
           rate::per_second(limits.user_commands_per_second)};
 }
+
+task<frame::reply> route_via_router(caf::scheduled_actor* self,
+                                    node_services& services,
+                                    const caf::message& request);
 
 /// The state that all connections of one I/O thread share.
 struct connection_services {
@@ -45,6 +50,9 @@ struct connection_services {
   /// the I/O thread.
   std::shared_ptr<admission_queue> admission
     = std::make_shared<admission_queue>();
+  /// Sends an internal request, and must not complete synchronously. A node
+  /// uses `route_request`, which bypasses the router.
+  decltype(&route_via_router) route = route_via_router;
 };
 
 /// Starts the actor of a new socket, on the socket's I/O thread.

@@ -71,9 +71,12 @@ void member_state::answer_page(const user_id& reader,
   std::vector<user_id> users;
   for (const auto& member : members)
     users.push_back(member.user);
+  const auto shard = find_shard<frame::reply, user_call>(
+    context_.services->actors, shard_of(reader));
+  if (!shard)
+    return context_.refuse(promise, errc::unavailable);
   context_.ask(
-    context_.services->actors.router,
-    presence_seen_by(reader, std::move(users)), promise,
+    shard, presence_seen_by(reader, std::move(users)), promise,
     [this, promise, rights, members = std::move(members),
      next = std::move(next)](const frame::reply& known) mutable {
       auto page

@@ -163,7 +163,7 @@ private:
   }
 
   void publish() {
-    report(); // first, so that queries to the shard agree with the event
+    report(); // first, so that queries agree with the event
     if (logic_.must_notify_others()
         && services_->status.overload.is_active(mono_now(self_)))
       return postpone();
@@ -178,10 +178,13 @@ private:
     leave_if_done();
   }
 
-  /// Reports presence changes to the shard, which serves presence queries.
+  /// Makes a presence change visible to queries. The shard also keeps the
+  /// change, to restart this actor after a crash.
   void report() {
-    if (logic_.update_report())
-      self_->send(shard_, presence_changed{logic_.reported(), logic_.stored()});
+    if (!logic_.update_report())
+      return;
+    services_->status.presence.update(logic_.reported(), self_->id());
+    self_->send(shard_, presence_changed{logic_.reported(), logic_.stored()});
   }
 
   // -- publishing events ------------------------------------------------------

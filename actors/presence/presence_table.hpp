@@ -1,6 +1,7 @@
 // A shard's table of connected users, with their presence and presence actors.
 #pragma once
 
+#include "actors/services/presence_directory.hpp"
 #include "model/frames/frame.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"
@@ -33,8 +34,7 @@ public:
     child_id id = 0; // 0: the user has no presence actor
     std::uint64_t forwarded = 0;
     std::vector<session> sessions{};
-    /// The presence that other users see. `row.user` is empty until the
-    /// presence actor first reports.
+    /// The last reported presence, from which a new presence actor starts.
     frame::presence_row row{};
     /// The initial status for a new presence actor (see `user_row::status`).
     presence_status stored = presence_status::offline;
@@ -42,6 +42,10 @@ public:
 
     [[nodiscard]] bool alive() const noexcept { return id != 0; }
   };
+
+  /// Lists this table's users in `directory`, which must outlive the table.
+  explicit presence_table(presence_directory& directory)
+    : directory_(directory) {}
 
   entry& of(const user_id& user) { return entries_[user]; }
 
@@ -79,6 +83,7 @@ public:
     x.id = id;
     x.forwarded = 0;
     by_id_[id] = user;
+    directory_.assign(user, id);
   }
 
   /// Call this after each message to the user's presence actor. If the user has
@@ -92,7 +97,7 @@ public:
       // A user who still appears online stays in the table until crash recovery
       // (`each_orphan`) or failover recovery (`each_gone`) handles them.
       if (i->second.stored == presence_status::offline)
-        entries_.erase(i);
+        erase(user);
       return;
     }
     i->second.quiet_since = now;
@@ -136,7 +141,7 @@ public:
     const auto* x = find(i->second);
     if (x->forwarded != handled || !x->sessions.empty())
       return false;
-    entries_.erase(i->second);
+    erase(i->second);
     by_id_.erase(i);
     return true;
   }
@@ -153,7 +158,7 @@ public:
     x.handle = Handle{};
     x.id = 0;
     if (x.sessions.empty())
-      entries_.erase(user);
+      erase(user);
     else
       orphans_.push_back(user);
   }
@@ -176,6 +181,8 @@ public:
     auto& x = entries_[row.user];
     x.row = row;
     x.stored = stored;
+    directory_.assign(row.user, x.id);
+    directory_.update(row, x.id);
     remembered_.push_back(row.user);
   }
 
@@ -223,6 +230,8 @@ public:
   void clear(F f) {
     for (const auto& [id, user] : by_id_)
       f(entries_[user].handle);
+    for (const auto& listed : entries_)
+      directory_.erase(listed.first);
     by_id_.clear();
     entries_.clear();
     quiet_.clear();
@@ -233,6 +242,12 @@ public:
   [[nodiscard]] std::size_t size() const noexcept { return entries_.size(); }
 
 private:
+  void erase(const user_id& user) {
+    directory_.erase(user);
+    entries_.erase(user);
+  }
+
+  presence_directory& directory_;
   std::unordered_map<user_id, entry> entries_;
   std::unordered_map<child_id, user_id> by_id_;
   std::deque<std::pair<mono_ms, user_id>> quiet_; // oldest first

@@ -1,6 +1,7 @@
 // Implements `conv.list` and `sync` over a user's conversation list.
 #include "actors/reading/user_lists.hpp"
 
+#include "actors/reading/scatter_gather.hpp"
 #include "actors/services/cursor_stamp.hpp"
 #include "actors/services/requests.hpp"
 #include "auth/cursor_codec.hpp"
@@ -207,7 +208,7 @@ task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
       break;
     step.after = query.memberships.back().conv.value();
     const auto rows
-      = AWAIT(ask(owner.self, owner.services->actors.router, query));
+      = AWAIT(ask_leaders(owner.self, owner.services->actors, query));
     choice.page.is_partial |= !note_answer(cursor, query.memberships, rows);
     choice.work += rows.work;
     choice.work.messages += query.memberships.size();
@@ -229,7 +230,7 @@ task<frame::reply> list_conversations(list_owner owner,
   if (choice.chosen.empty())
     co_return frame::with_units(std::move(choice.page), choice.work.units());
   const read_summaries query{owner.user, choice.chosen, owner.by};
-  auto rows = AWAIT(ask(owner.self, owner.services->actors.router, query));
+  auto rows = AWAIT(ask_leaders(owner.self, owner.services->actors, query));
   // If trailing rows did not fit or no longer exist, resume after the last row.
   if (!rows.empty() && rows.back().conv.conv != choice.chosen.back().conv)
     choice.page.next = choice.next[rows.back().conv.conv];
@@ -391,8 +392,8 @@ task<frame::reply> finish_sync(list_owner owner, sync_progress progress) {
   const read_summaries to_verify{owner.user, progress.find_unverified(),
                                  owner.by};
   if (!to_verify.memberships.empty()) {
-    const auto current
-      = AWAIT_RESULT(ask(owner.self, owner.services->actors.router, to_verify));
+    const auto current = AWAIT_RESULT(
+      ask_leaders(owner.self, owner.services->actors, to_verify));
     if (current) // on failure, trust the conversation list
       progress.keep(*current);
   }
@@ -434,7 +435,7 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
     const auto query = progress.add(std::move(found), owner.by);
     sync_rows rows;
     if (!query.memberships.empty())
-      rows = AWAIT(ask(owner.self, owner.services->actors.router, query));
+      rows = AWAIT(ask_leaders(owner.self, owner.services->actors, query));
     reads_on = progress.add(query, std::move(rows));
   }
   co_return AWAIT(finish_sync(owner, std::move(progress)));

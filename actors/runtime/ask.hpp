@@ -46,6 +46,16 @@ task<answer_t<Handle, Message>> ask(caf::scheduled_actor* self,
     caf::make_message(std::move(message)), timeout, tasks::unpack<answer>)};
 }
 
+/// Like `ask`, but shares the payload of `message`, which the caller keeps for
+/// retries. The types of the message and the response are not checked.
+template <class Response, class Handle>
+task<Response> ask_shared(caf::scheduled_actor* self, const Handle& receiver,
+                          const caf::message& message) {
+  return task<Response>{
+    tasks::send_request(self, caf::actor_cast<caf::strong_actor_ptr>(receiver),
+                        message, caf::infinite, tasks::unpack<Response>)};
+}
+
 /// Completes after `time`. The actor handles other messages in the meantime.
 task<> delay(caf::scheduled_actor* self, caf::timespan time);
 

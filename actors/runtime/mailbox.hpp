@@ -56,19 +56,6 @@ auto forward(Self* self, const Handle& dest, const Message& message) ->
   return {};
 }
 
-/// Like `request`, but shares the payload of `message`, which the caller keeps
-/// for retries. `R` is the response type.
-template <class R, class Self, class Handle>
-auto request_shared(Self* self, const Handle& dest,
-                    const caf::message& message) {
-  const auto id = self->new_request_id(caf::message_priority::normal);
-  caf::actor_cast<caf::abstract_actor*>(dest)->enqueue(
-    caf::make_mailbox_element(self->ctrl(), id, {}, message), self->context());
-  using answer = caf::policy::single_response<caf::detail::type_list<R>>;
-  return caf::response_handle<Self, answer>{self, id.response_id(),
-                                            caf::disposable{}};
-}
-
 // -- helpers for actors that forward messages of any type ---------------------
 
 template <class Signatures>

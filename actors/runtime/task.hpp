@@ -120,6 +120,10 @@ public:
   task(task&&) noexcept = default;
   task& operator=(task&&) noexcept = default;
 
+  [[nodiscard]] bool is_done() const noexcept {
+    return state_->progress == tasks::state::phase::done;
+  }
+
   /// Calls `callback` with a `caf::expected<T>`: at once, if the task is done.
   template <class Callback>
   void then(Callback callback) && {

@@ -16,6 +16,7 @@
 #include "actors/messages/interfaces/shard.hpp"
 #include "actors/messages/interfaces/transfers.hpp"
 #include "actors/runtime/actor_scoped.hpp"
+#include "actors/services/leader_table.hpp"
 #include "actors/services/link_table.hpp"
 #include "actors/services/relay_filter.hpp"
 
@@ -60,8 +61,9 @@ struct actor_handles {
 
 /// Finds an actor of this node, or the link to another node. Thread safe.
 struct actor_registry : actor_handles, actor_scoped {
-  node_id node;     // this node
-  link_table links; // changes at runtime
+  node_id node;         // this node
+  link_table links;     // changes at runtime
+  leader_table leaders; // maintained by the router
   relay_filter subscriptions;
 
   /// Returns the next disk reader actor, round-robin.

@@ -6,12 +6,14 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 
 namespace caucus {
 
 /// Built from the nodes' leadership announcements. If two nodes claim a shard,
 /// the higher term wins, because only that node can commit. An unreachable node
-/// serves no shards. Not thread safe.
+/// serves no shards. Any thread may call `server`; only the router may call the
+/// other functions.
 class leader_table {
 public:
   /// Records a leadership announcement. Returns true if the node starts or
@@ -20,13 +22,15 @@ public:
   bool learn(const leader_change& change) {
     auto& row = rows_.at(change.shard.value());
     if (!change.serving) {
-      if (row.node == change.node && row.term <= change.term)
-        row.serving = false;
+      if (row.term <= change.term)
+        forget(change.shard, change.node);
       return false;
     }
-    if (change.term < row.term || (change.term == row.term && row.serving))
+    if (change.term < row.term
+        || (change.term == row.term && row.server != no_server))
       return false;
-    row = {change.term, change.node, true};
+    row.term = change.term;
+    row.server = change.node.value();
     return true;
   }
 
@@ -36,14 +40,16 @@ public:
       forget(shard_id{i}, node);
   }
   void forget(shard_id shard, node_id node) {
-    if (auto& row = rows_.at(shard.value()); row.node == node)
-      row.serving = false;
+    if (auto& row = rows_.at(shard.value()); row.server == node.value())
+      row.server = no_server;
   }
 
   /// The node that serves the shard. Empty if none is known.
   [[nodiscard]] std::optional<node_id> server(shard_id shard) const {
-    const auto& row = rows_.at(shard.value());
-    return row.serving ? std::optional{row.node} : std::nullopt;
+    const int node = rows_.at(shard.value()).server;
+    if (node == no_server)
+      return std::nullopt;
+    return node_id{static_cast<std::uint16_t>(node)};
   }
 
   /// The term of the last known leader.
@@ -55,7 +61,7 @@ public:
   [[nodiscard]] std::vector<leader_change> led_by(node_id node) const {
     std::vector<leader_change> out;
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
-      if (rows_[i].serving && rows_[i].node == node)
+      if (rows_[i].server == node.value())
         out.push_back({shard_id{i}, rows_[i].term, node, true});
     return out;
   }
@@ -65,14 +71,15 @@ public:
   [[nodiscard]] std::uint32_t served() const {
     return static_cast<std::uint32_t>(
       std::count_if(rows_.begin(), rows_.begin() + limits::shard_count,
-                    [](const row& one) { return one.serving; }));
+                    [](const row& one) { return one.server != no_server; }));
   }
 
 private:
+  static constexpr int no_server = -1;
+
   struct row {
     log_term term{};
-    node_id node{};
-    bool serving = false;
+    std::atomic<int> server{no_server}; // a node id
   };
 
   std::array<row, limits::raft_group_count> rows_{};

@@ -124,4 +124,13 @@ receiver<R, Message> find_receiver(const actor_registry& actors,
   return actors.links.find(*node);
 }
 
+/// Returns the shard actor if this node serves the shard, otherwise the link to
+/// the shard's leader. Returns null if the leader is unknown or unreachable.
+template <class R, class Message>
+receiver<R, Message> find_shard(const actor_registry& actors, shard_id shard) {
+  return find_receiver<R, Message>(actors, actors.leaders.server(shard), [&] {
+    return actors.shards.at(shard.value());
+  });
+}
+
 } // namespace caucus

@@ -3,6 +3,7 @@
 
 #include "actors/messages/operator_messages.hpp"
 #include "actors/services/overload_signal.hpp"
+#include "actors/services/presence_directory.hpp"
 #include "actors/services/read_floor.hpp"
 #include "cluster/disk_health.hpp"
 #include "cluster/rollback/rollback_detector.hpp"
@@ -94,6 +95,8 @@ struct node_status {
   std::atomic<unsigned> feed_awaited{0};
 
   read_floor reads; // decides whether history can be read locally
+
+  presence_directory presence;
 
   overload_signal overload;
 

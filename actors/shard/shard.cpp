@@ -5,6 +5,7 @@
 #include "actors/conversation/call_deadlines.hpp"
 #include "actors/conversation/conversation.hpp"
 #include "actors/presence/presence.hpp"
+#include "actors/presence/presence_queries.hpp"
 #include "actors/presence/presence_table.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/requests.hpp"
@@ -46,7 +47,10 @@ public:
       [this](const profile_changed& change) { return on_profile(change); },
       [this](const session_up& session) { return on_session_up(session); },
       [this](const session_down& session) { end_session(session); },
-      [this](const presence_query& query) { return on_presence_query(query); },
+      [this](const presence_query& query) {
+        return respond_with(
+          self_, read_local_presence(self_, services_.get(), query.users));
+      },
       [this](const leadership& leadership) { on_leadership(leadership); },
       [this](const sessions_told& told) { on_told(told); },
       [this](const link_changed& change) { on_link(change); },
@@ -59,7 +63,6 @@ public:
   }
 
 private:
-  using presence_rows = std::vector<frame::presence_row>;
   using answer = caf::typed_response_promise<frame::reply>;
 
   // -- conversations ----------------------------------------------------------
@@ -143,6 +146,7 @@ private:
   }
 
   void end_children() {
+    services_->status.presence.set_serving(shard_, false);
     const auto end = [](const auto& handle) {
       caf::anon_send_exit(handle, caf::exit_reason::user_shutdown);
     };
@@ -234,6 +238,7 @@ private:
   /// previous presence status.
   void serve() {
     serving_ = true;
+    services_->status.presence.set_serving(shard_, true);
     untold_ = {services_->actors.node};
     services_->actors.links.each(
       [this](node_id peer, const link_actor&) { untold_.insert(peer); });
@@ -420,34 +425,6 @@ private:
                      caf::exit_reason::user_shutdown);
   }
 
-  caf::result<presence_rows> on_presence_query(const presence_query& query) {
-    if (!serving_)
-      return caf::make_error(errc::unavailable);
-    presence_rows rows;
-    read_users absent;
-    for (const auto& user : query.users) {
-      const auto* entry = users_.find(user);
-      if (entry != nullptr && !entry->row.user.value().empty())
-        rows.push_back(entry->row);
-      else
-        absent.users.push_back(user);
-    }
-    if (absent.users.empty())
-      return rows;
-    auto to = self_->make_response_promise<presence_rows>();
-    self_->request(services_->actors.reader(), caf::infinite, std::move(absent))
-      .then(
-        [to,
-         rows = std::move(rows)](const std::vector<user_row>& found) mutable {
-          for (const auto& user : found)
-            rows.push_back(
-              {user.user, presence_status::offline, user.last_seen_ms});
-          to.deliver(std::move(rows));
-        },
-        pass_error_to(to));
-    return to;
-  }
-
   caf::result<frame::reply> on_user_call(const user_call& call) {
     if (!serving_)
       return caf::make_error(errc::unavailable);
@@ -480,7 +457,7 @@ private:
   std::set<user_id> to_repeat_;
   mono_ms repeated_at_ = 0;
   child_table<conv_id, conversation_actor> conversations_;
-  presence_table<presence_actor> users_;
+  presence_table<presence_actor> users_{services_->status.presence};
   call_deadlines<answer> deadlines_; // for calls that await a commit
   user_commands commands_{self_, services_, deadlines_};
 };

@@ -1,6 +1,7 @@
 // Handles user-scoped commands in the user's shard.
 #include "actors/shard/user_commands.hpp"
 
+#include "actors/presence/presence_queries.hpp"
 #include "actors/reading/lists/people_search.hpp"
 #include "actors/reading/user_lists.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -66,12 +67,11 @@ task<frame::reply> user_commands::on(caller call, frame::sync request) {
 
 // -- contacts and push devices ------------------------------------------------
 
-/// Reads presence from each user's shard, sorted by user id. If either side has
+/// Reads the users' presence, sorted by user id. If either side has
 /// blocked the other, the user appears offline, with no last-seen time.
 task<user_commands::seen_presence>
 user_commands::read_presence(user_id viewer, std::vector<user_id> users) {
-  auto rows
-    = AWAIT(ask(self_, services_->actors.router, presence_query{users}));
+  auto rows = AWAIT(gather_presence(self_, services_.get(), users));
   const auto hidden = AWAIT(
     ask(self_, services_->actors.reader(), read_hidden_users{viewer, users}));
   for (auto& row : rows)

@@ -36,6 +36,7 @@
 #include "actors/sequencer/sequencer.hpp"
 #include "actors/services/event_writer.hpp"
 #include "actors/shard/outbox/outbox_worker.hpp"
+#include "actors/shard/routing/client_routes.hpp"
 #include "actors/shard/routing/router.hpp"
 #include "actors/shard/shard.hpp"
 #include "apps/caucusd/clock.hpp"
@@ -448,6 +449,7 @@ void node::start_sockets() {
     auto shared = std::make_shared<connection_services>();
     shared->node_services = services_;
     shared->relay = relay;
+    shared->route = route_request;
     shared->tokens = tokens_;
     shared->users = user_quotas_;
     shared->programs = programs;

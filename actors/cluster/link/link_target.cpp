@@ -28,9 +28,9 @@ link_target to_link(const actor_registry& actors, const link_forward& relayed) {
                                       : actors.links.find(relayed.to));
 }
 
-/// All users of one query are in one shard, because the router splits queries
-/// by shard.
-shard_id shard_of_all(const std::vector<user_id>& users) {
+/// Any shard actor can serve a presence query. The first user's shard spreads
+/// the load.
+shard_id shard_of_first(const std::vector<user_id>& users) {
   return users.empty() ? shard_id{} : shard_of(users.front());
 }
 
@@ -111,7 +111,7 @@ link_target target_of(const actor_registry& actors,
     case caf::type_id_v<sessions_told>:
       return shard(as<sessions_told>(message).shard);
     case caf::type_id_v<presence_query>:
-      return shard(shard_of_all(as<presence_query>(message).users));
+      return shard(shard_of_first(as<presence_query>(message).users));
     case caf::type_id_v<propose>: return replica(as<propose>(message).shard);
     case caf::type_id_v<read_barrier>:
       return replica(as<read_barrier>(message).shard);

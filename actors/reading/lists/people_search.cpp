@@ -2,6 +2,7 @@
 // caller's conversations, then their members, then the matching profiles.
 #include "actors/reading/lists/people_search.hpp"
 
+#include "actors/reading/scatter_gather.hpp"
 #include "actors/services/requests.hpp"
 #include "model/limits/directory.hpp"
 
@@ -60,10 +61,10 @@ task<co_member_search> collect_co_members(caf::scheduled_actor* self,
                                           co_member_search search) {
   while (!search.has_found_all()) {
     if (!search.convs.empty()) {
-      const auto members = AWAIT(
-        ask(self, actors.router,
-            read_members{search.convs, search.user,
-                         search.missing.value_or(std::vector<user_id>{})}));
+      const auto members = AWAIT(ask_leaders(
+        self, actors,
+        read_members{search.convs, search.user,
+                     search.missing.value_or(std::vector<user_id>{})}));
       search.add_members(members);
     } else if (search.pages_left > 0) {
       const auto page
@@ -86,7 +87,7 @@ task<co_member_search> add_matching_members(caf::scheduled_actor* self,
                                             conv_id conv, read_list list) {
   std::vector<user_id> matches;
   for (std::size_t i = 0; i < limits::member_search_pages_max; ++i) {
-    const auto reply = AWAIT(ask(self, actors.router, list));
+    const auto reply = AWAIT(ask_leaders(self, actors, list));
     const auto& page = get<frame::search_page>(reply);
     search.work.rows += reply.units * rows_per_unit + page.profiles.size();
     for (const auto& profile : page.profiles)
@@ -98,7 +99,7 @@ task<co_member_search> add_matching_members(caf::scheduled_actor* self,
   if (matches.empty())
     co_return search;
   const read_members query{{conv}, search.user, sorted_unique(matches)};
-  const auto members = AWAIT(ask(self, actors.router, query));
+  const auto members = AWAIT(ask_leaders(self, actors, query));
   search.add_members(members);
   co_return search;
 }
@@ -138,7 +139,7 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
                             .among = sorted_unique(search.co_members),
                             .with_disabled = with_disabled};
   list.limit = request.limit;
-  auto page = AWAIT(ask(self, actors.router, list));
+  auto page = AWAIT(ask_leaders(self, actors, list));
   co_return frame::with_units(std::move(page), search.work.units());
 }
 
@@ -154,7 +155,7 @@ task<frame::reply> read_co_member_profiles(caf::scheduled_actor* self,
                        = profiles_query{sorted_unique(search.co_members)},
                        .user = user,
                        .by = by};
-  auto page = AWAIT(ask(self, actors.router, list));
+  auto page = AWAIT(ask_leaders(self, actors, list));
   co_return frame::with_units(std::move(page), search.work.units());
 }
 

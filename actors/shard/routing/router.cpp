@@ -3,10 +3,12 @@
 
 #include "actors/integrations/feed/feed_readers.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/presence/presence_queries.hpp"
+#include "actors/reading/scatter_gather.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/leader_table.hpp"
-#include "actors/services/messaging.hpp"
-#include "actors/shard/routing/scatter_gather.hpp"
+#include "actors/services/requests.hpp"
+#include "actors/shard/routing/client_routes.hpp"
 #include "model/limits.hpp"
 
 #include <cstdlib>
@@ -18,8 +20,6 @@ namespace caucus {
 namespace {
 
 class router_state {
-  using promise = caf::typed_response_promise<frame::reply>;
-
   // Returns a function, so that the local actor is looked up only if the
   // message stays on this node. Reader actors are assigned round-robin, so an
   // unused lookup would skip one.
@@ -36,6 +36,11 @@ class router_state {
   [[nodiscard]] auto reader_here() const {
     return
       [this]() -> const reader_actor& { return services_->actors.reader(); };
+  }
+
+  template <class Query>
+  caf::result<answer_t<router_actor, Query>> scatter(const Query& query) {
+    return respond_with(self_, ask_leaders(self_, services_->actors, query));
   }
 
 public:
@@ -77,16 +82,15 @@ public:
         return forward_to_leader<apply_result>(barrier, barrier.shard,
                                                replica_here(barrier.shard));
       },
-      [this](const find_users& query) { return scatter_gather_.ask(query); },
-      [this](const read_list& query) { return scatter_gather_.ask(query); },
+      [this](const find_users& query) { return scatter(query); },
+      [this](const read_list& query) { return scatter(query); },
       [this](const presence_query& query) {
-        return scatter_gather_.ask(query);
+        return respond_with(
+          self_, gather_presence(self_, services_.get(), query.users));
       },
-      [this](const read_summaries& query) {
-        return scatter_gather_.ask(query);
-      },
-      [this](const read_sync& query) { return scatter_gather_.ask(query); },
-      [this](const read_members& query) { return scatter_gather_.ask(query); },
+      [this](const read_summaries& query) { return scatter(query); },
+      [this](const read_sync& query) { return scatter(query); },
+      [this](const read_members& query) { return scatter(query); },
       [this](const read_conversation& query) {
         return forward_to_leader<conv_snapshot>(query, shard_of(query.conv),
                                                 reader_here());
@@ -158,63 +162,10 @@ private:
       forward(self_, target, message);
   }
 
-  /// Returns nothing unless the call is `msg.history`, `msg.get` or
-  /// `conv.pins`.
-  static std::optional<read_history> history_query(const conv_call& call) {
-    const auto query = [&](const auto& request) {
-      return read_history{call.user, request, call.by, call.privileged};
-    };
-    if (const auto* page = get_if<frame::msg_history>(&call.op))
-      return query(*page);
-    if (const auto* pins = get_if<frame::conv_pins>(&call.op))
-      return query(*pins);
-    if (const auto* messages = get_if<frame::msg_get>(&call.op))
-      return query(*messages);
-    return std::nullopt;
-  }
-
-  /// Serves history from the local replica if it has every committed write that
-  /// this node's clients may have seen. All other requests go to the shard's
-  /// leader.
   caf::result<frame::reply> on_conversation(const conv_call& call) {
-    const auto shard = shard_of(call.conv);
-    auto query = history_query(call);
-    if (!query)
-      return ask_shard(shard, call);
-    const auto* page = get_if<frame::msg_history>(&call.op);
-    const bool needs_leader = page != nullptr && page->linearizable;
-    const auto admitted
-      = needs_leader ? std::nullopt : services_->status.reads.admit(shard);
-    if (!admitted) {
-      ++services_->metrics.histories.passed;
-      return ask_shard(shard, call);
-    }
-    auto to = self_->make_response_promise<frame::reply>();
-    self_->request(services_->actors.reader(), caf::infinite, std::move(*query))
-      .then(
-        [this, to, call, shard, life = *admitted](frame::reply& found) mutable {
-          if (!services_->status.reads.intact(shard, life))
-            return forward_history(std::move(to), call);
-          ++services_->metrics.histories.here;
-          to.deliver(std::move(found));
-        },
-        [this, to, call](const caf::error& why) mutable {
-          if (to_errc(why) == errc::overloaded)
-            to.deliver(why); // do not spread the overload to the leader
-          else
-            forward_history(to, call); // the leader may have newer data
-        });
-    return to;
-  }
-
-  void forward_history(promise to, const conv_call& call) {
-    ++services_->metrics.histories.passed;
-    const auto shard = shard_of(call.conv);
-    if (const auto target = find_receiver<frame::reply, conv_call>(
-          services_->actors, leaders_.server(shard), shard_here(shard)))
-      to.delegate(target, call);
-    else
-      to.deliver(caf::make_error(errc::unavailable));
+    if (auto local = try_local_read(self_, *services_, call))
+      return respond_with(self_, std::move(*local));
+    return ask_shard(shard_of(call.conv), call);
   }
 
   // -- leader tracking --------------------------------------------------------
@@ -380,8 +331,7 @@ private:
 
   router_actor::pointer self_;
   services_ptr services_;
-  leader_table leaders_;
-  scatter_gather scatter_gather_{self_, services_->actors, leaders_};
+  leader_table& leaders_ = services_->actors.leaders;
   feed_readers feed_{self_, *services_, leaders_};
   const mono_ms started_at_ = mono_now(self_);
   /// Counts the relay actors (one per I/O thread) that have yet to report their

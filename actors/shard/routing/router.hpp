@@ -8,9 +8,10 @@ namespace caucus {
 /// Routes each request to its shard's leader, locally or over a cluster link.
 /// Multi-shard queries are scattered to all relevant nodes. Requests that
 /// arrive over a cluster link bypass the router, which prevents routing loops.
+/// Most client commands bypass it too; see client_routes.hpp.
 ///
 /// Runs on CAF's thread pool for the node's lifetime. If the router fails, the
-/// node exits, because a restarted router would have an empty leader table.
+/// node exits, because the leader table would become outdated.
 [[nodiscard]] router_actor spawn_router(caf::actor_system& system,
                                         services_ptr services);
 

@@ -31,7 +31,8 @@ std::vector<std::string> orphans(table& x) {
 } // namespace
 
 TEST_CASE("a user is due once, some time after the last session") {
-  table users;
+  presence_directory directory;
+  table users{directory};
   users.up(ann, session_id{1}, here, false);
   users.spawned(ann, "A", 7);
   users.down(ann, session_id{1});
@@ -43,7 +44,8 @@ TEST_CASE("a user is due once, some time after the last session") {
 
 TEST_CASE(
   "a user who returned and left again is due only after the second time") {
-  table users;
+  presence_directory directory;
+  table users{directory};
   users.up(ann, session_id{1}, here, false);
   users.spawned(ann, "A", 7);
   users.down(ann, session_id{1});
@@ -56,7 +58,8 @@ TEST_CASE(
 }
 
 TEST_CASE("a user with a session is never due") {
-  table users;
+  presence_directory directory;
+  table users{directory};
   users.up(ann, session_id{1}, here, false);
   users.up(ann, session_id{2}, here, false);
   users.spawned(ann, "A", 7);
@@ -67,7 +70,8 @@ TEST_CASE("a user with a session is never due") {
 
 TEST_CASE(
   "an actor may not end while a call or a session is on its way to it") {
-  table users;
+  presence_directory directory;
+  table users{directory};
   users.up(ann, session_id{1}, here, false);
   users.spawned(ann, "A", 7);
   users.of(ann).forwarded = 2;
@@ -81,7 +85,8 @@ TEST_CASE(
 }
 
 TEST_CASE("a user with sessions stays in the table when its actor ends") {
-  table users;
+  presence_directory directory;
+  table users{directory};
   users.up(ann, session_id{1}, here, false);
   users.spawned(ann, "A", 7);
   users.changed(7, {ann, presence_status::online, 5}, presence_status::online);
@@ -97,8 +102,23 @@ TEST_CASE("a user with sessions stays in the table when its actor ends") {
                        presence_status::offline));
 }
 
+TEST_CASE("only the current presence actor can update the directory") {
+  presence_directory directory;
+  table users{directory};
+  const frame::presence_row online{ann, presence_status::online};
+  users.spawned(ann, "A", 7);
+  directory.update(online, 7);
+  CHECK(directory.find(ann).row.has_value());
+  users.clear([](const auto&) {});
+  directory.update(online, 7);
+  users.spawned(ann, "B", 8);
+  directory.update(online, 7);
+  CHECK(!directory.find(ann).row.has_value());
+}
+
 TEST_CASE("losing the shard clears the table") {
-  table users;
+  presence_directory directory;
+  table users{directory};
   users.up(ann, session_id{1}, here, false);
   users.spawned(ann, "A", 7);
   users.of(bob);
@@ -115,7 +135,8 @@ TEST_CASE("losing the shard clears the table") {
 
 TEST_CASE(
   "users who were online and are not reported again are found in batches") {
-  table users;
+  presence_directory directory;
+  table users{directory};
   for (int i = 0; i < 5; ++i)
     users.remember({user_id{"u" + std::to_string(i)}, presence_status::away, 3},
                    presence_status::away);
@@ -133,7 +154,8 @@ TEST_CASE(
 
 TEST_CASE("a user who is shown as online without sessions gets an actor that "
           "corrects it") {
-  table users;
+  presence_directory directory;
+  table users{directory};
   users.remember({ann, presence_status::away, 3}, presence_status::away);
   users.up(ann, session_id{1}, here, true);
   // Ann disconnects before any request has started her presence actor.
@@ -145,7 +167,8 @@ TEST_CASE("a user who is shown as online without sessions gets an actor that "
 }
 
 TEST_CASE("sessions of a lost node are dropped unless it reports them again") {
-  table users;
+  presence_directory directory;
+  table users{directory};
   users.up(ann, session_id{1}, here, false);
   users.up(ann, session_id{2}, there, false);
   users.up(bob, session_id{3}, there, false);

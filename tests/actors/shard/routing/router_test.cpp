@@ -13,8 +13,6 @@ using namespace caucus::test;
 namespace {
 
 struct shard_script {
-  std::vector<std::vector<std::string>> asked;
-  errc presence_error = errc::none;
   int calls = 0;
 };
 
@@ -36,7 +34,10 @@ public:
       },
       [this](const session_up&) { ++script_->calls; },
       [this](const session_down&) { ++script_->calls; },
-      [this](const presence_query& query) { return presence(query); },
+      [this](const presence_query&) {
+        ++script_->calls;
+        return std::vector<frame::presence_row>{};
+      },
       no_leadership,
       no_told,
       no_slow_down,
@@ -56,19 +57,6 @@ private:
     return frame::reply{frame::done{}};
   }
 
-  caf::result<std::vector<frame::presence_row>>
-  presence(const presence_query& query) {
-    script_->asked.push_back(names(query.users));
-    if (script_->presence_error != errc::none)
-      return caf::make_error(script_->presence_error);
-    std::vector<frame::presence_row> rows;
-    for (const auto& user : query.users) {
-      CHECK(shard_of(user).value() == id_);
-      rows.push_back({user, presence_status::online, 1});
-    }
-    return rows;
-  }
-
   std::uint16_t id_;
   std::shared_ptr<shard_script> script_;
 };
@@ -82,8 +70,10 @@ struct with_router : fake_node {
     other->actors.replicas = services->actors.replicas;
     other->actors.readers = services->actors.readers;
     router = keep(spawn_router(system(), other));
-    for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+    for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
+      other->status.presence.set_serving(shard_id{i}, true);
       tell(router, leadership{shard_id{i}, true, true, log_term{1}});
+    }
     run();
   }
 
@@ -118,12 +108,38 @@ TEST_CASE_FIXTURE(with_router, "calls go to the shard of their user") {
       router, user_call{user, session_id{1}, frame::conv_list{}}));
 }
 
-TEST_CASE_FIXTURE(with_router, "presence is collected from all shards") {
+TEST_CASE_FIXTURE(with_router, "local presence needs no message to a shard") {
+  for (const auto& user : people(300)) {
+    other->status.presence.assign(user, 1);
+    other->status.presence.update({user, presence_status::online}, 1);
+  }
   const auto rows = ask<std::vector<frame::presence_row>>(
     router, presence_query{people(300)});
   REQUIRE(rows);
   CHECK(rows->size() == 300);
-  CHECK(shard_log->asked.size() == limits::shard_count);
+  CHECK(shard_log->calls == 0);
+}
+
+TEST_CASE_FIXTURE(with_router, "a presence query asks each other node once") {
+  std::size_t requests = 1;
+  SUBCASE("after the upgrade") {}
+  SUBCASE("but each shard while the node may run 1.0.0") {
+    other->settings.folder_version = version_1_0;
+    requests = 10;
+  }
+  const auto link = std::make_shared<record>();
+  link->answer = [](const caf::message&) {
+    return caf::make_message(std::vector<frame::presence_row>(1));
+  };
+  other->actors.links.put(
+    node_id{5}, caf::actor_cast<link_actor>(spawn<recorder>("link", link)));
+  for (std::uint16_t i = 0; i < 10; ++i)
+    tell(router, leader_change{shard_id{i}, log_term{2}, node_id{5}, true});
+  const auto rows = ask<std::vector<frame::presence_row>>(
+    router, presence_query{people(300)});
+  REQUIRE(rows);
+  CHECK(rows->size() == requests);
+  CHECK(link->all<presence_query>().size() == requests);
 }
 
 TEST_CASE_FIXTURE(with_router, "a presence query without users asks no shard") {
@@ -131,12 +147,12 @@ TEST_CASE_FIXTURE(with_router, "a presence query without users asks no shard") {
     = ask<std::vector<frame::presence_row>>(router, presence_query{});
   REQUIRE(rows);
   CHECK(rows->empty());
-  CHECK(shard_log->asked.empty());
+  CHECK(shard_log->calls == 0);
 }
 
 TEST_CASE_FIXTURE(with_router,
-                  "a presence query fails if one shard does not answer") {
-  shard_log->presence_error = errc::unavailable;
+                  "a presence query fails if one shard has stopped serving") {
+  other->status.presence.set_serving(shard_of(user_id{"user3"}), false);
   const auto rows
     = ask<std::vector<frame::presence_row>>(router, presence_query{people(10)});
   REQUIRE(!rows);

@@ -1,5 +1,5 @@
 // Scatter-gather for queries that span several nodes.
-#include "actors/shard/routing/scatter_gather.hpp"
+#include "actors/reading/scatter_gather.hpp"
 
 #include "actors/reading/lists/list_pages.hpp"
 #include "actors/reading/partial_answers.hpp"
@@ -7,7 +7,6 @@
 #include "model/limits.hpp"
 
 #include <functional>
-#include <map>
 #include <type_traits>
 
 namespace caucus {
@@ -15,7 +14,7 @@ namespace caucus {
 namespace {
 
 /// Fails if any request fails: a partial result would wrongly show users as
-/// offline or nonexistent.
+/// nonexistent.
 template <class Whole, class Part>
 task<Whole> gather(std::vector<task<Part>> requests,
                    std::function<Whole(std::vector<Part>)> merge) {
@@ -46,18 +45,18 @@ auto ask_for_part(caf::scheduled_actor* self, const Receiver& node,
 } // namespace
 
 template <class Whole, class Part, class Item, class Make, class Merge>
-caf::result<Whole> scatter_gather::scatter(const std::vector<Item>& items,
-                                           Make make, Merge merge) {
+task<Whole> scatter_gather::scatter(const std::vector<Item>& items, Make make,
+                                    Merge merge) {
   auto asked = group_by_node(items, [this](const Item& item) {
     if constexpr (std::is_same_v<Item, shard_id>)
-      return leaders_.server(item);
+      return actors_.leaders.server(item);
     else if constexpr (requires { item.conv; })
-      return leaders_.server(shard_of(item.conv));
+      return actors_.leaders.server(shard_of(item.conv));
     else
-      return leaders_.server(shard_of(item));
+      return actors_.leaders.server(shard_of(item));
   });
   if (asked.lacks_node)
-    return caf::make_error(errc::unavailable);
+    return failed_task<Whole>(error_with(errc::unavailable));
   const auto nodes = asked.nodes;
   auto parts = std::move(asked.parts);
   auto finish
@@ -78,11 +77,10 @@ caf::result<Whole> scatter_gather::scatter(const std::vector<Item>& items,
         });
     requests.push_back(ask_for_part(self_, target, std::move(query)));
   }
-  return respond_with(
-    self_, gather<Whole, Part>(std::move(requests), std::move(finish)));
+  return gather<Whole, Part>(std::move(requests), std::move(finish));
 }
 
-caf::result<std::vector<user_id>> scatter_gather::ask(const find_users& query) {
+task<std::vector<user_id>> scatter_gather::ask(const find_users& query) {
   return scatter<std::vector<user_id>, std::vector<user_row>>(
     query.users,
     [&](auto part) {
@@ -93,11 +91,11 @@ caf::result<std::vector<user_id>> scatter_gather::ask(const find_users& query) {
     });
 }
 
-caf::result<frame::reply> scatter_gather::ask(const read_list& query) {
+task<frame::reply> scatter_gather::ask(const read_list& query) {
   if (!has_valid_cursor(query))
-    return caf::make_error(
-      errc::bad_request,
-      std::string{"the cursor must be the `next` value from a previous page"});
+    return failed_task<frame::reply>(
+      error_with(errc::bad_request,
+                 "the cursor must be the `next` value from a previous page"));
   return scatter<frame::reply, list_part>(
     shards_to_ask(query),
     [&query](auto led) { return narrow_to_shards(query, std::move(led)); },
@@ -106,8 +104,7 @@ caf::result<frame::reply> scatter_gather::ask(const read_list& query) {
     });
 }
 
-caf::result<std::vector<user_id>>
-scatter_gather::ask(const read_members& query) {
+task<std::vector<user_id>> scatter_gather::ask(const read_members& query) {
   return scatter<std::vector<user_id>, std::vector<user_id>>(
     query.convs,
     [&](auto part) {
@@ -118,7 +115,7 @@ scatter_gather::ask(const read_members& query) {
     });
 }
 
-caf::result<std::vector<frame::conv_summary>>
+task<std::vector<frame::conv_summary>>
 scatter_gather::ask(const read_summaries& query) {
   using rows = std::vector<frame::conv_summary>;
   return scatter<rows, rows>(
@@ -132,11 +129,11 @@ scatter_gather::ask(const read_summaries& query) {
     });
 }
 
-caf::result<sync_rows> scatter_gather::ask(const read_sync& query) {
+task<sync_rows> scatter_gather::ask(const read_sync& query) {
   auto memberships = query.memberships;
   if (!query.positions.empty())
     std::erase_if(memberships, [this](const membership_row& membership) {
-      return !leaders_.server(shard_of(membership.conv));
+      return !actors_.leaders.server(shard_of(membership.conv));
     });
   return scatter<sync_rows, sync_rows>(
     memberships,
@@ -148,29 +145,6 @@ caf::result<sync_rows> scatter_gather::ask(const read_sync& query) {
     [memberships](const auto& asked, auto found) {
       return merge_sync(asked, memberships, std::move(found));
     });
-}
-
-caf::result<scatter_gather::presence_rows>
-scatter_gather::ask(const presence_query& query) {
-  std::map<shard_id, presence_query> parts;
-  for (const auto& user : query.users)
-    parts[shard_of(user)].users.push_back(user);
-  const auto merge = [](std::vector<presence_rows> found) {
-    presence_rows all;
-    for (const auto& part : found)
-      all.insert(all.end(), part.begin(), part.end());
-    return all;
-  };
-  std::vector<task<presence_rows>> requests;
-  for (auto& [shard, part] : parts)
-    requests.push_back(caucus::ask(
-      self_,
-      find_receiver<presence_rows, presence_query>(
-        actors_, leaders_.server(shard),
-        [this, index = shard.value()] { return actors_.shards.at(index); }),
-      std::move(part)));
-  return respond_with(
-    self_, gather<presence_rows, presence_rows>(std::move(requests), merge));
 }
 
 } // namespace caucus
