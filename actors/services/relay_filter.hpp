@@ -27,8 +27,9 @@ public:
   /// Returns the relays that have no receiver for the event.
   [[nodiscard]] relay_bits find_skipped(const fan_out& event) const {
     auto skipped = filtered_.load();
-    // Each relay maintains its own rosters of large groups from these events.
-    if (skipped == 0 || event.group || event.joins || event.leaves)
+    // Each relay tracks the members of large groups, and all profile changes.
+    if (skipped == 0 || event.group || event.joins || event.leaves
+        || event.about.is_profile)
       return 0;
     const auto include = [&](std::string_view channel) {
       if (skipped != 0)

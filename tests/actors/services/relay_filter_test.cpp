@@ -36,6 +36,9 @@ TEST_CASE("an event skips a relay after its last receiver has unsubscribed") {
   CHECK(filter.find_skipped(event) == 0);
   relay.remove(channel);
   CHECK(filter.find_skipped(event) == relay_filter::bit_of(2));
+  auto profile = event;
+  profile.about.is_profile = true;
+  CHECK(filter.find_skipped(profile) == 0);
   event.group.emplace();
   CHECK(filter.find_skipped(event) == 0);
 }
