@@ -49,7 +49,8 @@ caucus_library(outbound PUBLIC caucus_model
                        nlohmann_json::nlohmann_json PkgConfig::libxml)
 caucus_library(search PUBLIC caucus_storage
                PRIVATE PkgConfig::sqlite unistring)
-caucus_library(backup PUBLIC caucus_storage caucus_files PRIVATE PkgConfig::sodium)
+caucus_library(backup PUBLIC caucus_storage caucus_files
+               PRIVATE PkgConfig::sodium PkgConfig::libzstd)
 target_precompile_headers(caucus_model PRIVATE <model/log/command.hpp> <atomic>
                           <chrono> <deque> <filesystem> <functional> <map>
                           <memory> <mutex> <random> <set> <thread>)

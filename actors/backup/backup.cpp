@@ -58,17 +58,17 @@ public:
     std::vector<decltype(request_freeze({}))> requests;
     for (const auto& [node, source] : sources_)
       requests.push_back(request_freeze(source));
-    std::vector<std::vector<cluster::raft_group_copy>> copies;
+    copies_.clear();
     for (auto& request : requests)
       request.receive(
         [&](const store_copy& copy) {
-          copies.push_back(copy.groups);
+          copies_.push_back(copy.groups);
           draft.horizon_ms = std::max(draft.horizon_ms, copy.horizon_ms);
         },
         // If a node fails, its shards are read from other replicas, or listed
         // as possibly stale in `draft.behind`.
-        [&](const caf::error&) { copies.emplace_back(); });
-    best_ = cluster::best_copies(copies);
+        [&](const caf::error&) { copies_.emplace_back(); });
+    best_ = cluster::best_copies(copies_);
     std::set<shard_id> absent;
     for (std::uint16_t i = 0; i < best_.size(); ++i) {
       if (!best_[i].from)
@@ -80,8 +80,35 @@ public:
   }
 
   storage::frozen_page read(const storage::frozen_query& query) {
-    const auto& [node, source]
-      = sources_.at(best_.at(query.shard.value()).from.value());
+    const auto best = best_.at(query.shard.value()).from.value();
+    auto page = read_from(best, query);
+    if (query.log_from == log_index{})
+      return page;
+    // A new or restarted replica may lack entries that another replica retains.
+    const auto has_applied = [&query](const cluster::raft_group_copy& copy) {
+      return copy.shard == query.shard && copy.applied >= query.log_from;
+    };
+    for (std::size_t i = 0; i < copies_.size() && page.entries.empty(); ++i)
+      if (i != best && std::ranges::any_of(copies_[i], has_applied))
+        page.entries = read_from(i, query).entries;
+    return page;
+  }
+
+  /// Sends the hold to all nodes, and waits for those that took a snapshot. A
+  /// node that misses the hold retains more entries than necessary.
+  void announce(const log_hold& hold) {
+    for (std::size_t i = 0; i < sources_.size(); ++i) {
+      auto request
+        = self_->request(sources_[i].second, limits::backup_answer_time, hold);
+      if (!copies_[i].empty())
+        request.receive([] {}, [](const caf::error&) {});
+    }
+  }
+
+private:
+  storage::frozen_page read_from(std::size_t index,
+                                 const storage::frozen_query& query) {
+    const auto& [node, source] = sources_.at(index);
     storage::frozen_page page;
     caf::error error;
     self_
@@ -89,14 +116,16 @@ public:
                 read_frozen{actors_.node, query})
       .receive([&page](storage::frozen_page& got) { page = std::move(got); },
                [&error](const caf::error& why) { error = why; });
-    if (error)
-      throw std::runtime_error{
-        "node " + std::to_string(node.value()) + ": "
-        + (text_of(error).empty() ? "no response" : text_of(error))};
-    return page;
+    if (!error)
+      return page;
+    const auto problem
+      = "node " + std::to_string(node.value()) + ": "
+        + (text_of(error).empty() ? "no response" : text_of(error));
+    if (error == errc::conflict)
+      throw backups::snapshot_lost{problem};
+    throw std::runtime_error{problem};
   }
 
-private:
   void add_source(node_id node, const auto& handle) {
     sources_.emplace_back(node, caf::actor_cast<caf::actor>(handle));
   }
@@ -104,7 +133,8 @@ private:
   caf::scoped_actor self_;
   const actor_registry& actors_;
   std::vector<std::pair<node_id, caf::actor>> sources_;
-  std::vector<cluster::best_copy> best_; // by shard
+  std::vector<std::vector<cluster::raft_group_copy>> copies_; // by source
+  std::vector<cluster::best_copy> best_;                      // by shard
 };
 
 std::string describe_gaps(const backups::written_backup& backup) {
@@ -154,6 +184,7 @@ public:
 
   backup_actor::behavior_type make_behavior() {
     return {[this](const back_up& request) { return run_now(request); },
+            [this](const back_up_early& request) { run_early(request); },
             [this](caf::tick_atom) { tick(); }};
   }
 
@@ -181,7 +212,14 @@ private:
     return report;
   }
 
+  void run_early(const back_up_early& request) {
+    needed_after_ = std::max(needed_after_, request.after);
+    if (mono_now(self_) >= retry_at_)
+      tick();
+  }
+
   void tick() {
+    timer_.ticked(mono_now(self_));
     if (!deps_.target || services_.status.stopping)
       return;
     // A node is quarantined if its data directory was rolled back. It must not
@@ -195,9 +233,8 @@ private:
       = (!map || map->format.version == 0
          || services_.status.shards_ready < limits::shard_count)
         && mono_now(self_) - *started_ < in_ms(limits::backup_start_wait);
-    const std::chrono::milliseconds wait{
-      is_starting ? in_ms(limits::control_tick) : run_if_due()};
-    self_->delayed_send(self_, wait, caf::tick_atom_v);
+    const auto wait = is_starting ? in_ms(limits::control_tick) : run_if_due();
+    timer_.arm(self_, mono_now(self_) + wait);
   }
 
   /// Runs a backup if one is due. Returns the milliseconds until this function
@@ -214,17 +251,23 @@ private:
       }
       const auto claimed = read_claim(target);
       const auto now = services_.now();
-      const auto due = deps_.rules.find_due_time(newest, claimed, node(), now);
+      const bool is_early
+        = newest && leading_number(newest->name()) <= needed_after_;
+      const auto due = deps_.rules.find_due_time(
+        is_early ? std::nullopt : newest, claimed, node(), now);
       if (due > now)
         return due - now;
       if (run(deps_.target).is_complete) {
         failures_in_a_row_ = 0;
+        needed_after_ = 0;
         return 0;
       }
     } catch (const std::exception& why) {
       note_problem(note_failure(why));
     }
-    return deps_.rules.retry_ms(++failures_in_a_row_);
+    const auto backoff = deps_.rules.retry_ms(++failures_in_a_row_);
+    retry_at_ = mono_now(self_) + backoff;
+    return backoff;
   }
 
   static backups::claim read_claim(backups::repository& target) {
@@ -241,7 +284,7 @@ private:
     backup_report report{store->url()};
     claimed_ms_ = services_.now();
     try {
-      const auto backup = write(target, store == deps_.target);
+      const auto backup = write(target, store);
       report.name = backup.written.name();
       report.is_complete = backup.written.is_complete();
       report.problem = describe_gaps(backup);
@@ -267,7 +310,9 @@ private:
     return report;
   }
 
-  backups::written_backup write(backups::repository& target, bool is_regular) {
+  backups::written_backup write(backups::repository& target,
+                                const files::object_store_ptr& store) {
+    const bool is_regular = store == deps_.target;
     const auto map = services_.settings.map.get();
     if (!map || map->format.version == 0)
       throw std::runtime_error{"this node is still starting"};
@@ -285,7 +330,29 @@ private:
     const backups::source from{
       std::bind_front(&frozen_cluster::read, &frozen), *services_.file_store,
       services_.now, [&] { on_progress(target, is_regular); }, freeze};
-    return backups::write_backup(target, from, {.writer = node()}, deps_.rules);
+    auto backup
+      = backups::write_backup(target, from, {.writer = node()}, deps_.rules);
+    if (const auto hold = make_hold(target, store->url(), backup))
+      frozen.announce(*hold);
+    return backup;
+  }
+
+  /// Returns nullopt if the next backup will build on another node's concurrent
+  /// backup, or if the cluster version has no log holds.
+  std::optional<log_hold>
+  make_hold(backups::repository& target, const std::string& url,
+            const backups::written_backup& backup) const {
+    if (services_.settings.cluster_version() < version_1_1)
+      return std::nullopt;
+    const auto names = target.list_manifests();
+    if (names.empty() || names.back() != backup.written.name())
+      return std::nullopt;
+    log_hold hold{stable_hash(url), node(), backup.applied, services_.now()};
+    hold.from.resize(limits::shard_count); // omits the control group
+    if (deps_.target && deps_.target->url() == url)
+      hold.number = leading_number(names.back());
+    hold.replaces = backups::writers_of(names);
+    return hold;
   }
 
   /// Retakes the snapshots until every shard has a leader, or the deadline
@@ -294,12 +361,13 @@ private:
   std::set<shard_id> freeze_with_leaders(frozen_cluster& frozen,
                                          backups::manifest& draft) {
     const auto deadline = mono_now(self_) + in_ms(limits::backup_leader_wait);
-    for (;;) {
+    for (auto pause = limits::backup_leader_pause;; pause *= 2) {
       auto absent = frozen.freeze(*services_.settings.map.get(), draft);
-      if (draft.behind.empty() || mono_now(self_) >= deadline)
+      const std::chrono::milliseconds left{deadline - mono_now(self_)};
+      if (draft.behind.empty() || left.count() <= 0)
         return absent;
       throw_if_stopping();
-      std::this_thread::sleep_for(limits::backup_leader_pause);
+      std::this_thread::sleep_for(std::min(pause, left));
     }
   }
 
@@ -370,6 +438,9 @@ private:
   std::optional<mono_ms> started_;
   unix_ms claimed_ms_ = 0;
   unsigned failures_in_a_row_ = 0;
+  mono_ms retry_at_ = 0;
+  std::uint64_t needed_after_ = 0; // see `back_up_early`
+  tick_timer timer_;
 };
 
 } // namespace

@@ -1,18 +1,25 @@
-// Holds one read snapshot for each node that is running a backup.
+// Holds one read snapshot for each node that is running a backup, and the
+// Raft log entries that the next backups need.
 #include "actors/backup/backup_source.hpp"
 
+#include "actors/backup/log_holds.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/sequencer/sequencer.hpp"
 #include "actors/services/requests.hpp"
 #include "model/limits.hpp"
 #include "model/limits/backups.hpp"
+#include "support/codec.hpp"
 
+#include <algorithm>
 #include <map>
+#include <set>
 
 namespace caucus {
 
 namespace {
+
+constexpr std::string_view log_holds_fact = "log_holds";
 
 class backup_source_state : actor_scoped {
 public:
@@ -20,13 +27,24 @@ public:
 
   backup_source_state(backup_source_actor::pointer self, services_ptr services,
                       storage::database* db)
-    : self_(self), services_(std::move(services)), db_(*db) {}
+    : self_(self), services_(std::move(services)), db_(*db) {
+    std::vector<log_hold> stored;
+    // Losing the holds costs at most a full backup.
+    if (from_bytes(db_.node().get(log_holds_fact).value_or(""), stored))
+      for (const auto& hold : stored)
+        holds_.put(hold);
+    publish_holds();
+  }
 
   backup_source_actor::behavior_type make_behavior() {
+    start_timer();
     return {[this](const freeze_store& request) {
               return respond_with(self_, freeze(request));
             },
             [this](const read_frozen& request) { return read(request); },
+            [this](const log_hold& hold) { store_hold(hold); },
+            [this](const truncation_notice& notice) { prepare(notice); },
+            [this](const revoke_backup_snapshots&) { revoke(); },
             [this](caf::tick_atom) { expire(); }};
   }
 
@@ -36,13 +54,21 @@ private:
     mono_ms used = 0;
   };
 
+  struct noticed_purge {
+    log_index through;
+    mono_ms since = 0;
+  };
+
   /// Queries leadership before taking the snapshot, so that the snapshot
   /// contains every write that those leaders had acknowledged.
   task<store_copy> freeze(freeze_store request) {
     leases_.erase(request.reader);
     store_copy copy;
-    if (request.releases)
+    if (request.releases) {
+      holds_.release_if(std::bind_front(is_in_progress, request.reader));
+      publish_holds();
       co_return copy;
+    }
     leases_[request.reader].used = mono_now(self_);
     start_timer();
     const auto statuses = AWAIT(read_statuses());
@@ -57,6 +83,7 @@ private:
           applied != log_index{})
         copy.groups.push_back(
           {shard_id{i}, applied, statuses[i].term, statuses[i].serves});
+    hold_during_backup(request.reader, copy);
     copy.horizon_ms = load_high_water_mark(db_.node()).value_or(0);
     co_return copy;
   }
@@ -80,37 +107,157 @@ private:
     const auto held = leases_.find(request.reader);
     if (held == leases_.end() || !held->second.store)
       return error_with(errc::conflict,
-                        "the node was unavailable during the backup");
+                        "the node has released its backup snapshot");
     held->second.used = mono_now(self_);
     storage::frozen_page page;
     if (const auto status = held->second.store->read(request.query, page);
         !status.ok())
       return error_with(errc::conflict, status.error);
+    if (page.entries.empty())
+      page.entries = holds_.read(request.query.shard, request.query.log_from,
+                                 page.state.index);
     return page;
   }
 
+  void revoke() {
+    for (auto& [reader, held] : leases_)
+      held.store.reset();
+  }
+
+  // -- retaining the Raft log -------------------------------------------------
+
+  static bool is_in_progress(node_id writer, const log_hold& hold) {
+    return hold.destination == 0 && hold.writer == writer;
+  }
+
+  /// Retains the entries that are written during a long first backup.
+  void hold_during_backup(node_id writer, const store_copy& copy) {
+    if (services_->settings.cluster_version() < version_1_1
+        || std::ranges::any_of(holds_.all(),
+                               std::bind_front(is_in_progress, writer)))
+      return;
+    log_hold hold{.writer = writer, .at_ms = services_->now()};
+    hold.from.resize(limits::shard_count);
+    for (const auto& group : copy.groups)
+      if (group.shard != control_shard)
+        hold.from.at(group.shard.value()) = group.applied;
+    holds_.put(hold);
+    publish_holds();
+  }
+
+  void store_hold(const log_hold& hold) {
+    holds_.put(hold);
+    if (hold.number != 0)
+      asked_.erase(hold.writer);
+    publish_holds();
+    auto finished = holds_.all();
+    std::erase_if(finished, [](auto& one) { return one.destination == 0; });
+    // After a failure, a restart finds older holds, which retain more entries.
+    (void)db_.node().put(log_holds_fact, to_bytes(finished));
+    start_timer();
+  }
+
+  void publish_holds() {
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+      services_->status.held_log[i] = holds_.first_held(shard_id{i}).value();
+  }
+
+  /// The purger repeats its notice until the log is truncated.
+  void prepare(const truncation_notice& notice) {
+    const auto shard = notice.shard;
+    if (!notice.is_purge) {
+      request_backups(notice);
+      return;
+    }
+    auto& purge = purges_[shard];
+    if (std::exchange(purge.through, notice.through) != notice.through)
+      purge.since = mono_now(self_);
+    if (mono_now(self_) - purge.since < in_ms(limits::backup_before_purge_time)
+        && request_backups(notice))
+      return;
+    holds_.save(shard, notice.through, [&](log_index from, log_index to) {
+      std::vector<log_entry> entries;
+      if (!db_.log()
+             .read(shard, from, to, limits::backup_page_bytes, entries)
+             .ok())
+        entries.clear(); // a full backup does not need the log
+      return entries;
+    });
+    publish_holds();
+    self_->send(services_->actors.replicas.at(shard.value()),
+                cut_log{notice.through});
+  }
+
+  /// Requests a backup to each scheduled destination that lacks the entries.
+  /// Returns whether such a request is in flight.
+  bool request_backups(const truncation_notice& notice) {
+    bool is_in_flight = false;
+    for (const auto& hold : holds_.all()) {
+      if (hold.number == 0 || !hold.covers(notice.shard, notice.through))
+        continue;
+      if (asked_.insert(hold.writer).second) {
+        if (const auto link = services_->actors.links.find(hold.writer))
+          request_backup(link, hold);
+        else // the writer is this node, or this node must take over
+          request_backup(services_->actors.backup, hold);
+      }
+      is_in_flight = open_requests_ > 0;
+    }
+    return is_in_flight;
+  }
+
+  template <class Handle>
+  void request_backup(const Handle& writer, const log_hold& hold) {
+    ++open_requests_;
+    self_
+      ->request(writer, caf::timespan{limits::backup_before_purge_time},
+                back_up_early{hold.number})
+      .then([this] { --open_requests_; },
+            // The writer reports and retries a failed backup.
+            [this](const caf::error&) { --open_requests_; });
+  }
+
+  // -- expiry -----------------------------------------------------------------
+
   /// Releases abandoned snapshots, for example after the node that was running
-  /// the backup has crashed. An open snapshot keeps deleted messages on disk.
+  /// the backup has crashed. An open snapshot keeps obsolete files on disk.
   void expire() {
-    has_timer_ = false;
+    timer_.ticked(mono_now(self_));
     std::erase_if(leases_, [this](const auto& held) {
       return !services_->actors.reaches(held.first)
              || mono_now(self_) - held.second.used
                   > in_ms(limits::backup_frozen_idle_max);
     });
+    const bool has_space = services_->status.has_space_for_uploads;
+    if (std::exchange(had_space_, has_space) && !has_space)
+      revoke();
+    // After `backup_full_interval`, every shard needs a full backup anyway.
+    holds_.release_if([this](const log_hold& hold) {
+      return (hold.destination == 0 && !services_->actors.reaches(hold.writer))
+             || std::abs(services_->now() - hold.at_ms)
+                  > in_ms(limits::backup_full_interval);
+    });
+    publish_holds();
     start_timer();
   }
 
   void start_timer() {
-    if (!leases_.empty() && !std::exchange(has_timer_, true))
-      self_->delayed_send(self_, limits::control_tick, caf::tick_atom_v);
+    if (!leases_.empty())
+      timer_.arm(self_, mono_now(self_) + in_ms(limits::control_tick));
+    else if (!holds_.all().empty())
+      timer_.arm(self_, mono_now(self_) + in_ms(limits::backup_hold_poll));
   }
 
   backup_source_actor::pointer self_;
   services_ptr services_;
   storage::database& db_;
   std::map<node_id, lease> leases_; // by reader
-  bool has_timer_ = false;
+  log_holds holds_;
+  std::map<shard_id, noticed_purge> purges_;
+  std::set<node_id> asked_; // writers asked since their last successful backup
+  std::size_t open_requests_ = 0;
+  bool had_space_ = true;
+  tick_timer timer_;
 };
 
 } // namespace

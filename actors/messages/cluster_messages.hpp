@@ -433,6 +433,49 @@ struct read_frozen {
   storage::frozen_query query;
 };
 
+/// Asks a node to retain the Raft log entries that the next backup to one
+/// destination needs. Sent after each backup, and stored by the receiver.
+struct log_hold {
+  static constexpr version_number added_in = 4;
+
+  /// A hash of the destination's URL, or 0 for a backup in progress.
+  std::uint64_t destination = 0;
+  node_id writer{};
+  /// By shard: the last entry in the backup, or 0 to retain nothing. The next
+  /// backup reads this entry again, to detect a rollback.
+  std::vector<log_index> from{};
+  unix_ms at_ms = 0;
+  /// The backup's number if the destination is `--backup-to`, and otherwise 0.
+  std::uint64_t number = 0;
+  /// The nodes that write to the same destination. The URL does not show this,
+  /// because a path can be a shared or a local directory.
+  std::vector<node_id> replaces{};
+
+  [[nodiscard]] bool covers(shard_id shard, log_index entry) const {
+    return shard.value() < from.size() && from[shard.value()] != log_index{}
+           && from[shard.value()] <= entry;
+  }
+};
+
+/// Requests an early backup to `--backup-to`, unless a backup with a higher
+/// number than `after` exists.
+struct back_up_early {
+  static constexpr version_number added_in = 4;
+
+  std::uint64_t after = 0;
+};
+
+/// Announces that a shard's Raft log will be truncated up to `through`. Never
+/// sent to another node.
+struct truncation_notice {
+  shard_id shard;
+  log_index through;
+  bool is_purge = false; // the receiver must send `cut_log` to the replica
+};
+
+/// Releases this node's backup snapshots. Never sent to another node.
+struct revoke_backup_snapshots {};
+
 /// Sends this node's signing keys (`token.key`) to a peer's controller, which
 /// responds once it has persisted them.
 struct store_token_keys {

@@ -608,7 +608,15 @@ void live_replica::snapshot_written(const snapshot_meta& meta) {
   if (!tables_.taken(meta.index))
     return;
   const auto now = mono_now(self_);
-  const auto trailing = retention_.trailing(meta.index, alone(), now);
+  const auto& status = services_->status;
+  const log_index held{status.space_level == disk_space_level::enough
+                         ? status.held_log.at(shard_.value()).load()
+                         : 0};
+  if (held != log_index{})
+    self_->send(
+      services_->actors.backup_source,
+      truncation_notice{shard_, retention_.backup_target(meta.index)});
+  const auto trailing = retention_.trailing(meta.index, alone(), now, held);
   carry_out(raft_.snapshot_taken(meta, trailing, now));
   if (meta.index.value() <= trailing)
     return;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/limits.hpp"
+#include "model/limits/backups.hpp"
 #include "model/log/log.hpp"
 #include "model/time.hpp"
 
@@ -24,11 +25,14 @@ struct log_bounds {
   std::uint64_t every_bytes = limits::snapshot_every_bytes;
   std::chrono::milliseconds keep_time = limits::log_keep_time;
   std::chrono::milliseconds keep_timeout = limits::log_keep_timeout;
+  std::uint64_t backup_entries = limits::backup_log_entries;
+  std::uint64_t backup_bytes = limits::backup_log_bytes;
 };
 
 /// Decides when to take a snapshot, and how much of the Raft log to retain. The
 /// log must let a follower catch up after minutes of downtime. More is retained
-/// for a lagging follower while it makes progress, for at most `keep_time`.
+/// for a lagging follower while it makes progress, for at most `keep_time`,
+/// and for the next backup.
 ///
 /// Entries loaded at startup have an unknown size and count as 0 bytes, so the
 /// log can temporarily reach twice its byte limit.
@@ -40,7 +44,8 @@ public:
     bytes_ += entry.payload->size();
     if (marks_.empty() || bytes_ - marks_.back().bytes >= mark_bytes)
       marks_.push_back({entry.index.value(), bytes_});
-    const auto keep = bounds_.trailing_bytes + 2 * bounds_.every_bytes;
+    const auto keep = std::max(bounds_.trailing_bytes, bounds_.backup_bytes)
+                      + 2 * bounds_.every_bytes;
     while (marks_.size() > 2 && bytes_ - marks_[1].bytes > keep)
       marks_.pop_front();
   }
@@ -76,14 +81,19 @@ public:
 
   /// Returns how many Raft log entries to retain, counting back from the
   /// snapshot index. `alone` means that the Raft group has no followers.
+  /// `held` is the first entry that backups need, or 0.
   [[nodiscard]] std::uint64_t trailing(log_index snapshot, bool alone,
-                                       mono_ms now) {
+                                       mono_ms now, log_index held = {}) {
     const auto count
       = alone ? bounds_.trailing_entries_alone : bounds_.trailing_entries;
     const auto at = snapshot.value();
-    const auto usual = std::min(
-      at + 1, std::max(at > count ? at - count + 1 : 1, first_by_bytes()));
+    const auto usual = first_within(at, count, bounds_.trailing_bytes);
     auto first = usual;
+    if (held != log_index{}) {
+      const auto limit
+        = first_within(at, bounds_.backup_entries, bounds_.backup_bytes);
+      first = std::min(first, std::max(held.value(), limit));
+    }
     for (auto& [who, one] : followers_) {
       if (one.match.value() + 1 >= usual) {
         one.behind_since.reset();
@@ -96,6 +106,14 @@ public:
         first = std::min(first, one.match.value() + 1);
     }
     return at + 1 - first;
+  }
+
+  /// Returns the entry that backups should have passed by now, so that the log
+  /// stays well within its limits.
+  [[nodiscard]] log_index backup_target(log_index snapshot) const {
+    const auto first = first_within(
+      snapshot.value(), bounds_.backup_entries / 4, bounds_.backup_bytes / 4);
+    return log_index{first - 1};
   }
 
 private:
@@ -124,12 +142,18 @@ private:
     return bytes_ - (after == marks_.begin() ? after : std::prev(after))->bytes;
   }
 
-  /// Returns the oldest Raft log index that can be retained within the byte
-  /// limit.
-  [[nodiscard]] std::uint64_t first_by_bytes() const {
-    const auto fits = std::ranges::find_if(marks_, [this](const mark& m) {
-      return bytes_ - m.bytes <= bounds_.trailing_bytes;
-    });
+  /// Returns the oldest Raft log index that can be retained within both limits,
+  /// for a snapshot at the index `at`.
+  [[nodiscard]] std::uint64_t first_within(std::uint64_t at,
+                                           std::uint64_t count,
+                                           std::uint64_t bytes) const {
+    return std::min(
+      at + 1, std::max(at > count ? at - count + 1 : 1, first_by_bytes(bytes)));
+  }
+
+  [[nodiscard]] std::uint64_t first_by_bytes(std::uint64_t limit) const {
+    const auto fits = std::ranges::find_if(
+      marks_, [&](const mark& m) { return bytes_ - m.bytes <= limit; });
     // Raft log entries before the first size sample were loaded at startup;
     // their size is unknown.
     return fits == marks_.begin() ? 0 : std::prev(fits)->index + 1;

@@ -8,8 +8,10 @@
 #include "cluster/disk_health.hpp"
 #include "cluster/rollback/rollback_detector.hpp"
 #include "model/cluster/backup_status.hpp"
+#include "model/limits.hpp"
 #include "support/synchronized.hpp"
 
+#include <array>
 #include <atomic>
 #include <map>
 #include <mutex>
@@ -122,6 +124,9 @@ struct node_status {
   synchronized<lead_obstacles> obstacles;
 
   synchronized<backup_status> backups;
+  /// By Raft group: the first log entry that backups still need, or 0. Updated
+  /// in backup_source.cpp.
+  std::array<std::atomic<std::uint64_t>, limits::raft_group_count> held_log{};
 
   node_problems problems; // shown by `caucus admin status`
 

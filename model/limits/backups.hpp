@@ -18,18 +18,24 @@ inline constexpr std::size_t backup_chunk_bytes = 256 * 1024;
 inline constexpr std::size_t backup_page_bytes = 1024 * 1024;
 /// Uploaded files are split into backup objects of this size.
 inline constexpr std::size_t backup_piece_bytes = 4 * 1024 * 1024;
-/// Maximum size of any backup object. Only objects that hold lists can exceed
-/// it, which fails the backup.
+/// Maximum size of any backup object, with or without compression. Only objects
+/// that hold lists can exceed it, which fails the backup.
 inline constexpr std::size_t backup_object_bytes_max = 64 * 1024 * 1024;
-/// Maximum incremental log segments after a shard's full backup. Above this
-/// limit, a new full backup of the shard is taken.
+/// The longest time between two full backups of a shard. Only a full backup
+/// omits deleted text. This limit also bounds the log that a restore replays.
+inline constexpr std::chrono::days backup_full_interval{6};
+/// Maximum log segments recorded inline in a shard's backup index. At this
+/// limit, they move to a separate list.
+inline constexpr std::size_t backup_inline_segments_max = 64;
+/// Maximum lists of log segments per shard or, before cluster version 4,
+/// maximum segments. At the limit, the shard gets a full backup.
+inline constexpr std::size_t backup_segment_lists_max = 1024;
 inline constexpr std::size_t backup_segments_max = 256;
 /// Maximum new uploads recorded inline in a shard's backup index. Above this
 /// limit, they are merged into the shard's separate file list.
 inline constexpr std::size_t backup_new_files_max = 64;
 /// A backup's time budget for copying uploaded files, because copying delays
-/// the purging of deleted text and the backup of newer messages. The next
-/// backup copies the remaining files.
+/// the backup of newer messages. The next backup copies the remaining files.
 inline constexpr std::chrono::minutes backup_files_time{5};
 /// Each failed file read deducts this much from the backup's time budget for
 /// uploads (`backup_files_time`), so that an unreachable file store does not
@@ -39,15 +45,36 @@ inline constexpr std::chrono::minutes backup_file_failure_time{1};
 inline constexpr std::size_t backup_read_back_bytes = 4 * 1024 * 1024;
 inline constexpr std::size_t backup_read_back_objects = 64;
 
+/// Maximum Raft log entries and bytes that a replica retains for backups. A
+/// backup starts early at a quarter of either limit. Above the limit, the log
+/// is truncated, and the shard gets a full backup.
+inline constexpr std::size_t backup_log_entries = 128 * 1024;
+inline constexpr std::size_t backup_log_bytes = 128 * 1024 * 1024;
+/// A node's memory for Raft log entries that were purged before their backup.
+/// Shards whose entries do not fit get a full backup.
+inline constexpr std::size_t backup_log_memory_bytes = 128 * 1024 * 1024;
+/// Maximum backup destinations for which a node retains Raft log entries. Above
+/// this limit, the least recently used destination is dropped.
+inline constexpr std::size_t backup_holds_max = 64;
+/// How often a node looks for backup destinations that are no longer used.
+inline constexpr std::chrono::minutes backup_hold_poll{1};
+/// How long a purge lets an early backup upload the Raft log. The entries then
+/// move to memory, and no purge waits again until a backup has succeeded.
+inline constexpr std::chrono::seconds backup_before_purge_time{3};
+/// How often a backup starts one shard, if purges keep revoking its snapshots.
+/// The backup then fails, and the next backup reuses the uploaded objects.
+inline constexpr unsigned backup_shard_attempts = 16;
+
 /// Timeout for a request to another node. On timeout, the node is treated as
 /// absent, or the backup fails.
 inline constexpr std::chrono::seconds backup_answer_time{15};
 /// How long a backup waits for every shard to have a leader. After that, the
 /// backup is marked incomplete.
 inline constexpr std::chrono::seconds backup_leader_wait{5};
-/// The polling interval while a backup waits for a shard's new leader.
+/// The first pause while a backup waits for a shard's new leader. It doubles.
 inline constexpr std::chrono::milliseconds backup_leader_pause{100};
 /// A node releases a backup snapshot that has not been read for this long.
+/// The backup takes a new snapshot if it continues.
 inline constexpr std::chrono::hours backup_frozen_idle_max{1};
 /// After start-up, backups wait up to this long for all shards to have a
 /// leader.

@@ -90,6 +90,7 @@ LIBRARIES = {
     "nlohmann/json_fwd.hpp": ({CLI}, ANYWHERE),  # forward declarations only
     "rocksdb": ({"storage"}, {".cpp"}),
     "sqlite3.h": ({"storage/search"}, {".cpp"}),
+    "zstd.h": ({"storage/backup"}, {".cpp"}),
     "sodium": ({"auth"}, NOT_IN_HEADERS),
     "sodium.h": ({"support", "storage/backup", "auth"}, NOT_IN_HEADERS),
     "jwt.h": ({"auth"}, NOT_IN_HEADERS),

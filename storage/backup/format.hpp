@@ -14,13 +14,14 @@
 
 #include <compare>
 #include <string>
+#include <tuple>
 #include <vector>
 
 namespace caucus::backups {
 
 struct object_ref {
   std::uint64_t number = 0; // the backup that uploaded it; 0 if no object
-  std::string hash{};       // content hash
+  std::string hash{};       // hash of the uncompressed content
 
   auto operator<=>(const object_ref&) const = default;
 };
@@ -47,7 +48,7 @@ struct shard_index {
 
   snapshot_meta base{};
   object_ref rows{}; // an object_list of chunks, as in `storage::chunk_rows`
-  log_index purge_through{}; // `job_queue::purge_through` at `base`
+  log_index purge_through{}; // `job_queue::purge_through` at `applied`
   object_list log{};         // each is a log_segment
   log_index applied{};
   /// Hash of the Raft log entry at `applied`, or 0 if that entry had been
@@ -57,6 +58,14 @@ struct shard_index {
   file_list new_files{};
   std::vector<file_id> missing_files{}; // retried by the next backup
   std::uint64_t bytes = 0;              // total size of rows and log entries
+  /// Each is an object_list of log segments. These segments precede `log`.
+  object_list log_lists{};
+  /// When the next full backup is due. 0 means after the next purge.
+  unix_ms full_due_ms = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&shard_index::log_lists, 4},
+    added_field{&shard_index::full_due_ms, 4}};
 };
 
 struct kept_backup {

@@ -15,14 +15,29 @@ struct policy {
 
   /// Selects the backups to retain from `all`, which is sorted newest first:
   /// the newest `keep`, and the last backup of each of `keep_daily` earlier UTC
-  /// days. Only days with a backup count, so neither a long outage nor a wrong
-  /// clock deletes everything.
+  /// days. Days without a backup count only once `keep` up-to-date backups have
+  /// followed, so one backup with a wrong clock does not delete everything.
   ///
   /// A backup with lagging shards never displaces an up-to-date daily backup.
   /// The last backup before a cluster rollback is also retained, if it was
   /// taken on one of the retained days.
   [[nodiscard]] std::vector<kept_backup>
   choose_kept(const std::vector<kept_backup>& all) const;
+
+  /// The longest time between two full backups of a shard. A short retention
+  /// shortens it, so that deleted text leaves the backups sooner. 0 means that
+  /// a full backup follows each purge.
+  [[nodiscard]] unix_ms full_interval_ms() const;
+
+  /// Whether the full backup that was scheduled for `due` should be taken. Also
+  /// true if a wrong clock or an earlier policy has set `due` too far ahead.
+  [[nodiscard]] bool is_full_due(unix_ms due, unix_ms now) const;
+
+  /// Schedules the shard's next full backup, after a full backup at `now`.
+  /// `due` is the previous result, or 0. After a first backup or an outage, the
+  /// shards are staggered, so that a few of them are due each day.
+  [[nodiscard]] unix_ms schedule_full(shard_id shard, unix_ms due,
+                                      unix_ms now) const;
 
   /// How long `node` waits for another node's backup before taking over, in ms.
   /// The delay is staggered by node id, so that one node goes first.

@@ -43,6 +43,9 @@ path_set find_used(repository& target, shard_id shard,
       continue;
     const auto index = target.load<shard_index>(shard, object);
     use(index.log);
+    for (const auto& list : index.log_lists)
+      if (is_new(list))
+        use(target.load<object_list>(shard, list));
     if (is_new(index.rows))
       use(target.load<object_list>(shard, index.rows));
     if (is_new(index.files))

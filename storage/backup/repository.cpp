@@ -1,7 +1,8 @@
-// Names, encrypts and lists the objects of one cluster's backups.
+// Names, compresses, encrypts and lists the objects of one cluster's backups.
 #include "storage/backup/repository.hpp"
 
 #include "model/limits/backups.hpp"
+#include "storage/backup/compression.hpp"
 #include "storage/files/digest.hpp"
 #include "storage/files/folder.hpp"
 #include "support/codec.hpp"
@@ -19,6 +20,9 @@ namespace caucus::backups {
 namespace {
 
 constexpr std::string_view cluster_prefix = "cluster-";
+/// A compressed object is sealed as if its path had this suffix. A marker in
+/// the content would be ambiguous, because an uploaded file has any content.
+constexpr const char* compressed_suffix = ".zst";
 
 void throw_if_failed(const files::result& step) {
   if (!step.ok())
@@ -84,9 +88,22 @@ std::string repository::describe(const std::string& path) const {
 }
 
 void repository::write(const std::string& path, std::string_view bytes) {
-  const auto box = key_.seal(root_ + path, bytes);
-  if (box.size() > limits::backup_object_bytes_max)
+  upload(path, key_.seal(root_ + path, bytes));
+}
+
+void repository::write_compressed(const std::string& path,
+                                  std::string_view bytes) {
+  check_size(path, bytes.size());
+  upload(path, key_.seal(root_ + path + compressed_suffix, compress(bytes)));
+}
+
+void repository::check_size(const std::string& path, std::size_t bytes) const {
+  if (bytes > limits::backup_object_bytes_max)
     throw std::runtime_error{describe(path) + " would be too large"};
+}
+
+void repository::upload(const std::string& path, const std::string& box) {
+  check_size(path, box.size());
   throw_if_failed(store_->write(root_ + path, box));
   sent_ += box.size();
 }
@@ -110,7 +127,9 @@ std::string repository::read(const std::string& path) {
   if (found.code == files::outcome::missing)
     throw damage{describe(path), true};
   throw_if_failed(found);
-  auto bytes = key_.open(root_ + path, found.bytes);
+  const auto frame = key_.open(root_ + path + compressed_suffix, found.bytes);
+  auto bytes = frame ? decompress(*frame, limits::backup_object_bytes_max)
+                     : key_.open(root_ + path, found.bytes);
   if (!bytes)
     throw damage{describe(path), false};
   return std::move(*bytes);

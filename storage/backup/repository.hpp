@@ -47,6 +47,8 @@ public:
   [[nodiscard]] std::uint64_t sent_bytes() const noexcept { return sent_; }
 
   void write(const std::string& path, std::string_view bytes);
+  /// Release 1.0.0 reports a compressed object as corrupt.
+  void write_compressed(const std::string& path, std::string_view bytes);
   void remove(const std::string& path);
   /// Returns the sorted names in `folder`, without the temporary files
   /// directory.
@@ -82,6 +84,8 @@ public:
 
 private:
   [[nodiscard]] std::string describe(const std::string& path) const;
+  void check_size(const std::string& path, std::size_t bytes) const;
+  void upload(const std::string& path, const std::string& box);
 
   files::object_store_ptr store_;
   cluster_id cluster_;

@@ -14,6 +14,20 @@ namespace caucus::backups {
 
 namespace {
 
+/// Does not store the entries, because a restore copies only the tables.
+void replay_segments(repository& from, shard_id shard,
+                     const object_list& segments, storage::database& db) {
+  for (const auto& segment : segments) {
+    const storage::apply_request request{
+      shard, from.load<log_segment>(shard, segment).entries};
+    for (const auto& entry : request.entries)
+      if (!entry.payload)
+        throw damage{path_of(shard, segment), false};
+    std::vector<std::vector<storage::applied_entry>> applied;
+    stop_if(db.writer().apply({&request, 1}, applied).error);
+  }
+}
+
 void unpack_tables(repository& from, shard_id shard, const shard_index& index,
                    storage::database& db) {
   using staging = storage::snapshot_store::staging;
@@ -30,19 +44,9 @@ void unpack_tables(repository& from, shard_id shard, const shard_index& index,
                           .state = hard_state{index.base.term, {}},
                           .install = index.base};
   stop_if(db.log().write({&install, 1}).error);
-  for (const auto& segment : index.log) {
-    log_write job{.shard = shard,
-                  .entries = from.load<log_segment>(shard, segment).entries};
-    for (const auto& entry : job.entries) {
-      if (!entry.payload)
-        throw damage{path_of(shard, segment), false};
-      job.state = hard_state{entry.term, {}};
-    }
-    stop_if(db.log().write({&job, 1}).error);
-    const storage::apply_request request{shard, job.entries};
-    std::vector<std::vector<storage::applied_entry>> applied;
-    stop_if(db.writer().apply({&request, 1}, applied).error);
-  }
+  for (const auto& list : index.log_lists)
+    replay_segments(from, shard, from.load<object_list>(shard, list), db);
+  replay_segments(from, shard, index.log, db);
 }
 
 /// Restores one uploaded file. Returns an error message if it is corrupt.

@@ -57,12 +57,16 @@ struct backup_run {
   const policy& rules;
   std::uint64_t number = 0;
   bool needs_all_erasures = false; // the deleted accounts list must be rebuilt
+  unix_ms began_ms = 0;
+  unix_ms parent_began_ms = 0;
+  version_number version = 0; // the manifest's cluster version
   std::set<shard_id> absent{};
   bool has_rolled_back = false;
   std::string found_damage{};
   erasure_list erasures{};
   unix_ms files_left_ms = in_ms(limits::backup_files_time);
   std::string file_problem{};
+  std::vector<log_index> applied{};
 };
 
 /// Backs up one shard and updates its `shard_index`.
@@ -84,6 +88,7 @@ public:
     draft.missing_files += index_.missing_files.size();
     draft.lost_files += lost_files_;
     draft.bytes += index_.bytes;
+    run_.applied.push_back(index_.applied);
   }
 
 private:
@@ -99,14 +104,40 @@ private:
     // full backup, because its Raft log contains the file store's S3
     // credentials.
     const bool needs_base = shard_ == control_shard || run_.needs_all_erasures
-                            || purge_through != index_.purge_through
-                            || !append_log();
+                            || is_full_due(purge_through) || !append_log();
     if (needs_base)
       write_base();
+    index_.full_due_ms = next_full_due(needs_base);
     index_.purge_through = purge_through;
     index_.applied = state_.index;
     index_.applied_hash = hash_entry(state_.index);
     write_files(needs_base);
+  }
+
+  // -- scheduling full backups ------------------------------------------------
+
+  /// Release 1.0.0 has no schedule: it takes a full backup after each purge.
+  [[nodiscard]] bool has_schedule() const {
+    return run_.version >= version_1_1 && shard_ != control_shard
+           && run_.rules.full_interval_ms() > 0;
+  }
+
+  [[nodiscard]] bool is_full_due(log_index purge_through) const {
+    if (!has_schedule())
+      return purge_through != index_.purge_through || index_.full_due_ms != 0;
+    return purge_through < index_.purge_through // a rollback
+           || run_.rules.is_full_due(next_full_due(false), run_.began_ms);
+  }
+
+  [[nodiscard]] unix_ms next_full_due(bool wrote_base) const {
+    const auto due = index_.full_due_ms;
+    if (!has_schedule())
+      return 0;
+    if (wrote_base)
+      return run_.rules.schedule_full(shard_, due, run_.began_ms);
+    // A previous backup without a schedule contains no purged text.
+    return due != 0 ? due
+                    : run_.rules.schedule_full(shard_, 0, run_.parent_began_ms);
   }
 
   // -- reading data from the cluster ------------------------------------------
@@ -182,7 +213,7 @@ private:
     while (index_.applied < state_.index) {
       const auto entries
         = read({shard_, log_index{index_.applied.value() + 1}}).entries;
-      if (entries.empty() || index_.log.size() >= limits::backup_segments_max)
+      if (entries.empty() || !reserve_segment())
         return false;
       for (const auto& entry : entries)
         inspect_entry(entry);
@@ -196,6 +227,16 @@ private:
     return true;
   }
 
+  /// Returns whether another log segment may be added. Every backup uploads the
+  /// shard's index, so older segments move to lists that are uploaded once.
+  bool reserve_segment() {
+    if (run_.version < version_1_1)
+      return index_.log.size() < limits::backup_segments_max;
+    if (index_.log.size() >= limits::backup_inline_segments_max)
+      index_.log_lists.push_back(put_list(std::exchange(index_.log, {})));
+    return index_.log_lists.size() < limits::backup_segment_lists_max;
+  }
+
   /// Writes a full backup with content-defined chunking: a row's key hash and
   /// size decide whether it ends a chunk. A new row therefore changes only its
   /// own chunk, and all replicas produce the same chunks.
@@ -203,6 +244,7 @@ private:
     reuse(run_.target.load<object_list>(shard_, index_.rows));
     index_.base = state_;
     index_.log.clear();
+    index_.log_lists.clear();
     index_.bytes = 0;
     const auto layout_key = key_in(data_table::setting, setting_files);
     object_list chunks;
@@ -301,8 +343,12 @@ private:
     const auto [known, is_new]
       = numbers_.emplace(run_.target.key().hash(bytes), run_.number);
     object_ref object{known->second, known->first};
-    if (const auto path = path_of(shard_, object);
-        is_new && !was_sent(path, bytes.size()))
+    const auto path = path_of(shard_, object);
+    if (!is_new || was_sent(path, bytes.size()))
+      return object;
+    if (run_.version >= version_1_1)
+      run_.target.write_compressed(path, bytes);
+    else
       run_.target.write(path, bytes);
     return object;
   }
@@ -347,6 +393,40 @@ void write_shard(backup_run& run, shard_id shard, const object_ref& earlier,
   }
 }
 
+/// Takes the snapshots for the shards from `next` onwards.
+void freeze_from(backup_run& run, shard_id next, manifest& draft) {
+  auto behind = draft.behind;
+  run.absent = run.from.freeze(draft);
+  std::erase_if(behind, [next](shard_id shard) { return shard >= next; });
+  for (const auto shard : draft.behind)
+    if (shard >= next)
+      behind.push_back(shard);
+  draft.behind = std::move(behind);
+  run.version = std::max(run.version, draft.format.version);
+  draft.format.version = run.version;
+  if (run.needs_all_erasures && run.number > 1 && !draft.behind.empty())
+    throw std::runtime_error{
+      "the backup's list of deleted accounts is lost, and rebuilding it "
+      "requires a leader for every shard"};
+}
+
+/// If a snapshot is lost, the current shard starts again from a new snapshot,
+/// and reuses its uploaded chunks. The finished shards remain valid, because a
+/// restore reconciles shards from different times.
+void write_shards(backup_run& run, const object_list& earlier,
+                  manifest& draft) {
+  freeze_from(run, shard_id{0}, draft);
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+    for (unsigned attempt = 1; draft.shards.size() == i; ++attempt)
+      try {
+        write_shard(run, shard_id{i}, earlier.at(i), draft);
+      } catch (const snapshot_lost&) {
+        if (attempt == limits::backup_shard_attempts)
+          throw;
+        freeze_from(run, shard_id{i}, draft);
+      }
+}
+
 std::string make_name(std::uint64_t number, unix_ms now, node_id writer) {
   const std::time_t seconds = now / 1000;
   std::tm fields{};
@@ -358,6 +438,15 @@ std::string make_name(std::uint64_t number, unix_ms now, node_id writer) {
 }
 
 } // namespace
+
+std::vector<node_id> writers_of(const std::vector<std::string>& names) {
+  std::set<node_id> writers;
+  for (const auto& name : names)
+    if (const auto node
+        = parse_number<node_id::rep>(name.substr(name.rfind('-') + 1)))
+      writers.emplace(*node);
+  return {writers.begin(), writers.end()};
+}
 
 written_backup write_backup(repository& target, const source& from,
                             manifest draft, const policy& rules) {
@@ -372,17 +461,14 @@ written_backup write_backup(repository& target, const source& from,
                  rules,
                  names.empty() ? 1 : leading_number(names.back()) + 1,
                  !target.has_erasures(),
-                 from.freeze(draft)};
-  if (run.needs_all_erasures && !names.empty() && !draft.behind.empty())
-    throw std::runtime_error{
-      "the backup's list of deleted accounts is lost, and rebuilding it "
-      "requires a leader for every shard"};
+                 began,
+                 names.empty() ? 0 : parent.began_ms(),
+                 parent.format.version};
   // Reuse objects only from the newest manifest. Concurrent pruning may delete
   // those of any other.
   if (names.empty() || parent.name() != names.back())
     parent.shards.assign(limits::raft_group_count, {});
-  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
-    write_shard(run, shard_id{i}, parent.shards.at(i), draft);
+  write_shards(run, parent.shards, draft);
   if (run.has_rolled_back)
     parent.kept.at(0).precedes_rollback = true;
   draft.kept = {
@@ -391,15 +477,15 @@ written_backup write_backup(repository& target, const source& from,
     if (std::ranges::binary_search(names, earlier.name))
       draft.kept.push_back(earlier);
   draft.kept = rules.choose_kept(draft.kept);
-  draft.format.version = std::max(draft.format.version, parent.format.version);
   draft.horizon_ms = std::max(draft.horizon_ms, parent.horizon_ms);
   if (!target.key().has_key())
     draft.token_key.clear();
   if (run.needs_all_erasures || !run.erasures.empty())
     target.add_erasures(run.erasures);
+  // Manifests are not compressed, so that every release can read their version.
   target.write(manifests_folder + draft.name(), to_bytes(draft));
   return {std::move(draft), std::move(run.file_problem),
-          std::move(run.found_damage)};
+          std::move(run.found_damage), std::move(run.applied)};
 }
 
 } // namespace caucus::backups

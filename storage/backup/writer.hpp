@@ -10,18 +10,25 @@
 
 namespace caucus::backups {
 
+/// Thrown by `source::read` if a node has released its snapshot, for example
+/// for a purge.
+struct snapshot_lost : std::runtime_error {
+  using runtime_error::runtime_error;
+};
+
 /// The cluster to back up.
 struct source {
   /// Reads a batch of a shard's rows or Raft log entries, always from the same
-  /// replica. Throws if that fails.
+  /// snapshot. Throws if that fails.
   std::function<storage::frozen_page(const storage::frozen_query&)> read;
   files::file_store& uploads;
   wall_clock now;
   /// Called between steps. May throw to cancel the backup.
   std::function<void()> on_progress = [] {};
-  /// Takes the snapshots to back up. Called once, after the previous backup has
-  /// been loaded, so that the snapshots are never older than that backup. May
-  /// update the draft manifest. Returns the shards with no reachable replica.
+  /// Takes the snapshots to back up. Called after the previous backup has been
+  /// loaded, so that the snapshots are never older than that backup, and again
+  /// after `snapshot_lost`. May update the draft manifest. Returns the shards
+  /// with no reachable replica.
   std::function<std::set<shard_id>(manifest&)> freeze
     = [](manifest&) { return std::set<shard_id>{}; };
 };
@@ -31,7 +38,12 @@ struct written_backup {
   std::string file_problem{}; // why a file is missing
   /// Corruption found in earlier backups, which does not affect this backup.
   std::string found_damage{};
+  std::vector<log_index> applied{}; // the last entry of each Raft group
 };
+
+/// Returns the nodes that wrote the manifests `names`, without duplicates.
+[[nodiscard]] std::vector<node_id>
+writers_of(const std::vector<std::string>& names);
 
 /// Writes one backup. The caller sets the manifest fields `writer`, `format`,
 /// `horizon_ms` and `behind`, either in `draft` or in the callback

@@ -9,7 +9,7 @@
 #include <vector>
 
 namespace rocksdb {
-class ManagedSnapshot;
+class Iterator;
 } // namespace rocksdb
 
 namespace caucus::storage {
@@ -31,8 +31,9 @@ struct frozen_page {
   std::vector<log_entry> entries{}; // empty if they were compacted away
 };
 
-/// Holds a RocksDB snapshot, which delays purging deleted text from disk, but
-/// does not block writes. `db` must outlive this object.
+/// Holds a RocksDB iterator, because a RocksDB snapshot would stop purges from
+/// rewriting files. The iterator only delays the deletion of obsolete files.
+/// Not thread safe. `db` must outlive this object.
 class frozen_store {
 public:
   explicit frozen_store(database& db);
@@ -45,7 +46,7 @@ public:
 
 private:
   database& db_;
-  std::unique_ptr<rocksdb::ManagedSnapshot> as_of_;
+  std::unique_ptr<rocksdb::Iterator> row_;
 };
 
 } // namespace caucus::storage

@@ -1,6 +1,7 @@
-// Treats arbitrary bytes as an encrypted backup object, and as the plaintext of
-// one.
+// Treats arbitrary bytes as an encrypted backup object, as a compressed object,
+// and as plaintext.
 #include "storage/backup/cipher.hpp"
+#include "storage/backup/compression.hpp"
 #include "storage/backup/format.hpp"
 #include "support/codec.hpp"
 
@@ -24,6 +25,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   for (const auto& key : keys)
     if (key.open("a", bytes) || key.open("a", key.seal("a", bytes)) != bytes)
       std::abort();
+  constexpr std::size_t bytes_max = 64 * 1024;
+  if (decompress(bytes, bytes_max).value_or("").size() > bytes_max
+      || decompress(compress(bytes), size) != bytes)
+    std::abort();
   decode_as<manifest>(bytes);
   decode_as<shard_index>(bytes);
   decode_as<log_segment>(bytes);

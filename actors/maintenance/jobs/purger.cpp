@@ -41,8 +41,8 @@ private:
       if (store_->is_ready(task))
         ready_.push_back(task);
       else
-        self_->send(services_->actors.replicas.at(task.shard.value()),
-                    cut_log{task.through});
+        self_->send(services_->actors.backup_source,
+                    truncation_notice{task.shard, task.through, true});
     if (!ready_.empty() && ready_.size() <= before) {
       if (const auto status = store_->begin(ready_); !status.ok())
         return fail(status.error);
@@ -65,6 +65,10 @@ private:
     if (const auto status = store_->step(services_->status.stopping, now);
         !status.ok())
       return fail(status.error);
+    // Backup snapshots keep replaced files on disk. Revoke them only once per
+    // wait, because a purge can also wait a long time for a Raft snapshot.
+    if (!std::exchange(is_waiting_, now == progress::waiting) && is_waiting_)
+      self_->send(services_->actors.backup_source, revoke_backup_snapshots{});
     if (now == progress::done)
       finish();
     return now == progress::waiting ? limits::purge_poll : pause{1};
@@ -100,6 +104,7 @@ private:
   search::node_index* index_;
   std::vector<storage::purge_task> ready_;
   bool is_running_ = false;
+  bool is_waiting_ = false;
 };
 
 } // namespace

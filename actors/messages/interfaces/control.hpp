@@ -62,8 +62,14 @@ using backup_source_actor = caf::typed_actor<
   // Reads the next chunk of the backup's snapshot. Fails with errc::conflict
   // and a message if the snapshot is gone or unreadable.
   caf::result<storage::frozen_page>(read_frozen),
+  // Responds once the hold is on disk.
+  caf::result<void>(log_hold),
+  // Requests an early backup if the entries are held.
+  caf::result<void>(truncation_notice),
+  // Lets RocksDB delete the files that a purge has replaced.
+  caf::result<void>(revoke_backup_snapshots),
   // INTERNAL: releases snapshots if the node running the backup is unreachable
-  // or idle.
+  // or idle, and releases expired log holds.
   caf::result<void>(caf::tick_atom)>;
 
 /// BACKUP: one per node: backs up the whole cluster.
@@ -71,6 +77,8 @@ using backup_actor = caf::typed_actor<
   // INTERNAL: the timer for scheduled backups. The node sends the first tick
   // once `services` is initialised.
   caf::result<void>(caf::tick_atom),
+  // Responds once the backup has succeeded, failed or been skipped.
+  caf::result<void>(back_up_early),
   // Runs a manual backup, after any backup in progress has finished. On
   // failure, returns errc::conflict with a human-readable message.
   caf::result<backup_report>(back_up)>;

@@ -45,7 +45,9 @@ using link_actor = caf::typed_actor<
   caf::result<snapshot_chunk>(snapshot_chunk_request),
   // Forwarded to the actor that reads shards for backups on the peer node.
   caf::result<store_copy>(freeze_store),
-  caf::result<storage::frozen_page>(read_frozen),
+  caf::result<storage::frozen_page>(read_frozen), caf::result<void>(log_hold),
+  // Forwarded to the actor that writes backups on the peer node.
+  caf::result<void>(back_up_early),
   // Forwarded to the peer node's push notification actor.
   caf::result<receipt_page>(read_receipts),
   caf::result<recipient_list>(read_recipients),

@@ -139,4 +139,23 @@ TEST_CASE(
   CHECK(first(log, 1000, 0) == 901);
 }
 
+TEST_CASE("entries stay until they are backed up, within the limits") {
+  auto bounds = small();
+  bounds.backup_entries = 1000;
+  bounds.backup_bytes = 4096 * kib;
+  log_retention log{bounds};
+  const auto trailing = [&log](std::uint64_t snapshot, std::uint64_t held) {
+    return log.trailing(log_index{snapshot}, true, 0, log_index{held});
+  };
+  append(log, 1, 2000);
+  CHECK(trailing(2000, 0) == 10);
+  CHECK(trailing(2000, 2000) == 10);
+  CHECK(trailing(2000, 1501) == 500);
+  CHECK(trailing(2000, 1) == 1000);
+  CHECK(log.backup_target(log_index{2000}) == log_index{1750});
+  append(log, 2001, 2100, 128 * kib);
+  CHECK(trailing(2100, 1501) == 33);
+  CHECK(log.backup_target(log_index{2100}) == log_index{2091});
+}
+
 } // namespace log_retention_test

@@ -1,7 +1,7 @@
 // Searches all files in a data directory or a backup for words, both in the raw bytes and in the
 // output of RocksDB's dump tools. The tools decompress the data, and also show overwritten and
 // deleted rows.
-import { execFile } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { existsSync, readFileSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -26,11 +26,20 @@ async function dump(file) {
 /// terms to 24 bytes, and omits the prefix that a term shares with the previous term.
 const asIndexed = word => (word.length > 16 ? word.toLowerCase().slice(6, 24) : word);
 
+/// Returns the content of a compressed backup object, which is a checksum and a Zstandard frame.
+/// Returns other data unchanged.
+function decompress(bytes) {
+  const input = bytes.subarray(32);
+  return input.toString("hex", 0, 4) === "28b52ffd"
+    ? execFileSync("zstd", ["-dc"], { input, maxBuffer: 1 << 26 })
+    : bytes;
+}
+
 async function search(dir, words) {
   const found = new Set();
   const files = filesIn(dir);
   for (const file of files) {
-    const bytes = readFileSync(file);
+    const bytes = decompress(readFileSync(file));
     const rows = /\d\.(sst|log)$/.test(file) ? await dump(file) : "";
     for (const word of words)
       if (

@@ -3,6 +3,7 @@
 #include "model/files/store_layout.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
+#include "storage/backup/compression.hpp"
 #include "storage/backup/pruning.hpp"
 #include "storage/backup/unpack.hpp"
 #include "storage/backup/writer.hpp"
@@ -13,11 +14,19 @@
 #include <doctest/doctest.h>
 
 #include <map>
+#include <random>
 
 namespace caucus::backups::writer_test {
 
 const user_id ann{"ann"};
 const conv_id group{"g:1"};
+
+/// Whether an unencrypted object contains `text`, with or without compression.
+bool contains(std::string_view box, std::string_view text) {
+  const auto content = box.substr(std::min<std::size_t>(32, box.size()));
+  return decompress(content, 1 << 24).value_or(std::string{box}).find(text)
+         != text.npos;
+}
 
 struct memory_store final : files::object_store {
   memory_store() : object_store("memory") {}
@@ -63,7 +72,7 @@ struct memory_store final : files::object_store {
 
   [[nodiscard]] bool has_text(std::string_view text) const {
     return std::ranges::any_of(objects, [text](const auto& object) {
-      return object.second.find(text) != text.npos;
+      return contains(object.second, text);
     });
   }
 
@@ -100,6 +109,25 @@ struct rig {
     commit(shard_of(group), message);
   }
 
+  /// Sends 10 kB that cannot be compressed.
+  void say_noise() {
+    std::string text(10'000, '\0');
+    for (auto& byte : text)
+      byte = static_cast<char>(random());
+    say(text);
+  }
+
+  void delete_group_and_purge() {
+    commit(shard_of(group), delete_conversation{group, ann, true, now});
+    commit(shard_of(group), start_purge{now});
+    REQUIRE(db->state().jobs(shard_of(group)).purge_through != log_index{});
+  }
+
+  shard_index newest_index() {
+    const auto shard = shard_of(group);
+    return target.load<shard_index>(shard, newest().shards[shard.value()]);
+  }
+
   void cut_log() {
     const log_write job{.shard = shard_of(group),
                         .compact_to = db->state().applied(shard_of(group))};
@@ -116,18 +144,22 @@ struct rig {
       return std::set<shard_id>{};
     };
     const auto read = [&](const storage::frozen_query& query) {
+      if (query.shard == shard_of(group))
+        before_read();
       storage::frozen_page page;
       if (!frozen->read(query, page).ok())
         FAIL("cannot read");
       return page;
     };
     const manifest draft{.writer = node_id{node},
-                         .format = {newest_version, limits::shard_count}};
-    prune(target,
-          write_backup(target, {read, uploads, [] { return 0; }, [] {}, freeze},
-                       draft, rules)
-            .written,
-          rules, [] {});
+                         .format = {version, limits::shard_count}};
+    prune(
+      target,
+      write_backup(target,
+                   {read, uploads, [this] { return backup_ms; }, [] {}, freeze},
+                   draft, rules)
+        .written,
+      rules, [] {});
     return target.sent_bytes() - before;
   }
 
@@ -165,11 +197,15 @@ struct rig {
   files::guarded_store uploads;
   policy rules{.keep = 1};
   unix_ms now = snowflake::epoch_ms;
+  unix_ms backup_ms = 0;
+  version_number version = newest_version;
+  std::function<void()> before_read = [] {};
+  std::minstd_rand random{1};
 };
 
 TEST_CASE_FIXTURE(rig, "only new data is uploaded, even after log compaction") {
   for (int i = 0; i < 600; ++i)
-    say(std::string(10'000, 'x'));
+    say_noise();
   CHECK(back_up() > 6'000'000);
   CHECK(back_up() < 3000);
   say("one more");
@@ -228,13 +264,98 @@ TEST_CASE_FIXTURE(rig,
                   "the next backup repairs a lost object, and reports it") {
   back_up();
   const auto shard = shard_of(group);
-  const auto index
-    = target.load<shard_index>(shard, newest().shards[shard.value()]);
+  const auto index = newest_index();
   target.remove(
     path_of(shard, target.load<object_list>(shard, index.rows).at(0)));
   CHECK(!restores_same_rows());
   CHECK_THROWS_AS(back_up(), damage);
   CHECK(restores_same_rows());
+}
+
+TEST_CASE_FIXTURE(rig, "objects are compressed once the upgrade is finished") {
+  version = version_1_0;
+  say(std::string(10'000, 'x'));
+  back_up();
+  for (const auto& object : store->objects)
+    CHECK(cipher{}.open(object.first, object.second));
+  const auto before = newest_index();
+  CHECK(before.full_due_ms == 0);
+  version = version_1_1;
+  back_up();
+  say(std::string(10'000, 'y'));
+  CHECK(back_up() < 4000);
+  CHECK(newest_index().rows == before.rows);
+  CHECK(restores_same_rows());
+}
+
+TEST_CASE("decompression rejects oversized and truncated objects") {
+  const std::string text(1000, 'x');
+  const auto frame = compress(text);
+  CHECK(decompress(frame, 1000) == text);
+  CHECK(decompress(compress(""), 0) == "");
+  CHECK(!decompress(frame, 999));
+  CHECK(!decompress(frame + frame, 2000));
+  for (std::size_t i = 0; i < frame.size(); ++i)
+    CHECK(!decompress(frame.substr(0, i), 1000));
+}
+
+TEST_CASE_FIXTURE(rig, "a purge forces a full backup only before the upgrade") {
+  SUBCASE("before") {
+    version = version_1_0;
+  }
+  SUBCASE("after") {}
+  say("text");
+  back_up();
+  delete_group_and_purge();
+  back_up();
+  CHECK(newest_index().log.empty() == (version == version_1_0));
+  CHECK(restores_same_rows());
+}
+
+TEST_CASE_FIXTURE(rig, "deleted text leaves an idle shard's backups in time") {
+  constexpr auto day = in_ms(std::chrono::days{1});
+  unix_ms outage = 0;
+  SUBCASE("with regular backups") {}
+  SUBCASE("after an outage") {
+    outage = 13 * day;
+  }
+  say("regretted");
+  back_up();
+  delete_group_and_purge();
+  back_up();
+  CHECK(store->has_text("regretted"));
+  for (backup_ms = outage; backup_ms < 15 * day; backup_ms += day / 2)
+    back_up();
+  CHECK(!store->has_text("regretted"));
+  CHECK(restores_same_rows());
+}
+
+TEST_CASE_FIXTURE(rig,
+                  "a shard's index stays small as log segments are added") {
+  for (int i = 0; i < 70; ++i) {
+    say("text");
+    back_up();
+  }
+  CHECK(newest_index().log_lists.size() == 1);
+  CHECK(newest_index().log.size() == 5);
+  CHECK(restores_same_rows());
+}
+
+TEST_CASE_FIXTURE(rig, "a full backup resumes after its snapshot is revoked") {
+  for (int i = 0; i < 600; ++i)
+    say_noise();
+  int reads = 0;
+  before_read = [&] {
+    if (++reads != 6 && reads != 12)
+      return;
+    say("meanwhile");
+    throw snapshot_lost{"revoked"};
+  };
+  CHECK(back_up() < 9'000'000);
+  CHECK(reads > 12);
+  CHECK(restores_same_rows());
+  before_read = [] { throw snapshot_lost{"revoked"}; };
+  CHECK_THROWS_AS(back_up(), snapshot_lost);
 }
 
 TEST_CASE_FIXTURE(rig, "a diverged log causes a new full backup") {
@@ -256,7 +377,7 @@ TEST_CASE_FIXTURE(
   say("rots");
   back_up();
   for (auto& [name, bytes] : store->objects)
-    if (bytes.find("rots") != bytes.npos)
+    if (contains(bytes, "rots"))
       bytes.clear();
   CHECK(!restores_same_rows());
   for (std::size_t i = 0; i < limits::raft_group_count; ++i)
