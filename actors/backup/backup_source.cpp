@@ -26,8 +26,9 @@ public:
   static inline const char* name = "backup_source";
 
   backup_source_state(backup_source_actor::pointer self, services_ptr services,
-                      storage::database* db)
-    : self_(self), services_(std::move(services)), db_(*db) {
+                      storage::database* db, std::size_t cache_percent)
+    : self_(self), services_(std::move(services)), db_(*db),
+      holds_(limits::backup_log_memory_bytes * cache_percent / 100) {
     std::vector<log_hold> stored;
     // Losing the holds costs at most a full backup.
     if (from_bytes(db_.node().get(log_holds_fact).value_or(""), stored))
@@ -264,10 +265,11 @@ private:
 
 backup_source_actor spawn_backup_source(caf::actor_system& system,
                                         services_ptr services,
-                                        storage::database* db) {
+                                        storage::database* db,
+                                        std::size_t cache_percent) {
   return spawn_blocking<
     backup_source_actor::stateful_impl<backup_source_state>>(
-    system, std::move(services), db);
+    system, std::move(services), db, cache_percent);
 }
 
 } // namespace caucus

@@ -8,8 +8,10 @@ namespace caucus {
 
 /// Spawns the actor that reads local shards for backups. It lives as long as
 /// the node, and has its own thread, because reads block.
+/// `cache_percent` scales `limits::backup_log_memory_bytes`.
 backup_source_actor spawn_backup_source(caf::actor_system& system,
                                         services_ptr services,
-                                        storage::database* db);
+                                        storage::database* db,
+                                        std::size_t cache_percent);
 
 } // namespace caucus

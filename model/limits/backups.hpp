@@ -51,7 +51,8 @@ inline constexpr std::size_t backup_read_back_objects = 64;
 inline constexpr std::size_t backup_log_entries = 128 * 1024;
 inline constexpr std::size_t backup_log_bytes = 128 * 1024 * 1024;
 /// A node's memory for Raft log entries that were purged before their backup.
-/// Shards whose entries do not fit get a full backup.
+/// It scales like the caches. Shards whose entries do not fit get a full
+/// backup.
 inline constexpr std::size_t backup_log_memory_bytes = 128 * 1024 * 1024;
 /// Maximum backup destinations for which a node retains Raft log entries. Above
 /// this limit, the least recently used destination is dropped.
