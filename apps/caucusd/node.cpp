@@ -338,8 +338,8 @@ void node::start_disk(unix_ms horizon_ms) {
 void node::start_backups() {
   const auto& given = options_.backup;
   const auto url = files::complete_url(given.to);
-  services_->actors.backup_source
-    = keep(spawn_backup_source(*system_, services_, db_.get()));
+  services_->actors.backup_source = keep(spawn_backup_source(
+    *system_, services_, db_.get(), options_.sizes.cache_percent));
   services_->actors.backup = keep(spawn_backup(
     *system_,
     {services_, identity_.cluster,

@@ -111,6 +111,10 @@ public:
     return {};
   }
 
+  [[nodiscard]] bool awaits_deletion() const {
+    return phase_ == phase::await_deletion;
+  }
+
 private:
   enum class phase : std::uint8_t { flush, compact, rewrite, await_deletion };
 
@@ -323,6 +327,10 @@ purge_store::purge_store(const rocks_handles& handles, shard_table& table,
   : handles_(handles), table_(table), state_(state), snapshots_(snapshots) {}
 
 purge_store::~purge_store() = default;
+
+bool purge_store::awaits_deletion() const {
+  return run_ && run_->awaits_deletion();
+}
 
 std::vector<purge_state> purge_store::states() const {
   std::vector<purge_state> found;

@@ -79,6 +79,9 @@ public:
   /// Fails soon after `stop` is set, or if the disk lacks space for the step.
   io_status step(std::atomic<bool>& stop, progress& out);
 
+  /// Whether the purge only waits for RocksDB to delete the replaced files.
+  [[nodiscard]] bool awaits_deletion() const;
+
 private:
   class run;
 

@@ -65,9 +65,11 @@ private:
     if (const auto status = store_->step(services_->status.stopping, now);
         !status.ok())
       return fail(status.error);
-    // Backup snapshots keep replaced files on disk. Revoke them only once per
-    // wait, because a purge can also wait a long time for a Raft snapshot.
-    if (!std::exchange(is_waiting_, now == progress::waiting) && is_waiting_)
+    // Backup snapshots keep the replaced files on disk. Later snapshots do not,
+    // so each purge interrupts a backup at most once.
+    const bool is_pinned
+      = now == progress::waiting && store_->awaits_deletion();
+    if (!std::exchange(was_pinned_, is_pinned) && is_pinned)
       self_->send(services_->actors.backup_source, revoke_backup_snapshots{});
     if (now == progress::done)
       finish();
@@ -104,7 +106,7 @@ private:
   search::node_index* index_;
   std::vector<storage::purge_task> ready_;
   bool is_running_ = false;
-  bool is_waiting_ = false;
+  bool was_pinned_ = false;
 };
 
 } // namespace
