@@ -106,10 +106,19 @@ void client_calls::call_conversation(command_ref ref, const acting_user& by,
   if (holds_alternative<frame::typing_set>(call.op) && client_.out
       && client_.out->wants_events())
     typing_.note(call, mono_now(client_.self));
+  call.can_wait = is_mark(call.op) && receipts_.begin(mono_now(client_.self))
+                  && may_defer_receipts(by);
   if (ref.is_page)
     call.by = cancellation();
   begin(std::move(key), {caf::make_message(std::move(call)), ref,
                          std::move(then), may_escalate});
+}
+
+/// Backends and REST API clients usually await each response.
+bool client_calls::may_defer_receipts(const acting_user& by) const {
+  return by.user == client_.user && by.role != user_role::service && client_.out
+         && client_.out->wants_events()
+         && client_.node().settings.cluster_version() >= version_1_1;
 }
 
 void client_calls::admit_as(const user_id& user) {
@@ -209,6 +218,9 @@ void client_calls::answered(ticket id, const frame::reply& reply) {
 
 void client_calls::finish(const call& done, const frame::reply* reply,
                           const caf::error& why) {
+  if (done.message.match_elements<conv_call>()
+      && is_mark(done.message.get_as<conv_call>(0).op))
+    receipts_.finish(mono_now(client_.self));
   const auto code = to_errc(why);
   if (reply != nullptr)
     commands_.charge_cost(reply->units);

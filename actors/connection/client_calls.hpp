@@ -4,6 +4,7 @@
 #include "actors/connection/call_scheduler.hpp"
 #include "actors/connection/client_commands.hpp"
 #include "actors/connection/open_typing.hpp"
+#include "actors/connection/receipt_pace.hpp"
 
 namespace caucus {
 
@@ -96,6 +97,7 @@ public:
   void wake();
 
 private:
+  [[nodiscard]] bool may_defer_receipts(const acting_user& by) const;
   bool escalate(ticket id, errc why);
   void finish(const call& done, const frame::reply* reply,
               const caf::error& why);
@@ -104,6 +106,7 @@ private:
   client_commands& commands_;
   call_scheduler<call> scheduler_;
   open_typing typing_;
+  receipt_pace receipts_;
   cancel_token cancel_token_; // created on first use
 };
 

@@ -73,10 +73,11 @@ public:
   /// conversation actor there would miss the result and keep a stale member
   /// list.
   template <class F>
-  void commit(const command& command, F then) {
+  void commit(const command& command, F then, bool can_wait = false) {
+    auto proposal = make_proposal(origin.shard, command, origin.term);
+    proposal.can_wait = can_wait;
     propose_to(self, services->actors.replicas.at(origin.shard.value()),
-               make_proposal(origin.shard, command, origin.term),
-               std::move(then));
+               std::move(proposal), std::move(then));
   }
 
   /// Whether the Raft command was committed. If not, the caller gets the error.

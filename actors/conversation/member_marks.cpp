@@ -46,7 +46,7 @@ void member_marks::add_mark(const conv_call& call, mark_pair wanted,
   if (const auto now = mono_now(context_.self);
       waiting_.empty() && context_.services->status.overload.is_lasting(now))
     pause_ends_ = now + in_ms(limits::mark_pause_max);
-  waiting_.push_back({std::move(mark), call.session, promise});
+  waiting_.push_back({std::move(mark), call.session, promise, call.can_wait});
   propose_when_due();
 }
 
@@ -80,12 +80,13 @@ void member_marks::propose_batch() {
   const auto then = [this, marks](const apply_result& result) {
     finish_batch(*marks, result);
   };
+  const bool can_wait = std::ranges::all_of(*marks, &waiting_mark::can_wait);
   if (marks->size() == 1)
-    return context_.commit(marks->front().mark, then);
+    return context_.commit(marks->front().mark, then, can_wait);
   advance_mark_batch joined;
   for (const auto& waiting : *marks)
     joined.marks.push_back(waiting.mark);
-  context_.commit(std::move(joined), then);
+  context_.commit(std::move(joined), then, can_wait);
 }
 
 void member_marks::finish_batch(const batch& marks,
@@ -106,7 +107,7 @@ void member_marks::announce_batch(const batch& marks,
                                   const written_rows& changes) {
   std::unordered_map<user_id, session_id> senders;
   std::set<user_id> cleared;
-  for (const auto& [mark, session, promise] : marks) {
+  for (const auto& [mark, session, promise, can_wait] : marks) {
     auto& sender = senders.try_emplace(mark.user, session).first->second;
     if (sender != session)
       sender = session_id{}; // several devices sent receipts: notify all

@@ -29,6 +29,7 @@ private:
     advance_mark mark;
     session_id session;
     reply_promise promise;
+    bool can_wait = false;
   };
   using batch = std::vector<waiting_mark>;
 

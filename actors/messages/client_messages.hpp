@@ -47,8 +47,10 @@ struct conv_call {
   unix_ms arrived_ms = 0;
   /// For a `msg.send` to a group: see `client_context::author`.
   std::optional<frame::author_profile> author{};
+  bool can_wait = false; // for a receipt; see `propose::can_wait`
 
-  static constexpr std::tuple added_fields{added_field{&conv_call::author, 4}};
+  static constexpr std::tuple added_fields{
+    added_field{&conv_call::author, 4}, added_field{&conv_call::can_wait, 4}};
 };
 
 /// A command that runs on a user's shard, routed by `user`.
@@ -128,6 +130,11 @@ struct propose {
   /// Minimum cluster version. Below it, the proposal fails with
   /// errc::upgrade_pending.
   version_number needs = first_version;
+  /// A busy node may defer the command for up to limits::deferral_tick. The
+  /// order of commands does not change.
+  bool can_wait = false;
+
+  static constexpr std::tuple added_fields{added_field{&propose::can_wait, 4}};
 };
 
 /// Returns the `users` that do not exist. For a group, deleted accounts count

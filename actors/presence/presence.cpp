@@ -258,17 +258,17 @@ private:
   /// next leader. An invisible user's last-seen time is the time of becoming
   /// invisible.
   void save() {
-    const auto row
-      = logic_.begin_save(services_->settings.cluster_version() >= version_1_0);
+    const auto version = services_->settings.cluster_version();
+    const auto row = logic_.begin_save(version >= version_1_0);
     if (!row)
       return;
     report();
-    propose_command(
-      self_, services_->actors, shard_of(user_),
+    commit_deferred(
+      self_, services_->actors.router, shard_of(user_),
       set_last_seen{user_, row->last_seen_ms, row->status, row->is_active},
-      [this](const apply_result& result) {
-        const bool is_done
-          = result.error == errc::none || result.error == errc::user_not_found;
+      version)
+      .then([this](const caf::expected<apply_result>& result) {
+        const bool is_done = result || code_of(result) == errc::user_not_found;
         logic_.end_save(is_done);
         if (!is_done)
           save_later();

@@ -76,9 +76,34 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
       = full_disk_.accept(space_level, *command, alone(), mono_now(self_)))
     return why;
   auto answer = self_->make_response_promise<apply_result>();
-  batch_.add(std::move(command), answer);
+  const auto deadline
+    = proposal.can_wait && !services_->status.stopping
+        ? services_->status.deferral.defer(mono_now(self_), services_->now())
+        : std::nullopt;
+  if (deadline) {
+    batch_.add_deferred(std::move(command), answer);
+    release_deferred_at(*deadline);
+  } else {
+    batch_.add(std::move(command), answer);
+  }
   flush_batch();
   return answer;
+}
+
+void live_replica::release_deferred() {
+  batch_.release();
+  flush_batch();
+}
+
+/// Uses an absolute time, so that the timers of all replicas fire together.
+void live_replica::release_deferred_at(mono_ms deadline) {
+  if (std::exchange(release_at_, deadline) == deadline)
+    return;
+  self_->run_scheduled(caf::actor_clock::time_point{milliseconds{deadline}},
+                       [weak = weak_from_this()] {
+                         if (auto here = weak.lock(); here && !here->stopped_)
+                           here->release_deferred();
+                       });
 }
 
 /// Returns `enough` only if both this node and a quorum have enough free space.
@@ -245,6 +270,8 @@ void live_replica::tick() {
   ticks_.fired(now);
   if (stopped_)
     return;
+  if (services_->status.stopping)
+    release_deferred();
   if (leads_)
     for (const auto& one : raft_.members())
       if (one.id != id_)
@@ -561,6 +588,7 @@ caf::result<void> live_replica::transfer(const transfer_leader& request) {
   const auto has = raft_.match_index(request.to).value();
   if (has + limits::raft_promotion_lag_max < raft_.last_index().value())
     return caf::make_error(errc::unavailable);
+  release_deferred();
   auto out = raft_.transfer(request.to, mono_now(self_));
   const bool refused = out.refused;
   carry_out(std::move(out));

@@ -96,6 +96,8 @@ private:
   [[nodiscard]] bool is_paused() const; // full disk, or quarantine
   [[nodiscard]] disk_space_level raft_group_space_level() const;
   void flush_batch(); // submits the waiting commands to Raft
+  void release_deferred();
+  void release_deferred_at(mono_ms deadline);
   void arm_timer();
   void answer(std::vector<promise> whom, errc why);
   // Performs the writes and sends that the Raft engine has requested.
@@ -142,6 +144,7 @@ private:
   shard_actor owner_;
   std::minstd_rand jitter_;
   proposal_batch<promise> batch_;
+  mono_ms release_at_ = 0; // the latest timer for deferred commands
   entry_window window_;
   catch_up_cache cache_;
   log_retention retention_;

@@ -35,12 +35,22 @@ public:
 
   /// Queues one encoded command. Requires `!full()`.
   void add(shared_bytes command, Promise promise) {
+    add_deferred(std::move(command), std::move(promise));
+    release();
+  }
+
+  /// Like `add`, but the command waits for `release`, for the next `add` or
+  /// read barrier, or until the batch is full.
+  void add_deferred(shared_bytes command, Promise promise) {
     replication::require(!full(),
                          "a command must not be added to a full batch");
     waiting_bytes_ += command->size();
     waiting_.push_back({std::move(command), std::move(promise)});
     ++size_;
   }
+
+  /// Stops deferring the commands that are queued now.
+  void release() noexcept { due_ = waiting_.size(); }
 
   /// Queues a read barrier. It completes with the next Raft log entry, which
   /// may be empty. Its position in that batch is reported as `no_command`.
@@ -59,7 +69,7 @@ public:
   [[nodiscard]] std::optional<shared_bytes> take(version_number version) {
     replication::require(taken_.empty(),
                          "only one Raft log entry may be submitted at a time");
-    if ((waiting_.empty() && barriers_.empty()) || !may_leave())
+    if (!may_leave())
       return std::nullopt;
     std::vector<std::string> commands;
     std::size_t bytes = 0;
@@ -74,6 +84,7 @@ public:
       waiting_.pop_front();
     }
     taken_commands_ = taken_.size();
+    due_ -= std::min(due_, taken_commands_);
     std::ranges::move(barriers_, std::back_inserter(taken_));
     barriers_.clear();
     return std::make_shared<const std::string>(encode_batch(commands, version));
@@ -144,7 +155,7 @@ private:
   static constexpr std::size_t flights_max = limits::raft_uncommitted_max - 1;
 
   [[nodiscard]] bool may_leave() const noexcept {
-    if (flights_.empty())
+    if (flights_.empty() && (due_ > 0 || !barriers_.empty()))
       return true;
     return flights_.size() < flights_max
            && (waiting_.size() >= limits::batch_commands_max
@@ -153,6 +164,7 @@ private:
 
   std::deque<waiting> waiting_;
   std::size_t waiting_bytes_ = 0;
+  std::size_t due_ = 0; // the commands in `waiting_` after these are deferred
   promises barriers_;
   promises taken_; // commands first, then barriers
   std::size_t taken_commands_ = 0;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/messages/operator_messages.hpp"
+#include "actors/services/deferral_clock.hpp"
 #include "actors/services/overload_signal.hpp"
 #include "actors/services/presence_directory.hpp"
 #include "actors/services/read_floor.hpp"
@@ -101,6 +102,7 @@ struct node_status {
   presence_directory presence;
 
   overload_signal overload;
+  deferral_clock deferral;
 
   /// Detects a rolled-back data directory and quarantines the node, which
   /// closes its cluster links and pauses its replicas.

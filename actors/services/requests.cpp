@@ -20,4 +20,13 @@ task<apply_result> commit_command(caf::scheduled_actor* self,
   return require_applied(ask(self, router, make_proposal(shard, command)));
 }
 
+task<apply_result> commit_deferred(caf::scheduled_actor* self,
+                                   const router_actor& router, shard_id shard,
+                                   const command& command,
+                                   version_number version) {
+  auto proposal = make_proposal(shard, command);
+  proposal.can_wait = version >= version_1_1;
+  return require_applied(ask(self, router, std::move(proposal)));
+}
+
 } // namespace caucus

@@ -25,6 +25,13 @@ task<apply_result> commit_command(caf::scheduled_actor* self,
                                   const router_actor& router, shard_id shard,
                                   const command& command);
 
+/// Like `commit_command`, for a command that no client waits for (see
+/// `propose::can_wait`). `version` is the cluster version.
+task<apply_result> commit_deferred(caf::scheduled_actor* self,
+                                   const router_actor& router, shard_id shard,
+                                   const command& command,
+                                   version_number version);
+
 /// Fulfils the promise `to` with the result of `work`. Errors are converted to
 /// `errc`, which can be sent to other nodes.
 template <class T>

@@ -673,6 +673,8 @@ void node::open_cluster() {
 
 void node::stop() {
   services_->status.stopping = true;
+  for (const auto& replica : services_->actors.replicas)
+    caf::anon_send(replica, caf::tick_atom_v); // submits deferred commands
   server_->stop_accepting();
   neighbour_watch_.request_stop();
   if (discovery_)

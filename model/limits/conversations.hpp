@@ -38,9 +38,10 @@ inline constexpr auto log_step_max = std::chrono::minutes{1};
 
 /// After a conversation proposes read or delivery receipts to Raft, it pauses
 /// to batch further receipts. The pause is this long for each member beyond the
-/// first two, and at most `mark_pause_max`.
+/// first two, and at most `mark_pause_max`. Together with `deferral_tick`, the
+/// pause must stay below 2 s.
 inline constexpr auto mark_pause_per_member = 5ms;
-inline constexpr auto mark_pause_max = 1500ms;
+inline constexpr auto mark_pause_max = 1250ms;
 /// Maximum receipts per Raft command. A full batch is proposed immediately.
 inline constexpr std::size_t mark_batch_max = 512;
 /// Maximum pending receipts per conversation. The other half of its queue stays

@@ -181,4 +181,30 @@ TEST_CASE(
   CHECK(b.size() == 0);
 }
 
+TEST_CASE("deferred commands wait, but delay nothing else") {
+  batch b;
+  b.release(); // does not affect later commands
+  b.add_deferred(mark(1), 1);
+  CHECK_FALSE(b.take(newest_version));
+  SUBCASE("the deadline") {
+    b.release();
+  }
+  SUBCASE("an urgent command") {
+    b.add(mark(2), 2);
+  }
+  SUBCASE("a read barrier") {
+    b.add_barrier(2);
+  }
+  SUBCASE("a full batch") {
+    while (b.size() < limits::batch_commands_max)
+      b.add_deferred(mark(2), 2);
+  }
+  REQUIRE(b.take(newest_version));
+  b.submitted(log_index{1});
+  b.add_deferred(mark(3), 3);
+  CHECK(answers(b, log_index{1}).front() == 1);
+  CHECK_FALSE(b.take(newest_version));
+  CHECK(b.abandon().waiting == std::vector{3});
+}
+
 } // namespace proposal_batch_test
