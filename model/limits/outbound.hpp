@@ -24,4 +24,8 @@ inline constexpr std::chrono::seconds push_test_timeout{5};
 /// How long a node caches the IP addresses of the host in `--client-url`.
 inline constexpr std::chrono::minutes own_address_cache_time{1};
 
+/// Each HTTP client may keep at least this many connections open for reuse.
+/// When the pool is full, the oldest idle connection is closed.
+inline constexpr std::size_t outbound_pool_min = 16;
+
 } // namespace caucus::limits

@@ -78,6 +78,10 @@ inline constexpr std::uint32_t push_tries_max = 16;
 /// The timeout for a push request, and the maximum response bytes read.
 inline constexpr auto push_timeout = 15s;
 inline constexpr std::size_t push_answer_bytes_max = 16 * 1024;
+/// A signed Web Push (VAPID) header is reused for at most this long, and cached
+/// for this many push services. At either limit, the cache is cleared.
+inline constexpr auto vapid_reuse_time = 1h;
+inline constexpr std::size_t vapid_origins_max = 256;
 /// The number of most recent failed pushes that operators can inspect.
 inline constexpr std::size_t push_dead_max = 100;
 /// The number of most recent failed pushes stored per user.

@@ -1,6 +1,7 @@
 // Sends outbound HTTP requests with libcurl. One thread multiplexes all
 // requests, so a slow server does not delay the others.
 #include "model/limits.hpp"
+#include "model/limits/outbound.hpp"
 #include "model/time.hpp"
 #include "net/outbound/sender.hpp"
 #include "support/thread_name.hpp"
@@ -273,6 +274,11 @@ private:
     }
     for (auto& call : fresh)
       begin(std::move(call));
+    // By default, libcurl closes most connections as a burst of requests ends,
+    // so the next burst would need new TLS handshakes.
+    connections_max_ = std::max(connections_max_, in_flight_.size());
+    curl_multi_setopt(multi_, CURLMOPT_MAXCONNECTS,
+                      static_cast<long>(connections_max_));
   }
 
   /// Starts a transfer. If that fails, reports the error through its callback.
@@ -314,6 +320,9 @@ private:
   std::mutex mutex_;
   std::deque<std::unique_ptr<transfer>> fresh_;
   std::map<CURL*, std::unique_ptr<transfer>> in_flight_;
+  /// The size of the connection pool: the most requests that were ever in
+  /// flight, which each caller limits.
+  std::size_t connections_max_ = limits::outbound_pool_min;
   std::thread thread_;
 };
 

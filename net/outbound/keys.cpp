@@ -170,9 +170,14 @@ std::optional<curve_key> curve_key::of(std::string_view scalar) {
 /// Every Web Push message needs an ephemeral key. Generating it directly is
 /// much faster than building it from a scalar with `curve_key::of`.
 curve_key curve_key::random() {
-  const std::shared_ptr<EVP_PKEY> key{EVP_EC_gen("P-256"), EVP_PKEY_free};
-  need(key != nullptr);
-  return curve_key{key};
+  // Copying the curve from another key is faster than looking it up by name.
+  static const pkey_ptr model{EVP_EC_gen("P-256")};
+  need(model != nullptr);
+  const context_ptr context{EVP_PKEY_CTX_new(model.get(), nullptr)};
+  EVP_PKEY* key = nullptr;
+  need(context && EVP_PKEY_keygen_init(context.get()) == 1
+       && EVP_PKEY_keygen(context.get(), &key) == 1);
+  return curve_key{std::shared_ptr<EVP_PKEY>{key, EVP_PKEY_free}};
 }
 
 curve_key curve_key::derived(std::string_view secret,
@@ -190,11 +195,13 @@ std::string curve_key::shared_with(std::string_view point) const {
        && EVP_PKEY_derive_init(context.get()) == 1);
   std::string out(scalar_bytes, '\0');
   auto size = out.size();
+  // Decoding verifies that the point is on the curve. P-256 has no small
+  // subgroups, so OpenSSL's costly check of the point's order is turned off.
   if (point.size() != point_bytes
       || EVP_PKEY_set1_encoded_public_key(owner.get(), bytes_of(point),
                                           point.size())
            != 1
-      || EVP_PKEY_derive_set_peer(context.get(), owner.get()) != 1
+      || EVP_PKEY_derive_set_peer_ex(context.get(), owner.get(), 0) != 1
       || EVP_PKEY_derive(context.get(), bytes_of(out), &size) != 1)
     return {};
   return out;

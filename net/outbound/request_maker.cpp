@@ -1,8 +1,10 @@
 // Builds push notification requests for Web Push, APNs, FCM and webhooks.
 #include "net/outbound/request_maker.hpp"
 
+#include "model/limits/push.hpp"
 #include "net/outbound/web_push.hpp"
 #include "support/encoding/base64.hpp"
+#include "support/parsed_url.hpp"
 #include "support/text.hpp"
 
 #include <nlohmann/json.hpp>
@@ -162,6 +164,19 @@ std::string request_maker::public_key() const {
   return to_base64url(key_.point());
 }
 
+std::string request_maker::vapid_for(const std::string& url,
+                                     unix_ms now) const {
+  const auto period = now / in_ms(limits::vapid_reuse_time);
+  const std::lock_guard lock{mutex_};
+  if (std::exchange(vapid_period_, period) != period
+      || vapid_by_origin_.size() >= limits::vapid_origins_max)
+    vapid_by_origin_.clear();
+  auto& header = vapid_by_origin_[origin_of_url(url)];
+  if (header.empty())
+    header = vapid(key_, url, contact_, now);
+  return header;
+}
+
 std::optional<request> request_maker::to_browser(const push_device& device,
                                                  const notice& notice,
                                                  unix_ms now) const {
@@ -170,7 +185,7 @@ std::optional<request> request_maker::to_browser(const push_device& device,
   if (body.empty())
     return std::nullopt;
   return request{device.target,
-                 {"Authorization: " + vapid(key_, device.target, contact_, now),
+                 {"Authorization: " + vapid_for(device.target, now),
                   "Content-Type: application/octet-stream",
                   "Content-Encoding: aes128gcm", "TTL: 86400", "Urgency: high",
                   "Topic: " + topic_of(notice.conv)},

@@ -8,6 +8,7 @@
 #include "net/outbound/sender.hpp"
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -96,11 +97,17 @@ private:
   [[nodiscard]] std::optional<request> to_browser(const push_device& device,
                                                   const notice& notice,
                                                   unix_ms now) const;
+  /// Reuses a push service's VAPID header, as RFC 8292 recommends.
+  [[nodiscard]] std::string vapid_for(const std::string& url,
+                                      unix_ms now) const;
 
   curve_key key_;
   std::string contact_;
   std::optional<fcm_account> fcm_;
   std::unique_ptr<apns_maker> apns_; // null: no account
+  mutable std::mutex mutex_;         // guards the members below
+  mutable std::map<std::string, std::string> vapid_by_origin_;
+  mutable unix_ms vapid_period_ = 0;
 };
 
 } // namespace caucus::outbound
