@@ -11,7 +11,9 @@ std::optional<alert> alert_finder::find(const member_row& member) {
   const auto level = level_at(member.notify, filter_.now_ms);
   if (conv_.blocked || level == notify_level::nothing)
     return std::nullopt;
-  alert newest{.cause = after_, .has_notification = member.has_notification};
+  alert newest{.cause = after_,
+               .has_notification = member.has_notification,
+               .pushed = member.pushed};
   const auto consider = [&](message_seq cause) {
     if (cause <= newest.cause)
       return;

@@ -155,6 +155,10 @@ struct member_row {
   /// The conversation's latest sequence number when the member joined. 0 for
   /// initial members, and for members who joined under rc.1.
   message_seq joined_after{};
+  /// The `alert::cause` of the last push notification that was sent without
+  /// being queued. Queued notifications are recorded in a `pushed_row` instead.
+  /// May be stale in cached copies of this struct.
+  message_seq pushed{};
 
   static constexpr std::tuple added_fields{
     added_field{&member_row::changed_at, 3},
@@ -165,7 +169,8 @@ struct member_row {
     added_field{&member_row::unread_replies, 3},
     added_field{&member_row::silenced, 3},
     added_field{&member_row::has_notification, 3},
-    added_field{&member_row::joined_after, 3}};
+    added_field{&member_row::joined_after, 3},
+    added_field{&member_row::pushed, 4}};
 
   bool operator==(const member_row&) const = default;
 };
@@ -464,7 +469,8 @@ struct newcomer {
   bool operator==(const newcomer&) const = default;
 };
 
-/// The last push notification sent to a user for one conversation.
+/// The last push notification for one conversation that is known to the user's
+/// shard. See also `member_row::pushed`.
 struct pushed_row {
   static constexpr version_number added_in = 3;
 
@@ -481,6 +487,10 @@ struct notification_check {
   static constexpr version_number added_in = 3;
 
   conv_id conv{};
+  message_seq pushed{}; // `member_row::pushed`
+
+  static constexpr std::tuple added_fields{
+    added_field{&notification_check::pushed, 4}};
 
   bool operator==(const notification_check&) const = default;
 };

@@ -29,12 +29,15 @@ inline constexpr std::size_t push_body_bytes_max = 200;
 /// consecutive messages are combined into one notification.
 inline constexpr auto push_delay = 1s;
 /// After queueing pushes, a conversation waits this long per recipient before
-/// it queues more. Each recipient costs a Raft write, and a busy group can have
+/// it queues more. Each recipient costs a request, and a busy group can have
 /// thousands of offline members.
 inline constexpr auto push_member_rest = 20ms;
 inline constexpr std::chrono::milliseconds push_rest_max = 100s;
 /// The pause between batches of members when queueing a conversation's pushes.
 inline constexpr auto push_page_pause = 50ms;
+/// A notification whose first attempt takes longer is queued on disk, so that a
+/// slow device does not delay the conversation's next notifications.
+inline constexpr auto push_first_try_wait = 2s;
 /// The longest time that the push worker sleeps.
 inline constexpr auto push_recheck = 5s;
 /// How often notifications deferred by quiet hours or "Do not disturb" are

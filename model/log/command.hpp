@@ -704,16 +704,43 @@ struct queue_push {
   /// The message authors, if known. No push is sent if the user has blocked all
   /// of them.
   std::vector<user_id> authors{};
+  /// `member_row::pushed`, so that the task can clear that notification.
+  message_seq pushed{};
+
+  static constexpr std::tuple added_fields{added_field{&queue_push::pushed, 4}};
 };
 
-/// Records that pushes for messages up to `seq` were queued in the members'
-/// shards. Takes the conversation off the list of those awaiting pushes, unless
-/// it has a newer message.
+struct pushed_member {
+  static constexpr version_number added_in = 4;
+
+  user_id user{};
+  message_seq seq{}; // for `member_row::pushed`; 0 keeps the stored value
+  bool has_notification = false;
+  log_index changed_at{}; // `member_row::changed_at` before the notification
+};
+
+/// Records in a conversation's shard that push notifications were sent to up to
+/// limits::push_page members. Ignores users who have left.
+struct note_pushed {
+  static constexpr unsigned wire_id = 173;
+  static constexpr version_number added_in = 4;
+
+  conv_id conv{};
+  std::vector<pushed_member> members{};
+};
+
+/// Records that pushes for messages up to `seq` were sent, or queued in the
+/// members' shards. Takes the conversation off the list of those awaiting
+/// pushes, unless it has a newer message.
 struct finish_unpushed {
   static constexpr unsigned wire_id = 42;
 
   conv_id conv{};
   message_seq seq{};
+  std::uint64_t round = 0; // the expected `unpushed_row::round`
+
+  static constexpr std::tuple added_fields{
+    added_field{&finish_unpushed::round, 4}};
 };
 
 /// Completes the user's push notification for messages up to `seq`. Deletes the
@@ -939,7 +966,7 @@ using commands_of_retention = type_list<expire_entries>;
 using commands_of_users
   = type_list<set_last_seen, choose_status, count_bytes, put_membership,
               add_contact, remove_contact, note_watcher, note_reach, queue_push,
-              finish_unpushed, finish_push, note_notification>;
+              finish_unpushed, finish_push, note_notification, note_pushed>;
 
 using command = large_variant<joined_lists<
   commands_of_accounts, commands_of_buttons, commands_of_control,

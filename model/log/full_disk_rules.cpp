@@ -37,9 +37,9 @@ struct full_disk_rules {
                  delete_message, remove_people, remove_contact,
                  unregister_device, end_token, end_all_tokens, set_password,
                  choose_status, set_last_seen, count_bytes, finish_outbox,
-                 finish_push, note_notification, finish_unpushed, trim_feed,
-                 stop_feed, grant_tokens, fence_key, revoke_grants, advance_job,
-                 start_purge, expire_entries> auto&) const {
+                 finish_push, note_notification, note_pushed, finish_unpushed,
+                 trim_feed, stop_feed, grant_tokens, fence_key, revoke_grants,
+                 advance_job, start_purge, expire_entries> auto&) const {
     return true;
   }
 

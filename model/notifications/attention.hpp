@@ -89,6 +89,9 @@ struct alert {
   message_seq cause{};
   attention reason = attention::none;
   bool has_notification = false; // a device may be showing a notification
+  message_seq pushed{};          // `member_row::pushed`
+
+  static constexpr std::tuple added_fields{added_field{&alert::pushed, 4}};
 };
 
 /// The data from the user's shard that is needed to find the message to send a

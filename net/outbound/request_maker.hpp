@@ -1,10 +1,10 @@
 // Push notification payloads, and the HTTP requests that deliver them.
 #pragma once
 
-#include "model/notifications/attention.hpp"
 #include "model/time.hpp"
 #include "net/outbound/fcm.hpp"
 #include "net/outbound/keys.hpp"
+#include "net/outbound/notice.hpp"
 #include "net/outbound/sender.hpp"
 
 #include <cstdint>
@@ -15,27 +15,6 @@
 #include <string>
 
 namespace caucus::outbound {
-
-/// `clear` dismisses the conversation's existing notification.
-enum class notice_type : std::uint8_t { message, clear, test, last = test };
-
-/// The content of a push notification about one conversation.
-struct notice {
-  user_id user{};
-  conv_id conv{};
-  conv_kind kind = conv_kind::direct;
-  std::string title{};
-  /// The latest message that the user is notified of, and its author.
-  message_seq seq{};
-  user_id from{};
-  std::uint64_t unread = 0;
-  std::string from_name{}; // empty: unknown, or the same as `from`
-  notice_type type = notice_type::message;
-  attention reason = attention::message;
-  message_seq cause{};  // see `alert::cause`
-  message_seq thread{}; // thread root; 0 for the main timeline
-  std::string text{};   // sent only by Web Push, which encrypts it
-};
 
 /// Builds an FCM request. `with_fcm_tokens` adds the `Authorization` header.
 [[nodiscard]] request to_fcm(const fcm_account& account,

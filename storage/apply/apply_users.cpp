@@ -290,7 +290,24 @@ struct user_commands : state_machine {
       return {.fresh = true};
     conv_entry last;
     view_.read(keys_.message(command.conv, conv->row.last_message), last);
+    if (unpushed_row row; version_ >= version_1_1
+                          && view_.read(keys_.unpushed(command.conv), row)) {
+      ++row.round;
+      view_.put(keys_.unpushed(command.conv), row);
+    }
     return {.fresh = true, .outbox_rows = put_unpushed(*conv, last, known)};
+  }
+
+  message_seq last_pushed(const user_id& user, const conv_id& conv) {
+    pushed_row row;
+    view_.read(keys_.pushed(user, conv), row); // a missing row means seq 0
+    return row.seq;
+  }
+
+  void put_pushed(const user_id& user, const conv_id& conv,
+                  const pushed_row& row) {
+    if (view_.exists(keys_.user_conversation(user, conv)))
+      view_.put(keys_.pushed(user, conv), row);
   }
 
   apply_result on(const queue_push& command) {
@@ -304,6 +321,8 @@ struct user_commands : state_machine {
     if (!command.authors.empty()
         && std::ranges::all_of(command.authors, is_blocked))
       return {};
+    if (command.pushed > last_pushed(command.user, command.conv))
+      put_pushed(command.user, command.conv, {command.pushed, true});
     const auto key = keys_.push(command.user, command.conv);
     push_row row;
     if (!view_.read(key, row))
@@ -320,7 +339,7 @@ struct user_commands : state_machine {
   apply_result on(const finish_unpushed& command) {
     const auto key = keys_.unpushed(command.conv);
     unpushed_row row;
-    if (!view_.read(key, row))
+    if (!view_.read(key, row) || row.round != command.round)
       return {};
     if (row.seq <= command.seq) {
       view_.erase(key);
@@ -359,8 +378,9 @@ struct user_commands : state_machine {
     if (!view_.read(key, row))
       return {};
     if (command.pushed
-        && view_.exists(keys_.user_conversation(user, command.conv)))
-      view_.put(keys_.pushed(user, command.conv), *command.pushed);
+        && (version_ < version_1_1
+            || command.pushed->seq >= last_pushed(user, command.conv)))
+      put_pushed(user, command.conv, *command.pushed);
     if (row.seq > command.seq || row.round != command.round)
       return {};
     view_.erase(key);
@@ -370,6 +390,23 @@ struct user_commands : state_machine {
     view_.put(all, push_row{.round = row.round + 1,
                             .paused_until_ms = command.paused_until_ms});
     return {.fresh = true, .outbox_rows = 1};
+  }
+
+  apply_result on(const note_pushed& command) {
+    apply_result result;
+    for (const auto& pushed : command.members) {
+      auto* member = view_.member(keys_, command.conv, pushed.user);
+      if (member == nullptr)
+        continue;
+      auto& row = member->row;
+      row.pushed = std::max(row.pushed, pushed.seq);
+      row.has_notification |= pushed.has_notification;
+      if (row.changed_at != pushed.changed_at) // the message may have been read
+        result.outbox_rows += check_notification(command.conv, row);
+      view_.changed(*member);
+      result.fresh = true;
+    }
+    return result;
   }
 
   apply_result on(const note_notification& command) {
@@ -397,7 +434,8 @@ std::uint32_t state_machine::check_notification(const conv_id& conv,
                                                 member_row& member) {
   if (!std::exchange(member.has_notification, false))
     return 0;
-  return put_outbox({{.user = member.user, .work = notification_check{conv}}});
+  return put_outbox(
+    {{.user = member.user, .work = notification_check{conv, member.pushed}}});
 }
 
 apply_result state_machine::handle(command_view<commands_of_users> command) {

@@ -412,6 +412,12 @@ struct unpushed_row {
   message_seq seq{};
   message_seq after{};   // messages up to this seq need no notification
   author_list authors{}; // only rc.1 reads it
+  /// Incremented when a member gains a push device, because a scan of the
+  /// members that is in progress may have missed that member.
+  std::uint64_t round = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&unpushed_row::round, 4}};
 };
 
 /// A task for the push worker: check whether a user needs a push notification

@@ -114,6 +114,7 @@ std::vector<command> one_of_each() {
     queue_push{ann, conv, message_seq{4}, 5},
     finish_push{ann, conv, message_seq{4}},
     note_notification{conv, ann},
+    note_pushed{conv, {{ann, message_seq{4}, true, log_index{3}}}},
     count_bytes{ann, 20'000, ~0ULL, 5},
     set_notifications{ann, {quiet_hours{1320, 420, "UTC"}, true}},
     choose_status{ann, presence_status::invisible, 5},

@@ -157,6 +157,9 @@ task<delivery_report> explain_delivery(caf::scheduled_actor* self,
       for (const auto& facts : found->users)
         report.recipients[facts.user] = facts;
   }
+  for (const auto& member : report.page.members)
+    if (member.pushed >= query.seq && report.recipients.contains(member.user))
+      report.recipients[member.user].is_pushed = true;
   co_return report;
 }
 

@@ -61,6 +61,7 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<log_hold>:
     case caf::type_id_v<read_frozen>: return to(actors.backup_source);
     case caf::type_id_v<back_up_early>: return to(actors.backup);
+    case caf::type_id_v<offer_pushes>:
     case caf::type_id_v<read_receipts>:
     case caf::type_id_v<read_recipients>: return to(actors.pusher);
     case caf::type_id_v<count_expired>:

@@ -30,12 +30,12 @@ outbound::notice make_notice(const user_id& user,
                           .seq = row.news->cause,
                           .unread = std::max<std::uint64_t>(
                             row.unread + row.unread_replies.size(), 1),
-                          .reason = row.news->reason};
+                          .reason = row.news->reason,
+                          .cause = row.news->cause};
   const auto* message = row.last ? row.last->as<message_entry>() : nullptr;
   if (message == nullptr)
     return notice;
   notice.seq = row.last->seq;
-  notice.cause = row.news->cause;
   notice.from = row.last->from;
   if (!message->hook.empty())
     notice.from_name = "(bot) " + message->hook;

@@ -2,12 +2,12 @@
 #include "actors/delivery/push/pusher.hpp"
 
 #include "actors/delivery/push/delivery_queries.hpp"
+#include "actors/delivery/push/member_pushes.hpp"
 #include "actors/delivery/push/notices.hpp"
 #include "actors/delivery/push/push_failure.hpp"
 #include "actors/delivery/push/push_job.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
-#include "actors/services/alert_finder.hpp"
 #include "actors/services/requests.hpp"
 #include "storage/apply/access_rules.hpp"
 
@@ -21,8 +21,9 @@ namespace {
 
 /// Processes two tables in the shards that this node leads (decision 0111):
 /// - `unpushed` lists conversations with new messages. For each, the pusher
-///   queues a `push` row for every inactive member who should be notified.
-/// - `push` lists what to check for a user: one conversation, or all.
+///   offers notifications to the pushers that lead the members' shards.
+/// - `push` lists what to check for a user: one conversation, or all. A
+///   notification that succeeds at the first attempt needs no such row.
 ///
 /// A row is deleted only after it has been processed, so a crash may duplicate
 /// a notification but never loses one. The pusher reads from disk, so it runs
@@ -52,6 +53,9 @@ public:
       [this](const read_recipients& query) {
         return load_recipients(*deps_.state, query, deps_.now());
       },
+      [this](const offer_pushes& page) {
+        return respond_with(self_, take_offers(page));
+      },
       [this](const user_call& call) {
         return respond_with(
           self_, send_test(call.user, get<frame::push_test>(call.op)));
@@ -76,6 +80,8 @@ private:
     bool is_clearing = false;
     message_seq read{}; // the user's read position at the last attempt
     std::vector<failed_push> failures{};
+    /// Set while the job has no `push` row. Receives false if a row is needed.
+    std::optional<task_source<bool>> first_try{};
   };
 
   using job_ptr = std::shared_ptr<tracked_job>;
@@ -170,99 +176,132 @@ private:
     after = last ? conv_id{} : found.back().conv;
     for (const auto& item : found)
       if (unpushed_.insert(item.conv).second) // skip if already in progress
-        tell_members(item).detach();
+        notify_members(item.conv).detach();
   }
 
-  /// Queues push notifications for a conversation, one page of members at a
-  /// time. Then deletes the conversation from the `unpushed` work table, unless
-  /// a newer message has arrived, and waits for a cooldown proportional to the
-  /// number of pushes.
-  task<> tell_members(storage::unpushed_item news) {
-    const auto shard = shard_of(news.conv);
-    const auto router = deps_.actors.router;
-    std::size_t told = 0;
-    for (user_id after;;) {
-      const auto users
-        = deps_.state->reachable(news.conv, after, limits::push_page);
-      auto pushes = make_pushes(news, users);
-      pushes = AWAIT(skip_active(std::move(pushes)));
-      told += pushes.size();
-      std::vector<task<apply_result>> commits;
-      for (const auto& push : pushes)
-        commits.push_back(
-          commit_command(self_, router, shard_of(push.user), push));
-      const auto queued = AWAIT_RESULT(when_all_ended(std::move(commits)));
-      if (!led_.contains(shard) || (!queued && after.value().empty()))
-        co_return drop_unpushed(news.conv, limits::push_retry_min);
-      if (!queued) { // retry this page: restarting would duplicate pushes
-        AWAIT(delay(self_, limits::push_retry_min));
-        continue;
-      }
-      if (users.size() < limits::push_page)
-        break;
-      after = users.back();
-      AWAIT(delay(self_, limits::push_page_pause));
-    }
-    AWAIT_RESULT(commit_command(self_, router, shard,
-                                finish_unpushed{news.conv, news.seq}));
-    schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
-    const auto rest = std::min<std::chrono::milliseconds>(
-      told * limits::push_member_rest, limits::push_rest_max);
-    AWAIT(delay(self_, rest));
-    drop_unpushed(news.conv, limits::push_delay);
-  }
-
-  [[nodiscard]] std::vector<queue_push>
-  make_pushes(const storage::unpushed_item& news,
-              const std::vector<user_id>& users) const {
-    const auto conv = deps_.state->conversation(news.conv);
-    if (!conv)
-      return {};
-    const alert_filter filter{deps_.now()};
-    alert_finder finder{*deps_.state, *conv, filter, news.after};
-    std::vector<queue_push> pushes;
-    for (const auto& user : users) {
-      const auto member = deps_.state->member(news.conv, user);
-      const auto found = member ? finder.find(*member) : std::nullopt;
-      if (!found)
-        continue;
-      pushes.push_back({user, news.conv, found->cause, filter.now_ms});
-      if (!is_upgraded())
-        pushes.back().authors
-          = {finder.find_message(found->cause)->author().from};
-    }
-    return pushes;
-  }
-
-  /// Filters out users who are active in a client. `check_all` queues their
-  /// push notifications once they become inactive. If the presence query fails,
-  /// all users are kept, which is safe because the user's shard checks again
-  /// before sending.
-  task<std::vector<queue_push>> skip_active(std::vector<queue_push> pushes) {
-    if (pushes.empty())
-      co_return pushes;
-    presence_query query;
-    for (const auto& push : pushes)
-      query.users.push_back(push.user);
-    const auto rows = AWAIT_RESULT(
-      ask(self_, deps_.actors.router, query, limits::command_timeout));
-    if (rows)
-      for (const auto& row : *rows)
-        if (row.is_active)
-          std::erase_if(pushes, [&row](const queue_push& push) {
-            return push.user == row.user;
-          });
-    co_return pushes;
+  /// Notifies a conversation's members, and then waits for a cooldown that is
+  /// proportional to the number of notifications.
+  task<> notify_members(conv_id conv) {
+    const auto notified = AWAIT_RESULT(members_.notify(conv));
+    std::chrono::milliseconds rest = limits::push_retry_min;
+    if (notified)
+      rest = std::min<std::chrono::milliseconds>(
+        *notified * limits::push_member_rest, limits::push_rest_max);
+    if (rest.count() > 0)
+      AWAIT(delay(self_, rest));
+    unpushed_.erase(conv);
+    if (deps_.state->unpushed_of(conv))
+      schedule_check(shard_of(conv),
+                     mono_now(self_) + in_ms(limits::push_delay));
   }
 
   [[nodiscard]] bool is_upgraded() const {
     return deps_.settings.cluster_version() >= version_1_0;
   }
 
-  /// Stops processing the conversation, and rescans its shard after `wait`.
-  void drop_unpushed(const conv_id& conv, std::chrono::milliseconds wait) {
-    unpushed_.erase(conv);
-    schedule_check(shard_of(conv), mono_now(self_) + wait.count());
+  // -- first attempts, which write nothing to the user's shard
+  // -----------------
+
+  task<offer_results> take_offers(offer_pushes page) {
+    std::vector<task_source<bool>> first_tries(page.offers.size());
+    std::vector<task<offer_result>> parts;
+    for (std::size_t i = 0; i < page.offers.size(); ++i)
+      parts.push_back(take_offer(std::move(page.offers[i]), first_tries[i]));
+    delay(self_, limits::push_first_try_wait)
+      .then([first_tries](const caf::expected<void>&) {
+        for (const auto& first_try : first_tries)
+          first_try.succeed(false);
+      });
+    offer_results results;
+    for (auto& part : parts) {
+      const auto result = AWAIT_RESULT(std::move(part));
+      if (result)
+        results.users.push_back(*result);
+    }
+    co_return results;
+  }
+
+  /// Sends the notification now if possible. Queues the notification on disk
+  /// unless all devices accept it in time.
+  task<offer_result> take_offer(push_offer offer, task_source<bool> first_try) {
+    auto& notice = offer.notice;
+    const job_key key{shard_of(notice.user), notice.user, notice.conv};
+    if (!led_.contains(key.shard))
+      co_return error_with(errc::unavailable);
+    const auto user = deps_.state->user(key.user);
+    const auto pushed = deps_.state->pushed(key.user, key.conv);
+    offer_result result{key.user};
+    if (!user || notice.cause <= pushed.seq || skips_offers(*user))
+      co_return result;
+    const queue_push queue{key.user, key.conv, notice.cause, deps_.now()};
+    result.outcome = offer_outcome::queued;
+    if (!may_try_now(key, *user, offer)) {
+      AWAIT(members_.commit(key.shard, queue));
+      co_return result;
+    }
+    const auto job = std::make_shared<tracked_job>();
+    jobs_.emplace(key, job);
+    count_jobs();
+    job->row = {queue.seq, queue.now_ms, 1}; // as `queue` would store it
+    job->pushed = pushed;
+    job->read = offer.read;
+    job->first_try = first_try;
+    job->begin(mono_now(self_));
+    job->cover(notice.cause);
+    if (!shows_text(key.user))
+      notice.text.clear();
+    result.has_notification = has_clearing_device(key.user);
+    send_all(key, job, notice);
+    const bool is_sent = AWAIT(first_try.get_task());
+    job->first_try.reset();
+    result.outcome = offer_outcome::sent;
+    if (!is_sent)
+      result.outcome = AWAIT(store_job(key, job, queue));
+    co_return result;
+  }
+
+  /// Whether the user needs no notification now. `check_all` finds the unread
+  /// messages when the user becomes inactive, or when a pause ends.
+  [[nodiscard]] bool skips_offers(const user_row& user) const {
+    if (user.is_active || is_locked_out(user))
+      return true;
+    if (paused_until(user, deps_.now()) == 0)
+      return false;
+    const auto all = deps_.state->queued_push(user.user, {});
+    return all && all->paused_until_ms > deps_.now();
+  }
+
+  /// False if the offer needs the full check of `check_one`, could duplicate a
+  /// queued notification, or exceeds a limit.
+  [[nodiscard]] bool may_try_now(const job_key& key, const user_row& user,
+                                 const push_offer& offer) const {
+    auto& store = *deps_.state;
+    return !jobs_.contains(key) && has_room(key.user)
+           && requests_.size() < limits::push_backlog_max * deps_.scale
+           && jobs_.size() < limits::push_jobs_max * deps_.scale
+           && jobs_of(key.shard, key.user).all < limits::push_user_jobs_max
+           && paused_until(user, deps_.now()) == 0
+           && !store.blocks(key.user, offer.author)
+           && offer.at_ms
+                >= store.pushes_since(key.user) - in_ms(limits::push_backdate)
+           && !store.queued_push(key.user, {})
+           && !store.queued_push(key.user, key.conv);
+  }
+
+  /// Writes the `push` row of a job whose first attempt has failed or is slow.
+  /// The job stays in memory, so devices that were notified get no duplicate.
+  task<offer_outcome> store_job(job_key key, job_ptr job, queue_push queue) {
+    while (is_current(key, job)) {
+      const auto stored = AWAIT_RESULT(members_.commit(key.shard, queue));
+      if (stored && !stored->fresh && is_current(key, job))
+        erase_job(key); // the user has no devices left
+      if (stored)
+        co_return offer_outcome::queued;
+      AWAIT(delay(self_, limits::push_retry_min));
+    }
+    if (job->pushed.seq < queue.seq) // the leadership was lost
+      co_return error_with(errc::unavailable);
+    co_return offer_outcome::sent;
   }
 
   // -- sending queued push notifications --------------------------------------
@@ -368,9 +407,11 @@ private:
       const std::chrono::milliseconds took{mono_now(self_) - began};
       std::vector<task<apply_result>> commits;
       for (const auto& row : rows)
-        if (row.news->cause > deps_.state->pushed(key.user, row.conv.conv).seq)
-          commits.push_back(commit_command(
-            self_, deps_.actors.router, key.shard,
+        if (row.news->cause
+            > std::max(row.news->pushed,
+                       deps_.state->pushed(key.user, row.conv.conv).seq))
+          commits.push_back(members_.commit(
+            key.shard,
             queue_push{key.user, row.conv.conv, row.news->cause, deps_.now()}));
       AWAIT(when_all_ended(std::move(commits)));
       if (took.count() > 0) // throttle: these reads are not charged to the user
@@ -386,36 +427,23 @@ private:
     while (!rows.empty() && rows[0].news && !rows[0].news->has_notification
            && has_clearing_device(key.user)) {
       const note_notification command{key.conv, key.user};
-      AWAIT(commit_command(self_, deps_.actors.router, shard_of(key.conv),
-                           command));
+      AWAIT(members_.commit(shard_of(key.conv), command));
       rows = AWAIT(read_alerts(key.user, conv)); // may no longer be unread
     }
     if (!is_current(key, job))
       co_return;
     if (rows.empty() || !rows[0].news)
       co_return clear_notification(key, job);
-    if (rows[0].news->cause <= job->pushed.seq)
+    if (rows[0].news->cause <= std::max(job->pushed.seq, rows[0].news->pushed))
       co_return finish(key, job);
     auto notice = make_notice(key.user, rows[0], shows_text(key.user));
     if (notice.from_name.empty() && !notice.from.value().empty())
-      notice.from_name = AWAIT(read_name(notice.from));
+      notice.from_name = AWAIT(members_.read_name(notice.from));
     if (!is_current(key, job) || hold(key, job))
       co_return;
     job->read = rows[0].read;
     job->cover(rows[0].news->cause);
     send_all(key, job, notice);
-  }
-
-  /// Returns the user's display name. Empty if the name equals the user id, or
-  /// if the lookup fails.
-  task<std::string> read_name(user_id user) {
-    const user_call call{user, {}, frame::user_info{user}};
-    const auto reply = AWAIT_RESULT(
-      ask(self_, deps_.actors.router, call, limits::command_timeout));
-    const auto* info = reply ? get_if<frame::user_reply>(&*reply) : nullptr;
-    if (info == nullptr || info->row.name == user.value())
-      co_return std::string{};
-    co_return info->row.name;
   }
 
   [[nodiscard]] bool shows_text(const user_id& user) const {
@@ -684,6 +712,14 @@ private:
     const auto step = job->next([this] { return is_crowded(); });
     for (const auto& [device, why] : job->take_given_up())
       give_up(key, *job, device, why);
+    if (const auto first_try = job->first_try;
+        first_try && step != push_job::step::wait) {
+      if (step == push_job::step::finish && job->failures.empty()) {
+        erase_job(key);
+        return first_try->succeed(true);
+      }
+      first_try->succeed(false); // proposes the row that `finish` deletes
+    }
     if (step == push_job::step::retry)
       schedule_check(key.shard, job->due());
     if (step != push_job::step::finish)
@@ -697,10 +733,8 @@ private:
   void postpone(const job_key& key, const job_ptr& job, mono_ms until) {
     schedule_check(key.shard, until);
     job->postpone(until);
-    if (is_crowded()) {
-      jobs_.erase(key);
-      count_jobs();
-    }
+    if (is_crowded())
+      erase_job(key);
   }
 
   /// Deletes the completed notification from the `push` queue table. If its row
@@ -711,20 +745,23 @@ private:
                         job->failures, job->row.round, paused_until_ms};
     if (is_upgraded() && job->pushed != pushed_row{})
       command.pushed = job->pushed;
-    propose_command(
-      self_, deps_.actors, key.shard, command,
-      [this, key, job](const apply_result& result) {
+    members_.commit(key.shard, command)
+      .then([this, key, job](const caf::expected<apply_result>& result) {
         if (!is_current(key, job))
           return;
-        if (result.error != errc::none) {
+        if (!result) {
           postpone(key, job, mono_now(self_) + in_ms(limits::push_retry_min));
           return;
         }
-        jobs_.erase(key);
-        count_jobs();
-        if (!result.fresh)
+        erase_job(key);
+        if (!result->fresh)
           schedule_check(key.shard, mono_now(self_));
       });
+  }
+
+  void erase_job(const job_key& key) {
+    jobs_.erase(key);
+    count_jobs();
   }
 
   /// Whether the push job is still valid. False if this node has lost the
@@ -769,6 +806,8 @@ private:
 
   pusher_actor::pointer self_;
   pusher_deps deps_;
+  member_pushes members_{
+    self_, deps_, [this](shard_id shard) { return led_.contains(shard); }};
   failure_monitor failures_{
     deps_.problems,
     deps_.events,

@@ -5,6 +5,7 @@
 #include "actors/messages/cluster_messages.hpp"
 #include "actors/messages/delivery_messages.hpp"
 #include "actors/messages/disk_messages.hpp"
+#include "actors/messages/push_messages.hpp"
 #include "actors/messages/retention_messages.hpp"
 #include "model/files/upload_part.hpp"
 #include "model/integrations/webhook.hpp"
@@ -51,6 +52,7 @@ using link_actor = caf::typed_actor<
   // Forwarded to the peer node's push notification actor.
   caf::result<receipt_page>(read_receipts),
   caf::result<recipient_list>(read_recipients),
+  caf::result<offer_results>(offer_pushes),
   // Forwarded to the actor that runs background jobs on the peer node.
   caf::result<expired_count>(count_expired), caf::result<node_jobs>(read_jobs),
   // Forwarded to the peer node's relay actors, which pass them to clients.

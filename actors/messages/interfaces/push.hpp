@@ -5,6 +5,7 @@
 #include "actors/messages/cluster_messages.hpp"
 #include "actors/messages/delivery_messages.hpp"
 #include "actors/messages/disk_messages.hpp"
+#include "actors/messages/push_messages.hpp"
 #include "model/integrations/webhook.hpp"
 
 #include <caf/all.hpp>
@@ -19,6 +20,8 @@ using pusher_actor = caf::typed_actor<
   caf::result<void>(outbox_ready),
   // This node gained or lost leadership of a shard.
   caf::result<void>(leadership),
+  // Notifications for users whose shards this node leads.
+  caf::result<offer_results>(offer_pushes),
   // These two return a message's delivery status in the shards that this node
   // leads, for `caucus admin explain`.
   caf::result<receipt_page>(read_receipts),

@@ -426,7 +426,8 @@ private:
   }
 
   task<> put(shard_epoch, outbox_row row, notification_check check) {
-    const queue_push command{row.user, check.conv};
+    const queue_push command{
+      .user = row.user, .conv = check.conv, .pushed = check.pushed};
     AWAIT(commit(shard_of(row.user), command));
   }
 

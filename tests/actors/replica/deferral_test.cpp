@@ -37,7 +37,7 @@ struct busy_node : replica_node {
     advance(time);
   }
 
-  std::uint64_t syncs() const { return log_stats->jobs.count(); }
+  std::uint64_t syncs() const { return log_stats->jobs_per_batch.count(); }
 
   unix_ms wall_ms = 0;
   std::size_t written = 0;

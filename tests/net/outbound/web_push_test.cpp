@@ -1,5 +1,6 @@
 // Tests Web Push encryption.
 #include "net/outbound/keys.hpp"
+#include "net/outbound/request_maker.hpp"
 #include "net/outbound/web_push.hpp"
 #include "support/encoding/base64.hpp"
 
@@ -84,6 +85,20 @@ TEST_CASE("the signature names the push service, the sender and the expiry") {
     == R"({"aud":"https://push.example","exp":44200,"sub":"mailto:a@b.c"})");
   CHECK(bytes(text.substr(second + 1, end - second - 1)).size() == 64);
   CHECK(text.substr(end + 4) == to_base64url(key.point()));
+}
+
+TEST_CASE("a signature is reused for one push service, for up to an hour") {
+  const request_maker maker{accounts{"secret", "", {}, {}}};
+  const auto header = [&](const char* url, caucus::unix_ms now) {
+    const caucus::push_device device{"d", caucus::push_kind::webpush, url,
+                                     curve_key::random().point(),
+                                     random_bytes(16)};
+    return maker.make(device, {}, now).value().headers.front();
+  };
+  const auto first = header("https://a.example/1", 0);
+  CHECK(header("https://a.example/2", 5000) == first);
+  CHECK(header("https://b.example/1", 5000) != first);
+  CHECK(header("https://a.example/1", 3'600'000) != first);
 }
 
 } // namespace web_push_test

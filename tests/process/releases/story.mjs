@@ -340,7 +340,8 @@ export class Story {
       hide_text: true,
     });
     this.#read("cat", "notifications.get");
-    await this.#pushTo("lou", "a:pushed");
+    // The read receipt copies the notification to the user's shard (the table `pushed`).
+    await this.#ask("lou", "mark.read", { conv: "a:pushed", seq: await this.#pushTo("lou", "a:pushed") });
     await replay(this.#node, this.#exchange("dan", "conv.list", {}, { conversations: [] }));
     for (const user of ["ann", "bob", "cat", "dan"]) this.#read(user, "conv.list");
   }

@@ -63,6 +63,8 @@ struct pusher_fixture : replica_node {
                  std::make_shared<auth::token_authority>(std::string(32, 'k')),
                  1U, scale}));
     for (const auto& [shard, replica] : *replicas) {
+      services->actors.leaders.learn(
+        {shard, log_term{1}, services->actors.node, true});
       const leadership message{shard, true, true, log_term{1}};
       tell(outbox_worker, message);
       tell(pusher, message);

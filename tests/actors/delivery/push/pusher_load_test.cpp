@@ -46,6 +46,7 @@ TEST_CASE_FIXTURE(pusher_fixture,
 TEST_CASE_FIXTURE(pusher_fixture, "pushes wait on disk behind a backlog") {
   say(make_hub(limits::push_backlog_max / 8, 8));
   settle();
+  settle(); // the unanswered notifications are queued on disk
   const auto jobs = stats->waiting.load();
   note(bob, 1);
   tell(pusher, outbox_ready{shard_of(bob)});
@@ -63,6 +64,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "busy conversations do not block others") {
       say(rooms[busy]);
     advance(limits::push_delay);
   }
+  advance(limits::deferral_tick);
   const auto told = disk.db->state().pushes(shard_of(bob), {}, 999);
   CHECK(told.size() == rooms.size());
 }
@@ -72,15 +74,17 @@ TEST_CASE_FIXTURE(pusher_fixture,
   const auto hub = make_hub(110, 1);
   say(hub);
   settle();
+  while (!sender->requests.empty())
+    answer(200);
   const auto unpushed
     = [&] { return disk.db->state().unpushed(home, {}, 9).size(); };
   CHECK(unpushed() == 0);
-  CHECK(disk.db->state().pushes(shard_of(bob), {}, 999).size() >= 110);
+  CHECK(stats->sent == 110);
   say(hub);
-  advance(limits::push_delay);
-  CHECK(unpushed() == 1);
   advance(2 * limits::push_delay);
-  CHECK(unpushed() == 0);
+  CHECK(sender->requests.empty());
+  advance(2 * limits::push_delay);
+  CHECK_FALSE(sender->requests.empty());
 }
 
 TEST_CASE_FIXTURE(pusher_fixture,

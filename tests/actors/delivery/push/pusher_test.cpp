@@ -186,4 +186,75 @@ TEST_CASE_FIXTURE(pusher_fixture, "a shard that is led elsewhere is ignored") {
   CHECK(waiting() == 1);
 }
 
+TEST_CASE_FIXTURE(pusher_fixture, "a message to ten offline members takes "
+                                  "three Raft log entries") {
+  const auto hub = make_hub(10, 1);
+  const auto entries = [this](shard_id shard) {
+    return disk.db->state().applied(shard).value();
+  };
+  const auto in_conversation = entries(home);
+  const auto in_users = entries(shard_of(bob));
+  say(hub);
+  settle();
+  answer(200);
+  settle();
+  CHECK(stats->sent == 10);
+  CHECK(waiting() == 0);
+  CHECK(entries(home) == in_conversation + 3);
+  CHECK(entries(shard_of(bob)) == in_users);
+}
+
+TEST_CASE_FIXTURE(pusher_fixture, "a notification is sent only once") {
+  say();
+  settle();
+  SUBCASE("a fast push service") {}
+  SUBCASE("a slow push service does not hold up the conversation") {
+    advance(limits::push_first_try_wait);
+    CHECK_FALSE(disk.db->state().unpushed_of(tea));
+  }
+  answer(200);
+  for (const bool is_active : {true, false})
+    run_at(shard_of(bob),
+           set_last_seen{bob, 7, presence_status::online, is_active});
+  settle();
+  settle();
+  CHECK(stats->sent == 1);
+  CHECK(sender->requests.empty());
+  CHECK(waiting() == 0);
+}
+
+TEST_CASE_FIXTURE(pusher_fixture, "reading a message clears its notification") {
+  push_device device{"phone", push_kind::webhook, "https://phone", "s", ""};
+  device.clears = true;
+  run_at(shard_of(bob), register_device{bob, device});
+  say();
+  settle();
+  SUBCASE("before the push service responds") {}
+  SUBCASE("afterwards") {
+    answer(200);
+  }
+  run_at(home, advance_mark{tea, bob, {}, message_seq{1}});
+  answer(200);
+  wake(home);
+  settle();
+  REQUIRE(sender->requests.size() == 1);
+  CHECK(sender->requests[0].first.body.find("clear") != std::string::npos);
+}
+
+TEST_CASE_FIXTURE(pusher_fixture,
+                  "a device that becomes known during a "
+                  "conversation's notifications is notified too") {
+  const auto hub = make_hub(2, 1);
+  const auto late = disk.db->state().reachable(hub, {}, 9).back();
+  run_at(home, note_reach{hub, late, 1000, false});
+  say(hub);
+  settle();
+  run_at(home, note_reach{hub, late, 1001, true});
+  answer(200);
+  CHECK(stats->sent == 1);
+  settle();
+  answer(200);
+  CHECK(stats->sent == 2);
+}
+
 } // namespace pusher_test

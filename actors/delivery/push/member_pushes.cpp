@@ -1,0 +1,204 @@
+// Passes a conversation's push notifications to its members' shards.
+#include "actors/delivery/push/member_pushes.hpp"
+
+#include "actors/delivery/push/notices.hpp"
+#include "actors/services/alert_finder.hpp"
+#include "actors/services/requests.hpp"
+#include "actors/services/summaries.hpp"
+#include "model/rights/moderation.hpp"
+#include "model/snowflake.hpp"
+
+#include <numeric>
+#include <set>
+
+namespace caucus {
+
+task<std::size_t> member_pushes::notify(conv_id conv) {
+  const auto news = deps_.state->unpushed_of(conv);
+  if (!news)
+    co_return std::size_t{0};
+  // The pages overlap, because each waits for push services and for a commit.
+  std::vector<task<std::size_t>> pages;
+  for (user_id after;;) {
+    if (!leads_(shard_of(conv)))
+      co_return error_with(errc::unavailable);
+    const auto users = deps_.state->reachable(conv, after, limits::push_page);
+    pages.push_back(notify_page(conv, news->after, users));
+    if (users.size() < limits::push_page)
+      break;
+    after = users.back();
+    AWAIT(delay(self_, limits::push_page_pause));
+  }
+  const auto counts = AWAIT(when_all(std::move(pages)));
+  const command finished = finish_unpushed{conv, news->seq, news->round};
+  AWAIT(commit(shard_of(conv), finished));
+  co_return std::accumulate(counts.begin(), counts.end(), std::size_t{0});
+}
+
+member_pushes::page
+member_pushes::read_page(const conv_id& conv, message_seq after,
+                         const std::vector<user_id>& users) const {
+  auto& store = *deps_.state;
+  const auto row = store.conversation(conv);
+  if (!row)
+    return {};
+  const alert_filter filter{deps_.now()};
+  alert_finder finder{store, *row, filter, after};
+  page found;
+  for (const auto& user : users) {
+    const auto member = store.member(conv, user);
+    const auto news = member ? finder.find(*member) : std::nullopt;
+    if (!news || news->cause <= news->pushed)
+      continue;
+    auto summary
+      = summarize(store, seen_by(*row, *member), *member, {.conv = conv});
+    summary.news = news;
+    summary.last = *finder.find_message(news->cause);
+    found.offers.push_back(
+      {make_notice(user, summary, true), summary.last->author().from,
+       snowflake::display_time(summary.last->id, summary.last->ts),
+       member->read});
+    found.records[user] = {user, news->cause, false, member->changed_at};
+  }
+  return found;
+}
+
+/// Retries the users whose shards are unavailable. Fails only if this node has
+/// lost the leadership of the conversation's shard.
+task<std::size_t> member_pushes::notify_page(conv_id conv, message_seq after,
+                                             std::vector<user_id> users) {
+  for (std::size_t notified = 0;;) {
+    auto due = read_page(conv, after, users);
+    if (!leads_(shard_of(conv))) // the replica may have been deleted
+      co_return error_with(errc::unavailable);
+    if (due.offers.empty())
+      co_return notified;
+    const auto results = AWAIT(offer(std::move(due.offers)));
+    note_pushed change{conv};
+    for (const auto& result : results.users) {
+      auto member = due.records[result.user];
+      due.records.erase(result.user);
+      std::erase(users, result.user);
+      notified += result.outcome != offer_outcome::skipped;
+      member.has_notification = result.has_notification;
+      if (result.outcome != offer_outcome::sent)
+        member.seq = {};
+      if (result.outcome == offer_outcome::sent || result.has_notification)
+        change.members.push_back(std::move(member));
+    }
+    AWAIT(record(std::move(change)));
+    if (due.records.empty())
+      co_return notified;
+    AWAIT(wait_to_retry(conv));
+  }
+}
+
+task<std::vector<push_offer>>
+member_pushes::add_names(std::vector<push_offer> offers) {
+  std::map<user_id, std::string> names;
+  for (auto& one : offers) {
+    auto& notice = one.notice;
+    if (!notice.from_name.empty() || notice.from.value().empty())
+      continue;
+    if (!names.contains(notice.from)) {
+      auto name = AWAIT(read_name(notice.from));
+      names[notice.from] = std::move(name);
+    }
+    notice.from_name = names[notice.from];
+  }
+  co_return offers;
+}
+
+/// Sends one request to each node that leads a recipient's shard.
+task<offer_results> member_pushes::offer(std::vector<push_offer> offers) {
+  if (deps_.settings.cluster_version() < version_1_1)
+    co_return AWAIT(queue_inactive(std::move(offers)));
+  auto named = AWAIT(add_names(std::move(offers)));
+  std::map<node_id, offer_pushes> parts;
+  for (auto& one : named)
+    if (const auto node
+        = deps_.actors.leaders.server(shard_of(one.notice.user)))
+      parts[*node].offers.push_back(std::move(one));
+  std::vector<task<offer_results>> requests;
+  for (auto& part : parts) {
+    const auto pusher = find_receiver<offer_results, offer_pushes>(
+      deps_.actors, part.first, [this] { return pusher_actor{self_}; });
+    requests.push_back(ask(self_, pusher, std::move(part.second)));
+  }
+  offer_results all;
+  for (auto& request : requests) {
+    const auto part = AWAIT_RESULT(std::move(request));
+    if (part)
+      all.users.insert(all.users.end(), part->users.begin(), part->users.end());
+  }
+  co_return all;
+}
+
+/// Replaces `offer` until an upgrade from 1.0 is finished. If the presence
+/// query fails, active users are queued too, and their shards skip them.
+task<offer_results>
+member_pushes::queue_inactive(std::vector<push_offer> offers) {
+  presence_query query;
+  for (const auto& one : offers)
+    query.users.push_back(one.notice.user);
+  const auto rows = AWAIT_RESULT(
+    ask(self_, deps_.actors.router, query, limits::command_timeout));
+  std::set<user_id> active;
+  if (rows)
+    for (const auto& row : *rows)
+      if (row.is_active)
+        active.insert(row.user);
+  offer_results results;
+  std::vector<std::pair<user_id, task<apply_result>>> commits;
+  for (const auto& one : offers) {
+    const auto& user = one.notice.user;
+    queue_push push{user, one.notice.conv, one.notice.cause, deps_.now()};
+    if (deps_.settings.cluster_version() < version_1_0)
+      push.authors.push_back(one.author);
+    if (active.contains(user))
+      results.users.push_back({user, offer_outcome::skipped});
+    else
+      commits.emplace_back(user, commit(shard_of(user), push));
+  }
+  for (auto& pending : commits) {
+    const auto queued = AWAIT_RESULT(std::move(pending.second));
+    if (queued)
+      results.users.push_back({pending.first, offer_outcome::queued});
+  }
+  co_return results;
+}
+
+/// Retries until the command is committed, because offering the notifications
+/// again would send them again.
+task<> member_pushes::record(note_pushed change) {
+  while (!change.members.empty()) {
+    const auto result = AWAIT_RESULT(commit(shard_of(change.conv), change));
+    if (result)
+      co_return;
+    AWAIT(wait_to_retry(change.conv));
+  }
+}
+
+task<> member_pushes::wait_to_retry(conv_id conv) {
+  AWAIT(delay(self_, limits::push_retry_min));
+  if (!leads_(shard_of(conv)))
+    AWAIT(failed_task(error_with(errc::unavailable)));
+}
+
+task<std::string> member_pushes::read_name(user_id user) {
+  const user_call call{user, {}, frame::user_info{user}};
+  const auto reply = AWAIT_RESULT(
+    ask(self_, deps_.actors.router, call, limits::command_timeout));
+  const auto* info = reply ? get_if<frame::user_reply>(&*reply) : nullptr;
+  if (info == nullptr || info->row.name == user.value())
+    co_return std::string{};
+  co_return info->row.name;
+}
+
+task<apply_result> member_pushes::commit(shard_id shard,
+                                         const command& change) {
+  return commit_deferred(self_, deps_.actors.router, shard, change,
+                         deps_.settings.cluster_version());
+}
+
+} // namespace caucus

@@ -1,0 +1,52 @@
+// The part of a push notification's work that the conversation's leader does.
+#pragma once
+
+#include "actors/delivery/push/pusher.hpp"
+#include "actors/runtime/task.hpp"
+
+#include <map>
+
+namespace caucus {
+
+/// Finds the members to notify about a conversation's new messages, and passes
+/// the notifications to the members' shards. Runs in the pusher actor.
+class member_pushes : actor_scoped {
+public:
+  /// `leads` returns whether this node leads a shard.
+  member_pushes(pusher_actor::pointer self, const pusher_deps& deps,
+                std::function<bool(shard_id)> leads)
+    : self_(self), deps_(deps), leads_(std::move(leads)) {}
+
+  /// Notifies the members, and then deletes the conversation's `unpushed` row
+  /// unless the row has changed. Returns the number of notifications.
+  task<std::size_t> notify(conv_id conv);
+
+  /// Returns the user's display name. Empty if the name equals the user id, or
+  /// if the lookup fails.
+  task<std::string> read_name(user_id user);
+
+  /// Commits a command that can wait.
+  task<apply_result> commit(shard_id shard, const command& change);
+
+private:
+  struct page {
+    std::vector<push_offer> offers;
+    std::map<user_id, pushed_member> records; // to store for each offer
+  };
+
+  [[nodiscard]] page read_page(const conv_id& conv, message_seq after,
+                               const std::vector<user_id>& users) const;
+  task<std::size_t> notify_page(conv_id conv, message_seq after,
+                                std::vector<user_id> users);
+  task<std::vector<push_offer>> add_names(std::vector<push_offer> offers);
+  task<offer_results> offer(std::vector<push_offer> offers);
+  task<offer_results> queue_inactive(std::vector<push_offer> offers);
+  task<> record(note_pushed change);
+  task<> wait_to_retry(conv_id conv);
+
+  pusher_actor::pointer self_;
+  const pusher_deps& deps_;
+  std::function<bool(shard_id)> leads_;
+};
+
+} // namespace caucus

@@ -1,0 +1,63 @@
+// Summarises a conversation for one member, including the unread count.
+#include "actors/services/summaries.hpp"
+
+#include "model/conversations/conv_rules.hpp"
+#include "model/conversations/mentions.hpp"
+
+namespace caucus {
+
+namespace {
+
+/// How many messages the member has read, or can no longer read.
+std::uint64_t passed_ordinal(storage::state_store& store,
+                             const conversation_row& conv,
+                             const member_row& member) {
+  const auto unread = member.unread.value_or(
+    unread_mark{next_seq(member.read), member.read_ordinal});
+  if (unread.from > conv.first_seq || next_seq(conv.start) >= conv.first_seq)
+    return unread.read_ordinal;
+  const auto first = store.entry(conv, conv.first_seq);
+  return first ? first->ordinal - (first->is_counted() ? 1 : 0) : conv.ordinal;
+}
+
+} // namespace
+
+frame::conv_summary summarize(storage::state_store& store,
+                              conversation_row conv, const member_row& self,
+                              const membership_row& membership) {
+  frame::conv_summary out;
+  out.conv = std::move(conv);
+  out.peer = peer_in(membership.conv, self.user); // empty for a group
+  // Do not reveal that the other user may have created this direct conversation
+  // earlier.
+  if (out.conv.unannounced)
+    out.conv.created_ms = membership.since_ms;
+  // The member was read after the conversation, so the read position may exceed
+  // the conversation's latest seq (`head`).
+  out.conv.head = std::max({out.conv.head, self.read, self.delivered});
+  out.delivered = self.delivered;
+  out.read = self.read;
+  out.role = self.role;
+  out.joined_after = self.joined_after;
+  out.folder = self.folder;
+  if (self.drafted_at != log_index{})
+    out.draft = store.draft(membership.conv, self.user);
+  out.muted_until_ms = self.muted_until_ms;
+  out.notify = self.notify;
+  out.unread_from = self.unread.value_or(unread_mark{}).from;
+  out.mentioned_by = unread_mentions(out.conv, self);
+  out.unread_replies = self.unread_replies;
+  std::erase_if(out.unread_replies, [&](const auto& reply) {
+    return reply.message.message() < out.conv.first_seq;
+  });
+  const auto passed = passed_ordinal(store, out.conv, self);
+  auto counted
+    = passed + store.deleted_between(membership.conv, passed, out.conv.ordinal);
+  for (const auto& own : self.sent_ahead)
+    if (out.conv.first_seq <= own.seq && own.seq <= out.conv.head)
+      counted += own.count;
+  out.unread = out.conv.ordinal - std::min(out.conv.ordinal, counted);
+  return out;
+}
+
+} // namespace caucus

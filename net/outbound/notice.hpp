@@ -1,0 +1,32 @@
+// The content of a push notification. It is sent to other nodes, so the
+// compatibility rules in support/codec.hpp apply.
+#pragma once
+
+#include "model/notifications/attention.hpp"
+
+namespace caucus::outbound {
+
+/// `clear` dismisses the conversation's existing notification.
+enum class notice_type : std::uint8_t { message, clear, test, last = test };
+
+/// The content of a push notification about one conversation.
+struct notice {
+  static constexpr version_number added_in = 4;
+
+  user_id user{};
+  conv_id conv{};
+  conv_kind kind = conv_kind::direct;
+  std::string title{};
+  /// The latest message that the user is notified of, and its author.
+  message_seq seq{};
+  user_id from{};
+  std::uint64_t unread = 0;
+  std::string from_name{}; // empty: unknown, or the same as `from`
+  notice_type type = notice_type::message;
+  attention reason = attention::message;
+  message_seq cause{};  // see `alert::cause`
+  message_seq thread{}; // thread root; 0 for the main timeline
+  std::string text{};   // sent only by Web Push, which encrypts it
+};
+
+} // namespace caucus::outbound
