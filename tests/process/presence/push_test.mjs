@@ -7,6 +7,7 @@ import { call } from "../lib/back_end.mjs";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
+import { settledEntries } from "../lib/costs/marks.mjs";
 import { Node, binary } from "../lib/node.mjs";
 import { Receiver } from "../lib/receiver.mjs";
 import { mint } from "../lib/token.mjs";
@@ -173,6 +174,18 @@ test("a push has the beginning of the text, unless its user or the operator hide
   assert.equal((await adminAt(node, "settings", "push-text", "off")).code, 0);
   await ann.send(conv, "private");
   assert.equal((await receiver.hears("no text", ({ seq }) => seq === 3, "text")).text, undefined);
+});
+
+test("a message to ten offline members takes at most four Raft log entries", async t => {
+  const names = Array.from({ length: 10 }, (_, i) => `ten${i}`);
+  const members = await Promise.all(names.map(async name => (await away(receiver.webhook(name))).user));
+  const { conv } = await ann.ask("conv.create", { kind: "group", members });
+  const before = await settledEntries(node);
+  await ann.send(conv, "hi");
+  for (const name of names) await receiver.hears("the push", push => push.conv === conv, name);
+  const entries = (await settledEntries(node)) - before;
+  t.diagnostic(`${entries} entries`);
+  assert(entries <= 4);
 });
 
 test("a test notification reaches the device of a user who is active and busy", async () => {

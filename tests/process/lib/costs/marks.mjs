@@ -37,9 +37,9 @@ function recordingSocket(packets) {
 }
 
 /// Returns the total number of entries in the node's Raft logs, once it stops changing.
-async function settledEntries(node) {
+export async function settledEntries(node) {
   let count;
-  // The pause between polls is longer than the time for which the SDK delays a delivery receipt.
+  // The pause between polls is longer than the time for which the SDK or the node delays a receipt.
   await until(
     "quiet logs",
     async () => {
