@@ -140,7 +140,60 @@ struct removal_commands : state_machine {
   }
 };
 
+void add_block_authors(apply_view& view, row_key<authors_row> key,
+                       const std::vector<user_id>& users) {
+  authors_row row;
+  if (!view.read(key, row))
+    return;
+  const auto count = row.hashes.size();
+  for (const auto& user : users) {
+    if (row.may_have(user))
+      continue;
+    // An imported message may name only its incoming webhook. The erasure must
+    // read that message to look up the webhook's creator.
+    if (row.hashes.size() == authors_row::users_max
+        || !hook_id_in(user).empty())
+      return view.erase(std::move(key));
+    const auto hash = authors_row::hash_of(user);
+    row.hashes.insert(std::ranges::upper_bound(row.hashes, hash), hash);
+  }
+  if (row.hashes.size() > count)
+    view.put(std::move(key), row);
+}
+
 } // namespace
+
+// This function must record every user whose data `shard_sweep` erases.
+void state_machine::note_authors(const conversation_row& conv,
+                                 const conv_entry& entry) {
+  const auto block = authors_row::block_of(entry.seq);
+  const auto key_of = [&](message_seq seq) {
+    return keys_.authors(conv.conv, authors_row::block_of(seq));
+  };
+  // Only the creation of a row depends on the version: just after an upgrade, a
+  // new leader may still propose entries with the previous version.
+  if (const auto before = previous_seq(entry.seq);
+      version_ >= version_1_1
+      && (before == conv.start || authors_row::block_of(before) != block))
+    view_.put(key_of(entry.seq), authors_row{});
+  if (entry.as<reaction_entry>() != nullptr
+      || entry.as<click_entry>() != nullptr)
+    for (const auto seq : {entry.seq, *entry.target()})
+      add_block_authors(view_, key_of(seq), {entry.from});
+  const auto* message = entry.as<message_entry>();
+  if (message == nullptr)
+    return;
+  // Hot path: the sender's previous message has already recorded the sender.
+  if (!message->imported && message->hook.empty())
+    if (const auto* sender = view_.member(keys_, conv.conv, entry.from);
+        sender != nullptr
+        && authors_row::block_of(sender->row.last_sent) == block)
+      return;
+  std::vector users{entry.author().from};
+  for (const auto& reaction : message->reactions)
+    users.insert(users.end(), reaction.users.begin(), reaction.users.end());
+  add_block_authors(view_, key_of(entry.seq), users);
+}
 
 bool state_machine::blank_entry(const conv_id& conv, message_seq seq,
                                 unix_ms now_ms) {

@@ -93,6 +93,7 @@ void state_machine::append_entry(apply_view::cached_conversation& conv,
   entry.seq = row.head;
   entry.ordinal = row.ordinal;
   view_.put(keys_.entry(table_for(entry), row.conv, entry.seq), entry);
+  note_authors(row, entry);
 }
 
 std::optional<apply_result>

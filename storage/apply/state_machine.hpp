@@ -186,6 +186,8 @@ protected:
   /// `ordinal`, the running message count from which unread counts are
   /// computed.
   void append_entry(apply_view::cached_conversation& conv, conv_entry& entry);
+  /// Updates the table `authors` for a new entry.
+  void note_authors(const conversation_row& conv, const conv_entry& entry);
   /// Stores a conversation event other than a user message, and adds it to the
   /// event feed for backends. `changes` holds the member rows that the command
   /// has changed.

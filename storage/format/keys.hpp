@@ -43,7 +43,8 @@ constexpr auto added_values(data_table) {
                     added_value{data_table::draft, 3},
                     added_value{data_table::logins, 3},
                     added_value{data_table::last_edit, 3},
-                    added_value{data_table::large_group, 3}};
+                    added_value{data_table::large_group, 3},
+                    added_value{data_table::authors, 4}};
 }
 
 /// The rows that the search for users and chat groups covers, as pairs of a

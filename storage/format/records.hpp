@@ -116,6 +116,30 @@ struct last_edit_row {
   message_id id{}; // the edit's id
 };
 
+/// The users who have a message, reaction or vote in a block of a
+/// conversation's entries, so that an erasure can skip the block. A row is
+/// always complete. A block without a row may have data of any user.
+struct authors_row {
+  static constexpr version_number added_in = 4;
+  static constexpr std::uint64_t block_size = 256;
+  /// Beyond this many users, the row is deleted.
+  static constexpr std::size_t users_max = 1024;
+
+  std::vector<std::uint32_t> hashes{}; // sorted
+
+  /// Returns the last seq of the block that contains `seq`.
+  [[nodiscard]] static message_seq block_of(message_seq seq) {
+    return message_seq{(seq.value() + block_size - 1) / block_size
+                       * block_size};
+  }
+  [[nodiscard]] static std::uint32_t hash_of(const user_id& user) {
+    return static_cast<std::uint32_t>(stable_hash(user.value()));
+  }
+  [[nodiscard]] bool may_have(const user_id& user) const {
+    return std::ranges::binary_search(hashes, hash_of(user));
+  }
+};
+
 /// A shard's deterministic clock, which counts how long the shard has been in
 /// use. Only Raft log entries advance it. A node's wrong wall clock has little
 /// effect, because one entry advances it by at most limits::log_step_max.

@@ -90,6 +90,13 @@ CAUCUS_TABLE(102, last_edit, last_edit_row, (conv_id conv, message_seq seq),
   .deleted_message = by_handler.since(version_1_0),
   .expired_message = by_handler.since(version_1_0),
   .purge = purged::when_erased)
+// `last` is the last seq of a block of entries (see `authors_row`).
+CAUCUS_TABLE(103, authors, authors_row, (conv_id conv, message_seq last),
+  .conversation = erased,
+  .deleted_message = kept("the row covers other messages too"),
+  .expired_message = erased,
+  .person = kept("a hash of the user id"),
+  .purge = purged::never)
 
 // -- users --------------------------------------------------------------------
 

@@ -158,6 +158,9 @@ public:
     visit_all(
       handles_, handles_.data, keys_.begin(), keys_.end(),
       [&](std::string_view key, std::string_view value) { check(key, value); });
+    // An outdated row may have reappeared, and would hide data from an erasure.
+    changes_.DeleteRange(handles_.data, keys_.begin_of(data_table::authors),
+                         keys_.end_of_table(data_table::authors));
     write();
     std::vector<conversation_row> convs;
     visit_all(handles_, handles_.data, keys_.begin_of(data_table::conversation),

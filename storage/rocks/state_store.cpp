@@ -227,6 +227,12 @@ std::optional<mute_row> state_store::mute(const conv_id& conv,
   return find<data_table::mute>(shard_of(conv), conv, user);
 }
 
+std::optional<authors_row> state_store::authors(const conv_id& conv,
+                                                message_seq seq) {
+  return find<data_table::authors>(shard_of(conv), conv,
+                                   authors_row::block_of(seq));
+}
+
 std::vector<member_row> state_store::members(const conv_id& conv,
                                              std::string_view after,
                                              std::size_t limit) {

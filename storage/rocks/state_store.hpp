@@ -95,6 +95,8 @@ public:
   /// Returns the moderation timeout and ban state of a user who is not in the
   /// chat group.
   std::optional<mute_row> mute(const conv_id& conv, const user_id& user);
+  /// Returns the row for the block of entries that contains `seq`.
+  std::optional<authors_row> authors(const conv_id& conv, message_seq seq);
   /// Members sorted by name, starting after `after`, at most `limit`.
   std::vector<member_row> members(const conv_id& conv, std::string_view after,
                                   std::size_t limit);

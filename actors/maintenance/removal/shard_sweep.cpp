@@ -1,5 +1,6 @@
 // Finds the data that deleted accounts have left in a shard. Every conversation
-// is scanned, because imports and services can post on behalf of non-members.
+// is checked, because imports and services can post on behalf of non-members.
+// The table `authors` limits which of its entries are read.
 #include "actors/maintenance/removal/shard_sweep.hpp"
 
 #include "model/limits/removals.hpp"
@@ -99,6 +100,7 @@ void shard_sweep::find_conversation() {
   if (found.empty())
     return begin_phase(phase::reports);
   conv_ = conv_id{found.front()};
+  has_read_entries_ = false;
   begin_phase(phase::members);
 }
 
@@ -166,14 +168,31 @@ std::optional<user_id> shard_sweep::find_heir(const conversation_row& group,
   return std::nullopt;
 }
 
-void shard_sweep::sweep_messages(sweep_work& work) {
-  const auto entries
-    = store_->messages(conv_, seq_, end_, limits::sweep_step_rows, false,
-                       limits::sweep_read_bytes);
+std::vector<conv_entry> shard_sweep::read_entries(sweep_work& work) {
+  const auto authors = store_->authors(conv_, next_seq(seq_));
+  const auto end
+    = std::min(end_, next_seq(storage::authors_row::block_of(next_seq(seq_))));
+  std::vector<conv_entry> entries;
+  if (!authors || std::ranges::any_of(people_, [&](const auto& each) {
+        return authors->may_have(each.first) && erases(each.first);
+      })) {
+    has_read_entries_ = true;
+    entries = phase_ == phase::messages
+                ? store_->messages(conv_, seq_, end, limits::sweep_step_rows,
+                                   false, limits::sweep_read_bytes)
+                : store_->changes(conv_, seq_, end, limits::sweep_step_rows);
+  }
   if (entries.empty())
-    return begin_phase(phase::reactions);
+    seq_ = previous_seq(end);
   work.rows += entries.size();
-  for (const auto& entry : entries) {
+  return entries;
+}
+
+void shard_sweep::sweep_messages(sweep_work& work) {
+  if (next_seq(seq_) >= end_)
+    return begin_phase(has_read_entries_ ? phase::reactions
+                                         : phase::conversations);
+  for (const auto& entry : read_entries(work)) {
     if (work.size() >= limits::sweep_step_commands)
       return;
     seq_ = entry.seq;
@@ -210,12 +229,9 @@ void shard_sweep::sweep_votes(sweep_work& work) const {
 /// Clears the erased users' reaction and vote entries. Even after a retraction,
 /// they contain the chosen poll option or the reaction, which can be free text.
 void shard_sweep::sweep_reactions(sweep_work& work) {
-  const auto entries
-    = store_->changes(conv_, seq_, end_, limits::sweep_step_rows);
-  if (entries.empty())
+  if (next_seq(seq_) >= end_)
     return begin_phase(phase::conversations);
-  work.rows += entries.size();
-  for (const auto& entry : entries) {
+  for (const auto& entry : read_entries(work)) {
     if (work.size() >= limits::sweep_step_commands)
       return;
     seq_ = entry.seq;
@@ -277,10 +293,11 @@ void shard_sweep::begin_phase(phase next) {
   phase_ = next;
   position_.clear();
   candidates_.clear();
-  seq_ = {};
-  if (next == phase::messages || next == phase::reactions)
-    end_
-      = next_seq(store_->conversation(conv_).value_or(conversation_row{}).head);
+  if (next == phase::messages || next == phase::reactions) {
+    const auto row = store_->conversation(conv_).value_or(conversation_row{});
+    seq_ = previous_seq(row.first_seq);
+    end_ = next_seq(row.head);
+  }
 }
 
 void shard_sweep::add_call(sweep_work& work, const user_id& user,

@@ -74,6 +74,9 @@ private:
   void sweep_hook(sweep_work& work);
   void conclude(sweep_work& work);
 
+  /// Reads the next messages or changes after `seq_`, within one block. If the
+  /// block has nothing more to erase, skips the block and returns no entries.
+  std::vector<conv_entry> read_entries(sweep_work& work);
   void sweep_votes(sweep_work& work) const;
   void begin_phase(phase next);
   std::optional<user_id> find_heir(const conversation_row& group,
@@ -88,6 +91,7 @@ private:
   std::map<user_id, bool> candidates_; // for `conv_`; true if enabled
   user_id last_swept_user_;
   bool erases_any_ = false;
+  bool has_read_entries_ = false; // a block of `conv_` was not skipped
   unix_ms now_ = 0;
   phase phase_ = phase::accounts;
   std::string position_; // the last user, report or webhook processed

@@ -2,6 +2,7 @@
 #include "actors/conversation/entries.hpp"
 #include "actors/maintenance/removal/shard_sweep.hpp"
 #include "model/limits/removals.hpp"
+#include "storage/rocks/rocks_handles.hpp"
 #include "tests/fixtures/shard_names.hpp"
 #include "tests/fixtures/state_filler.hpp"
 
@@ -151,6 +152,69 @@ TEST_CASE_FIXTURE(scene, "sweep: each step is bounded, and may be repeated") {
   }
   for (std::uint64_t seq = 1200; seq <= 1250; ++seq)
     CHECK(has_text(seq) == (seq == 1200));
+}
+
+TEST_CASE_FIXTURE(scene, "sweep: only blocks with the user's data are read") {
+  constexpr auto block = storage::authors_row::block_size;
+  filler.talk(group, bob, 4 * block);
+  filler.talk(group, ann, 4 * block + 1);
+  filler.talk(group, bob, 8 * block);
+  at_group(start_sweep{ann, removal_mode::erase});
+  const auto& rows_read = disk.db->handles().counts.rows_read;
+  const auto before = rows_read.load();
+  finish({store, shard_of(group)});
+  CHECK(rows_read - before < 2 * block);
+  CHECK_FALSE(has_text(4 * block + 1));
+}
+
+TEST_CASE_FIXTURE(scene, "sweep: a block with any of the user's data is read") {
+  constexpr auto block = storage::authors_row::block_size;
+  const auto put
+    = [&](const command& change) { REQUIRE(at_group(change).fresh); };
+  const auto read = [&](std::uint64_t seq) {
+    return store.entry(*store.conversation(group), message_seq{seq}).value();
+  };
+  // Block 0 begins before the upgrade, and block 1 has a late entry of 1.0.0.
+  filler.version = version_1_0;
+  filler.talk(group, eve, 1);
+  filler.version = version_1_1;
+  filler.talk(group, bob, block + 1);
+  filler.version = version_1_0;
+  filler.talk(group, eve, block + 2);
+  filler.version = version_1_1;
+  // Block 4 has a vote on a poll in block 2, and a reaction to block 3.
+  filler.talk(group, bob, 2 * block);
+  const message_seq poll{2 * block + 1};
+  put(append_message{.conv = group,
+                     .from = bob,
+                     .cid = "poll",
+                     .body = "{}",
+                     .buttons = button_set{{{"1", "Tea"}, {"2", "Coffee"}}}});
+  filler.talk(group, bob, 4 * block);
+  put(react_message{group, eve, message_seq{4 * block}, "yes"});
+  put(click_button{group, eve, poll, "1"});
+  // In blocks 5 to 7, a backend writes for the former member.
+  put(remove_people{group, eve, {eve}});
+  filler.talk(group, bob, 6 * block - 1);
+  put(append_message{
+    .conv = group, .from = eve, .cid = "as", .body = "{}", .privileged = true});
+  put(
+    import_messages{group, {{.from = eve, .cid = "old", .body = "{}"}}, true});
+  filler.talk(group, bob, 7 * block);
+  put(import_messages{
+    group,
+    {{.from = bob, .cid = "old", .body = "{}", .reactions = {{"yes", {eve}}}}},
+    true});
+
+  at_group(start_sweep{eve, removal_mode::erase});
+  finish({store, shard_of(group)});
+  for (const auto seq : {std::uint64_t{1}, block + 2, 6 * block, 6 * block + 1})
+    CHECK_FALSE(has_text(seq));
+  for (const auto seq : {4 * block, 7 * block + 1})
+    CHECK(read(seq).as<message_entry>()->reactions.empty());
+  CHECK(store.vote(group, poll, eve).empty());
+  CHECK(read(4 * block + 1).as<reaction_entry>()->text == blank_reaction_text);
+  CHECK(read(4 * block + 2).as<click_entry>()->action.empty());
 }
 
 TEST_CASE_FIXTURE(scene, "sweep: deleted users share a pass, round-robin") {
