@@ -24,7 +24,7 @@ public:
 private:
   void tick() {
     if (const auto now = mono_now(self_); now >= next_round_) {
-      index_->begin_round();
+      index_->begin_round(rounds_++ % limits::index_deferred_rounds != 0);
       next_round_ = now + in_ms(limits::index_interval);
     }
     // The pause after a step lets a waiting search get the index's lock.
@@ -36,6 +36,7 @@ private:
   indexer_actor::pointer self_;
   search::node_index* index_;
   mono_ms next_round_ = 0;
+  unsigned rounds_ = 0;
 };
 
 } // namespace

@@ -28,15 +28,15 @@ inline constexpr std::uint32_t search_page_units = 4000;
 /// The maximum work, in rate-limit units, for skipping to a search's pagination
 /// cursor. Above this limit, the result is flagged `incomplete`.
 inline constexpr std::uint32_t search_units_max = 20'000;
-/// Maximum SQLite pages that one search index lookup reads for one range of a
-/// conversation's messages. Above this limit, the result is flagged
-/// `incomplete`.
-inline constexpr std::size_t search_lookup_pages_max = 4000;
 
 /// How long changes are batched before indexing, unless a search needs them.
 inline constexpr std::chrono::milliseconds index_interval{5000};
-/// One search index transaction indexes the equivalent of this many short
-/// messages. A search may have to wait for one transaction.
+/// A shard with fewer bytes of new messages is indexed only once in this many
+/// intervals. One search can catch up with this backlog in all shards.
+inline constexpr std::size_t index_deferred_bytes_max = 4096;
+inline constexpr unsigned index_deferred_rounds = 12;
+/// A search index transaction starts no further segment after the equivalent of
+/// this many short messages. A search may have to wait for one transaction.
 inline constexpr std::size_t index_step_messages = 1000;
 /// A search first indexes pending changes, up to the equivalent of this many
 /// short messages. Above this limit, the result is flagged `incomplete`.
@@ -46,14 +46,13 @@ inline constexpr std::size_t search_catch_up_messages = 5000;
 inline constexpr std::size_t changed_conversations_max = 4096;
 /// Indexing rounds skipped after two consecutive failures.
 inline constexpr unsigned index_retry_rounds = 12;
-/// The target number of messages per search index partition. Purging deleted
-/// text rebuilds whole partitions. A full partition accepts no new ranges of
-/// messages, but the ranges already in it keep growing.
-inline constexpr std::int64_t index_part_messages = 8192;
-/// Maximum prepared SQLite statements per search index; each index partition in
-/// use needs up to two. Above this limit, the index is reopened, which frees
-/// its partitions' memory.
-inline constexpr std::size_t index_statements_max = 128;
+/// A search index segment ends after the equivalent of this many short
+/// messages. Purging a deleted message rebuilds its segment.
+inline constexpr std::size_t index_segment_messages = 4096;
+/// Every search reads the messages that were edited after they were indexed. A
+/// segment is rebuilt when it has more than one such edit per this many
+/// messages.
+inline constexpr std::size_t index_messages_per_edit = 64;
 /// The size of SQLite's page cache for each open search index.
 inline constexpr std::size_t index_cache_kib = 256;
 

@@ -17,6 +17,7 @@ struct shard_changes {
   std::set<std::string> conversations{};
   bool has_overflowed = false; // `conversations` is incomplete
   bool is_replaced = false; // a snapshot was installed, or the replica dropped
+  std::size_t message_bytes = 0; // size of the new and changed messages
 };
 
 /// Collects the conversations that have changed, for the search index. A change
@@ -35,6 +36,21 @@ public:
       changes.conversations.insert(std::move(conv));
     else
       changes.has_overflowed = true;
+  }
+
+  void note_message(shard_id shard, std::size_t bytes) {
+    std::lock_guard lock{mutex_};
+    shards_.at(shard.value()).message_bytes += bytes;
+  }
+
+  /// Whether the shard has too many changes to defer indexing.
+  [[nodiscard]] bool is_due(shard_id shard) {
+    std::lock_guard lock{mutex_};
+    const auto& changes = shards_.at(shard.value());
+    return changes.is_replaced
+           || changes.message_bytes > limits::index_deferred_bytes_max
+           || changes.conversations.size()
+                > limits::changed_conversations_max / 4;
   }
 
   void note_replacement(shard_id shard) {

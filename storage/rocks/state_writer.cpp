@@ -123,6 +123,8 @@ private:
       = data_keys{shard_id{}}.begin_of(data_table::conversation).size();
     for (const auto& [key, value] : view_.changes()) {
       const auto table = table_of(key);
+      if (table == data_table::message && value)
+        table_.tracker().note_message(generation_of(key)->first, value->size());
       if (table != data_table::conversation && table != data_table::member
           && table != data_table::stream
           && table != data_table::left_conversation)

@@ -1,5 +1,5 @@
 // Merges search results from many conversations by time. The index splits each
-// conversation into seq ranges, and a range is queried only when the result
+// conversation into segments, and a segment is queried only when the result
 // page reaches its newest message, so a common word needs few lookups.
 #include "storage/search/finder.hpp"
 
@@ -25,23 +25,18 @@ std::string position_of_message(const conv_id& conv, candidate message) {
   return position;
 }
 
-/// Returns a sort key just before those of all messages in the range.
-std::string position_of_range(const conv_id& conv, const seq_range& span) {
-  auto position = position_of_message(
-    conv,
-    {span.newest_ms, message_seq{(span.number + 1) * seq_range_size - 1}});
-  position.pop_back();
-  return position;
+/// Returns a unique sort key just before those of all messages in the segment.
+std::string position_of_segment(const conv_id& conv,
+                                const segment_info& segment) {
+  return position_of_message(conv,
+                             {segment.newest_ms, next_seq(segment.seqs.last)})
+         + '\0';
 }
 
 /// Converts an index lookup into a rate-limit cost, measured in database rows
-/// read. The first SQLite pages are mostly cheap seeks; further pages are
-/// scanned, and cost more.
+/// read.
 std::size_t rows_for(const lookup& found) {
-  constexpr std::size_t seek_pages = 200;
-  const auto seeks = std::min(found.pages, seek_pages);
-  return 2 + seeks / 4 + (found.pages - seeks) * rows_per_unit
-         + found.candidates.size() / 16;
+  return 2 + found.bytes / 2048 + found.candidates.size() / 16;
 }
 
 class page_finder {
@@ -73,7 +68,7 @@ private:
   /// yet to be verified. Empty until the range is looked up in the index.
   struct source {
     conv_id conv;
-    std::uint64_t range_number = 0;
+    seq_range seqs{};
     std::vector<candidate> candidates{};
   };
 
@@ -93,8 +88,8 @@ private:
       for (const auto& [conv, each] : found.ranges)
         if (each.newest_ms >= asked_.wanted.filter().since_ms
             && position_of_message(conv, {each.oldest_ms}) > asked_.after)
-          queue_.emplace(position_of_range(conv, each),
-                         source{conv, each.number});
+          queue_.emplace(position_of_segment(conv, each),
+                         source{conv, each.seqs});
     }
     result_.work.messages += limits::search_catch_up_messages - budget;
   }
@@ -103,12 +98,12 @@ private:
   /// possible match. Returns false if the result page is full.
   bool take_next() {
     auto next = queue_.extract(queue_.begin());
-    auto& [id, range_number, candidates] = next.mapped();
+    auto& [id, seqs, candidates] = next.mapped();
     const auto& conv = find_readable(id);
-    if (!conv || (range_number + 1) * seq_range_size <= conv->first_seq.value())
+    if (!conv || seqs.last < conv->first_seq)
       return true;
     if (candidates.empty())
-      candidates = look_up(*conv, range_number);
+      candidates = look_up(*conv, seqs);
     else if (!check_candidate(*conv, candidates.back().seq, next.key()))
       return false;
     if (next.key() > asked_.after)
@@ -124,16 +119,15 @@ private:
     return true;
   }
 
-  std::vector<candidate> look_up(const conversation_row& conv,
-                                 std::uint64_t number) {
-    auto found = index_.find(conv.conv, number, asked_.wanted.terms());
+  std::vector<candidate> look_up(const conversation_row& conv, seq_range seqs) {
+    // Exclude the messages hidden from this user, or the pagination cursor
+    // could reveal that one of them contains the search term.
+    seqs.after = std::max(seqs.after, previous_seq(conv.first_seq));
+    auto found = index_.find(conv.conv, seqs, asked_.wanted.terms());
     result_.is_complete &= found.is_complete;
     result_.work.rows += rows_for(found);
-    // First drop the messages hidden from this user, or the pagination
-    // cursor could reveal that one of them contains the search term.
     std::erase_if(found.candidates, [&](const candidate& message) {
-      return message.seq < conv.first_seq
-             || message.sent_ms < asked_.wanted.filter().since_ms;
+      return message.sent_ms < asked_.wanted.filter().since_ms;
     });
     return std::move(found.candidates);
   }

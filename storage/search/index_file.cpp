@@ -1,43 +1,49 @@
-// One shard's search index: a contentless FTS5 table per partition, plus small
-// metadata tables that record what each partition covers.
+// Stores one shard's segments and their metadata in SQLite.
 #include "storage/search/index_file.hpp"
 
 #include "model/limits/search.hpp"
 
 #include <algorithm>
+#include <tuple>
+#include <utility>
 
 namespace caucus::search {
 
 namespace {
 
 /// An index file with a different format version is rebuilt.
-constexpr std::int64_t index_format = 4;
+constexpr std::int64_t index_format = 5;
 
 /// With these settings, a power loss may lose the last transactions, but does
 /// not corrupt the file.
 constexpr auto index_settings = R"(
+  PRAGMA page_size = 1024;
   PRAGMA locking_mode = EXCLUSIVE;
   PRAGMA synchronous = OFF; -- while the file is still empty
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = NORMAL;
-  PRAGMA wal_autocheckpoint = 256;
+  PRAGMA wal_autocheckpoint = 1024;
   PRAGMA journal_size_limit = 2000000;
   PRAGMA temp_store = MEMORY;
   PRAGMA secure_delete = ON; -- no free page keeps words
 )";
 
 constexpr auto index_schema = R"(
-  CREATE TABLE conversations (key INTEGER PRIMARY KEY, conv TEXT UNIQUE, seq, id);
-  CREATE TABLE ranges (key INTEGER, number INTEGER, oldest, newest, part,
-                       PRIMARY KEY (key, number)) WITHOUT ROWID;
-  CREATE TABLE parts (part INTEGER PRIMARY KEY, messages);
-  CREATE TABLE gaps (key INTEGER, last INTEGER, after,
-                     PRIMARY KEY (key, last)) WITHOUT ROWID;
+  CREATE TABLE conversations (conv PRIMARY KEY, seq, id) WITHOUT ROWID;
+  CREATE TABLE segments (conv, after, last, weight, is_stale, oldest, newest,
+                         first_block, block_count,
+                         PRIMARY KEY (conv, last)) WITHOUT ROWID;
+  CREATE TABLE edits (conv, seq, PRIMARY KEY (conv, seq)) WITHOUT ROWID;
+  CREATE TABLE blocks (id INTEGER PRIMARY KEY, padding, bytes);
 )";
 
-std::string table_of_part(std::int64_t part) {
-  return "words" + std::to_string(part);
-}
+/// Despite `secure_delete`, rebalancing a B-tree leaves copies of rows in the
+/// unused space of its pages. Overflow pages are never copied, so all words are
+/// stored there: a block's row starts with padding for the bytes that must stay
+/// in the B-tree, and the rest fills whole overflow pages. Both sizes follow
+/// from the page size (https://sqlite.org/fileformat.html, "B-tree Pages").
+constexpr std::int64_t in_tree_bytes = (1024 - 12) * 32 / 255 - 23;
+constexpr std::size_t overflow_page_bytes = 1024 - 4;
 
 constexpr auto to_sql(std::uint64_t number) {
   return static_cast<std::int64_t>(number);
@@ -47,25 +53,13 @@ constexpr auto from_sql(std::int64_t number) {
   return static_cast<std::uint64_t>(number);
 }
 
-/// Returns the prefix that limits search terms to one range of a conversation's
-/// messages. It is unambiguous, because terms start with a letter.
-std::string scope_of(std::int64_t conv_key, std::uint64_t range_number) {
-  return std::to_string(conv_key) + 'b' + std::to_string(range_number);
-}
-
-/// The timestamp is in the high bits, so FTS5 returns messages in time order.
-/// Messages in different seq ranges may share a rowid, because each range
-/// prefixes its terms differently.
-std::int64_t rowid_of(candidate message) {
-  return to_sql(from_sql(message.sent_ms) * seq_range_size
-                + message.seq.value() % seq_range_size);
+std::int64_t to_sql(message_seq seq) {
+  return to_sql(seq.value());
 }
 
 } // namespace
 
 sqlite_connection& index_file::open() {
-  if (db_ && db_->statement_count() > limits::index_statements_max)
-    close();
   if (db_)
     return *db_;
   std::error_code ignored; // opening the file below reports any failure
@@ -99,166 +93,163 @@ watermark index_file::watermark_of(const conv_id& conv) {
   return {message_seq{from_sql(row[0])}, message_id{from_sql(row[1])}};
 }
 
-std::vector<seq_range> index_file::ranges_of(const conv_id& conv) {
+std::vector<std::string> index_file::conversations(const std::string& after,
+                                                   std::size_t limit) {
   if (!exists())
     return {};
-  const auto values
-    = open().run("SELECT number, oldest, newest FROM conversations "
-                 "JOIN ranges USING (key) WHERE conv = ?",
-                 {conv.value()});
-  std::vector<seq_range> ranges;
-  for (std::size_t i = 0; i < values.size(); i += 3)
-    ranges.push_back({from_sql(values[i]), values[i + 1], values[i + 2]});
-  return ranges;
+  return open().read_blobs(
+    "SELECT conv FROM conversations WHERE conv > ? ORDER BY conv LIMIT ?",
+    {after, to_sql(limit)});
 }
 
-std::vector<gap> index_file::gaps_of(const conv_id& conv) {
+std::vector<segment_info> index_file::segments_of(const conv_id& conv,
+                                                  message_seq after,
+                                                  std::size_t limit) {
+  constexpr std::size_t columns = 8;
   if (!exists())
     return {};
-  const auto values = open().run("SELECT after, last FROM conversations "
-                                 "JOIN gaps USING (key) WHERE conv = ?",
-                                 {conv.value()});
-  std::vector<gap> gaps;
-  for (std::size_t i = 0; i < values.size(); i += 2)
-    gaps.push_back(
-      {message_seq{from_sql(values[i])}, message_seq{from_sql(values[i + 1])}});
-  return gaps;
+  const auto values = open().run(
+    "SELECT after, last, weight, is_stale, oldest, newest, first_block, "
+    "block_count FROM segments WHERE conv = ? AND last > ? "
+    "ORDER BY last LIMIT ?",
+    {conv.value(), to_sql(after), to_sql(limit)});
+  std::vector<segment_info> segments;
+  for (std::span row{values}; !row.empty(); row = row.subspan(columns)) {
+    const seq_range seqs{message_seq{from_sql(row[0])},
+                         message_seq{from_sql(row[1])}};
+    if (seqs.last <= std::max(seqs.after, std::exchange(after, seqs.last))) {
+      fail("the search index has an invalid segment");
+      return {};
+    }
+    segments.push_back(
+      {seqs, from_sql(row[2]), row[3] != 0, row[4], row[5], row[6], row[7]});
+  }
+  return segments;
 }
 
-bool index_file::has_gaps() {
-  return exists() && !open().run("SELECT 1 FROM gaps LIMIT 1").empty();
+std::vector<message_seq> index_file::edits_in(const conv_id& conv,
+                                              const segment_info& segment) {
+  std::vector<message_seq> seqs;
+  if (segment.is_stale)
+    for (const auto seq : open().run(
+           "SELECT seq FROM edits WHERE conv = ? AND seq > ? AND seq <= ?",
+           {conv.value(), to_sql(segment.seqs.after),
+            to_sql(segment.seqs.last)}))
+      seqs.emplace_back(from_sql(seq));
+  return seqs;
 }
 
-lookup index_file::find(const conv_id& conv, std::uint64_t range_number,
+lookup index_file::find(const conv_id& conv, seq_range seqs,
                         const std::vector<std::string>& terms) {
-  auto& db = open();
-  const auto row = db.run(
-    "SELECT key, part, EXISTS (SELECT 1 FROM gaps WHERE key = ranges.key) "
-    "FROM conversations JOIN ranges USING (key) WHERE conv = ? AND number = ?",
-    {conv.value(), to_sql(range_number)});
-  if (row.empty())
-    return {};
-  const auto [key, part, is_partial] = std::tuple{row[0], row[1], row[2] != 0};
-  std::string query;
-  for (const auto& term : terms)
-    query += scope_of(key, range_number) + term + ' ';
   lookup found;
-  for (const auto rowid : db.run("SELECT rowid FROM " + table_of_part(part)
-                                   + " (?) ORDER BY rowid",
-                                 {query}, limits::search_lookup_pages_max))
-    found.candidates.push_back(
-      {to_sql(from_sql(rowid) / seq_range_size),
-       message_seq{range_number * seq_range_size
-                   + from_sql(rowid) % seq_range_size}});
-  found.pages = db.pages_read();
-  found.is_complete = !is_partial && db.error().empty()
-                      && found.pages <= limits::search_lookup_pages_max;
+  // Segments may have been merged or split since the caller listed them.
+  while (seqs.after < seqs.last) {
+    const auto next = segments_of(conv, seqs.after, 1);
+    if (next.empty() || next[0].seqs.after > seqs.after)
+      break;
+    for (const auto message :
+         read(next[0], &found.bytes).find(terms, edits_in(conv, next[0])))
+      if (message.seq > seqs.after && message.seq <= seqs.last)
+        found.candidates.push_back(message);
+    seqs.after = next[0].seqs.last;
+  }
+  std::ranges::sort(found.candidates);
+  found.is_complete = seqs.after >= seqs.last && error().empty();
   return found;
 }
 
-void index_file::add(const std::map<conv_id, additions>& batch) {
-  if (batch.empty())
-    return;
+segment_reader index_file::read(const segment_info& segment,
+                                std::size_t* bytes) {
+  const auto read_block
+    = [this, bytes, first = from_sql(segment.first_block)](std::size_t number) {
+        auto found = open().read_blobs("SELECT bytes FROM blocks WHERE id = ?",
+                                       {to_sql(first + number)});
+        if (found.empty()) {
+          fail("a row is missing from the search index");
+          return std::string{};
+        }
+        if (bytes != nullptr)
+          *bytes += found[0].size();
+        return std::move(found[0]);
+      };
+  return {segment.seqs.after, from_sql(segment.block_count), read_block};
+}
+
+sqlite_connection& index_file::transaction() {
   auto& db = open();
-  db.run("BEGIN");
-  // Sort by rowid: FTS5 flushes a segment whenever the rowid does not increase.
-  std::map<std::int64_t, std::map<std::int64_t, std::string>> rows_by_part;
-  for (const auto& [conv, added] : batch) {
-    db.run("INSERT INTO conversations (conv, seq, id) VALUES (?1, ?2, ?3) "
-           "ON CONFLICT DO UPDATE SET seq = ?2, id = ?3",
-           {conv.value(), to_sql(added.through.seq.value()),
-            to_sql(added.through.id.value())});
-    const auto key
-      = db.run("SELECT key FROM conversations WHERE conv = ?", {conv.value()});
-    if (key.empty())
-      return db.fail("a row is missing from the search index");
-    for (const auto& [after, last] : added.gaps)
-      db.run(after < last
-               ? "REPLACE INTO gaps VALUES (?, ?, ?)"
-               : "DELETE FROM gaps WHERE key = ? AND last = ? AND last <= ?",
-             {key[0], to_sql(last.value()), to_sql(after.value())});
-    const auto parts = widen_ranges(key[0], added);
-    for (const auto& [message, terms] : added.terms) {
-      const auto number = message.seq.value() / seq_range_size;
-      const auto scope = scope_of(key[0], number);
-      auto& text = rows_by_part[parts.at(number)][rowid_of(message)];
-      for (const auto& term : terms)
-        text.append(scope).append(term).push_back(' ');
-    }
+  if (!db.is_in_transaction())
+    db.run("BEGIN");
+  return db;
+}
+
+void index_file::set_watermark(const conv_id& conv, watermark through) {
+  transaction().run(
+    "INSERT INTO conversations VALUES (?1, ?2, ?3) "
+    "ON CONFLICT DO UPDATE SET seq = ?2, id = ?3",
+    {conv.value(), to_sql(through.seq), to_sql(through.id.value())});
+}
+
+void index_file::erase_watermark(const conv_id& conv) {
+  transaction().run("DELETE FROM conversations WHERE conv = ?", {conv.value()});
+}
+
+segment_info index_file::add(const conv_id& conv, segment_info segment,
+                             segment_builder content) {
+  auto& db = transaction();
+  std::tie(segment.oldest_ms, segment.newest_ms) = content.time_bounds();
+  const auto last_block = db.run("SELECT max(id) FROM blocks");
+  segment.first_block = last_block.empty() ? 0 : last_block[0] + 1;
+  segment.block_count = 0;
+  for (auto& block :
+       std::move(content).encode(segment.seqs.after, 2 * overflow_page_bytes)) {
+    const auto pages = (block.size() - 1) / overflow_page_bytes + 1;
+    block.resize(pages * overflow_page_bytes);
+    db.run("INSERT INTO blocks VALUES (?, zeroblob(?), ?)",
+           {segment.first_block + segment.block_count++, in_tree_bytes, block});
   }
-  for (const auto& [part, rows] : rows_by_part) {
-    const auto insert
-      = "INSERT INTO " + table_of_part(part) + " (rowid, terms) VALUES (?, ?)";
-    for (const auto& [rowid, text] : rows)
-      db.run(insert, {rowid, text});
-  }
-  db.run("COMMIT");
+  db.run("INSERT INTO segments VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
+         {conv.value(), to_sql(segment.seqs.after), to_sql(segment.seqs.last),
+          to_sql(segment.weight), std::int64_t{segment.is_stale},
+          segment.oldest_ms, segment.newest_ms, segment.first_block,
+          segment.block_count});
+  return segment;
 }
 
-std::map<std::uint64_t, std::int64_t>
-index_file::widen_ranges(std::int64_t conv_key, const additions& added) {
-  std::map<std::uint64_t, std::vector<unix_ms>> times_by_range;
-  for (const auto& [message, terms] : added.terms)
-    times_by_range[message.seq.value() / seq_range_size].push_back(
-      message.sent_ms);
-  std::map<std::uint64_t, std::int64_t> parts;
-  for (const auto& [number, times] : times_by_range) {
-    const auto part = parts[number] = choose_part(conv_key, number);
-    db_->run("INSERT INTO ranges VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO "
-             "UPDATE SET oldest = min(oldest, ?3), newest = max(newest, ?4)",
-             {conv_key, to_sql(number), std::ranges::min(times),
-              std::ranges::max(times), part});
-    db_->run("UPDATE parts SET messages = messages + ? WHERE part = ?",
-             {to_sql(times.size()), part});
-  }
-  return parts;
+void index_file::extend(const conv_id& conv, segment_info& segment,
+                        message_seq last) {
+  transaction().run("UPDATE segments SET last = ? WHERE conv = ? AND last = ?",
+                    {to_sql(last), conv.value(), to_sql(segment.seqs.last)});
+  segment.seqs.last = last;
 }
 
-std::int64_t index_file::choose_part(std::int64_t conv_key,
-                                     std::uint64_t range_number) {
-  auto part = db_->run("SELECT part FROM ranges WHERE key = ? AND number = ?",
-                       {conv_key, to_sql(range_number)});
-  if (part.empty())
-    part = db_->run("SELECT part FROM parts WHERE messages < ? LIMIT 1",
-                    {limits::index_part_messages});
-  if (!part.empty())
-    return part[0];
-  part = db_->run("INSERT INTO parts (messages) VALUES (0) RETURNING part");
-  if (part.empty())
-    return 0; // the connection has failed
-  db_->run_script("CREATE VIRTUAL TABLE " + table_of_part(part[0])
-                  + " USING fts5 (terms, content = '', columnsize = 0, "
-                    "detail = none, tokenize = ascii)");
-  return part[0];
+void index_file::mark_stale(const conv_id& conv, segment_info& segment) {
+  if (!std::exchange(segment.is_stale, true))
+    transaction().run(
+      "UPDATE segments SET is_stale = 1 WHERE conv = ? AND last = ?",
+      {conv.value(), to_sql(segment.seqs.last)});
 }
 
-std::set<std::int64_t>
-index_file::parts_of(std::span<const storage::message_span> messages) {
-  std::set<std::int64_t> parts;
-  for (const auto& [first, last] : messages)
-    for (const auto part : open().run(
-           "SELECT DISTINCT part FROM conversations JOIN ranges USING (key) "
-           "WHERE conv BETWEEN ?1 AND ?3 "
-           "AND (conv, number) BETWEEN (?1, ?2) AND (?3, ?4)",
-           {first.conv, to_sql(first.seq / seq_range_size), last.conv,
-            to_sql(last.seq / seq_range_size)}))
-      parts.insert(part);
-  return parts;
+void index_file::erase(const conv_id& conv, const segment_info& segment) {
+  auto& db = transaction();
+  db.run("DELETE FROM segments WHERE conv = ? AND last = ?",
+         {conv.value(), to_sql(segment.seqs.last)});
+  db.run("DELETE FROM blocks WHERE id >= ?1 AND id < ?1 + ?2",
+         {segment.first_block, segment.block_count});
 }
 
-std::set<std::string> index_file::drop_part(std::int64_t part) {
-  auto& db = open();
-  auto convs = db.read_texts(
-    "SELECT conv FROM conversations JOIN ranges USING (key) WHERE part = "
-    + std::to_string(part));
-  db.run("BEGIN");
-  db.run("REPLACE INTO gaps SELECT key, (number + 1) * ?2 - 1, "
-         "max(number * ?2 - 1, 0) FROM ranges WHERE part = ?1",
-         {part, to_sql(seq_range_size)});
-  db.run("DELETE FROM ranges WHERE part = ?", {part});
-  db.run("DELETE FROM parts WHERE part = ?", {part});
-  db.run_script("DROP TABLE IF EXISTS " + table_of_part(part) + "; COMMIT");
-  return convs;
+void index_file::add_edit(const conv_id& conv, message_seq message) {
+  transaction().run("INSERT OR IGNORE INTO edits VALUES (?, ?)",
+                    {conv.value(), to_sql(message)});
+}
+
+void index_file::erase_edits(const conv_id& conv, seq_range seqs) {
+  transaction().run("DELETE FROM edits WHERE conv = ? AND seq > ? AND seq <= ?",
+                    {conv.value(), to_sql(seqs.after), to_sql(seqs.last)});
+}
+
+void index_file::commit() {
+  if (db_ && db_->is_in_transaction())
+    db_->run("COMMIT");
 }
 
 void index_file::empty_log() {

@@ -3,86 +3,89 @@
 // deleted text was last purged from disk.
 #pragma once
 
-#include "model/ids.hpp"
-#include "model/time.hpp"
-#include "storage/rocks/stale_rows.hpp"
+#include "storage/search/segment.hpp"
 #include "storage/search/sqlite.hpp"
 
-#include <map>
 #include <optional>
-#include <set>
 
 namespace caucus::search {
 
-/// The index splits each conversation into ranges of this many seqs. Terms are
-/// scoped to their range, so a lookup never scans messages outside it.
-inline constexpr std::uint64_t seq_range_size = 4096;
-
+/// The seqs in (after, last].
 struct seq_range {
-  std::uint64_t number = 0; // seq / seq_range_size
-  unix_ms oldest_ms = 0; // timestamps of the range's oldest and newest message
-  unix_ms newest_ms = 0;
+  message_seq after{};
+  message_seq last{};
 };
 
-/// A message that may match.
-struct candidate {
-  unix_ms sent_ms = 0;
-  message_seq seq{};
+/// A stored segment. The segments of a conversation never overlap.
+struct segment_info {
+  seq_range seqs{};
+  /// The size, measured in short messages. A long message counts as several.
+  std::size_t weight = 0;
+  /// Whether a message was edited, deleted or expired after it was indexed.
+  bool is_stale = false;
+  unix_ms oldest_ms = 0; // timestamps of the oldest and the newest message
+  unix_ms newest_ms = 0;
+  std::int64_t first_block = 0;
+  std::int64_t block_count = 0;
 };
 
 struct lookup {
   std::vector<candidate> candidates{}; // sorted by time, then by seq
-  std::size_t pages = 0;               // SQLite pages read
+  std::size_t bytes = 0;               // size of the blocks read
   bool is_complete = false;
 };
 
-/// The last event of a conversation that has been added to the search index.
+/// The last event of a conversation that has been checked for edits and
+/// deletions. No segment extends beyond the watermark.
 struct watermark {
   message_seq seq{};
   message_id id{}; // 0 if unknown
 };
 
-/// The messages with a seq in (after, last], which must be reindexed because
-/// their index partition was dropped to purge deleted text. A gap lies within
-/// one `seq_range`.
-struct gap {
-  message_seq after{};
-  message_seq last{};
-};
-
-/// The index updates for one conversation in one transaction.
-struct additions {
-  watermark through{};
-  std::vector<std::pair<candidate, std::vector<std::string>>> terms{};
-  std::vector<gap> gaps{}; // the remainder of each gap being reindexed
-};
-
-/// Opens the SQLite file on demand, and creates it on the first `add`. After a
+/// Opens the SQLite file on demand, and creates it on the first write. After a
 /// failure, all calls are no-ops until `remove`. Not thread safe.
 class index_file {
 public:
   explicit index_file(std::filesystem::path path) : path_(std::move(path)) {}
 
+  /// Lists the conversations that have a watermark, ordered by id.
+  [[nodiscard]] std::vector<std::string> conversations(const std::string& after,
+                                                       std::size_t limit);
   [[nodiscard]] watermark watermark_of(const conv_id& conv);
-  [[nodiscard]] std::vector<seq_range> ranges_of(const conv_id& conv);
-  [[nodiscard]] std::vector<gap> gaps_of(const conv_id& conv);
-  [[nodiscard]] bool has_gaps();
-  /// Returns the messages in a seq range that have all of `pattern::terms`.
-  [[nodiscard]] lookup find(const conv_id& conv, std::uint64_t range_number,
+  /// Returns the first `limit` segments that end after `after`, ordered by seq.
+  [[nodiscard]] std::vector<segment_info>
+  segments_of(const conv_id& conv, message_seq after = {},
+              std::size_t limit = INT64_MAX);
+  /// Returns the messages whose current text is missing from their segment.
+  [[nodiscard]] std::vector<message_seq> edits_in(const conv_id& conv,
+                                                  const segment_info& segment);
+  /// Returns the messages in `seqs` that may have all of `pattern::terms`.
+  [[nodiscard]] lookup find(const conv_id& conv, seq_range seqs,
                             const std::vector<std::string>& terms);
+  /// The reader adds the size of each block that it reads to `bytes`, if given.
+  [[nodiscard]] segment_reader read(const segment_info& segment,
+                                    std::size_t* bytes = nullptr);
 
-  /// Writes the batch atomically.
-  void add(const std::map<conv_id, additions>& batch);
+  // -- writes, which form one transaction until `commit` ----------------------
 
-  /// Returns the index partitions that contain these messages. A partition is
-  /// one FTS5 table, and holds whole seq ranges.
-  [[nodiscard]] std::set<std::int64_t>
-  parts_of(std::span<const storage::message_span> messages);
-  /// Securely deletes an index partition (one FTS5 table), and marks its
-  /// messages for reindexing. Returns the affected conversations.
-  std::set<std::string> drop_part(std::int64_t part);
-  /// Checkpoints and truncates SQLite's WAL. Until then, the words of dropped
-  /// partitions may remain on disk.
+  void set_watermark(const conv_id& conv, watermark through);
+  void erase_watermark(const conv_id& conv);
+  /// Stores a new segment. Returns `segment` with its times and blocks set.
+  segment_info add(const conv_id& conv, segment_info segment,
+                   segment_builder content);
+  /// Extends a segment up to `last`, across seqs without messages.
+  void extend(const conv_id& conv, segment_info& segment, message_seq last);
+  void mark_stale(const conv_id& conv, segment_info& segment);
+  /// Deletes a segment, and overwrites its words.
+  void erase(const conv_id& conv, const segment_info& segment);
+  void add_edit(const conv_id& conv, message_seq message);
+  void erase_edits(const conv_id& conv, seq_range seqs);
+  void commit();
+
+  // -- the file ---------------------------------------------------------------
+
+  /// Checkpoints and truncates SQLite's WAL. Until then, the words of deleted
+  /// segments may remain on disk.
   void empty_log();
 
   /// Frees the memory and the two file descriptors until the next call.
@@ -97,13 +100,7 @@ public:
 
 private:
   sqlite_connection& open();
-  /// Extends the time bounds of the seq ranges that get new messages. Returns
-  /// each range's index partition (FTS5 table), keyed by range number.
-  std::map<std::uint64_t, std::int64_t> widen_ranges(std::int64_t conv_key,
-                                                     const additions& added);
-  /// Returns the index partition (FTS5 table) that holds a range of a
-  /// conversation's messages. A new range gets a partition that is not full.
-  std::int64_t choose_part(std::int64_t conv_key, std::uint64_t range_number);
+  sqlite_connection& transaction();
 
   std::filesystem::path path_;
   std::optional<sqlite_connection> db_;

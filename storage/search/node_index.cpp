@@ -78,11 +78,12 @@ std::filesystem::path node_index::path_of(std::string_view name) const {
   return options_.folder / (std::string{name} + ".sqlite");
 }
 
-void node_index::begin_round() {
+void node_index::begin_round(bool may_defer) {
   const bool is_on = options_.is_on();
   for (const auto& each : slots_) {
     const locked_slot locked{*this, each->shard};
-    locked.take_changes();
+    if (!may_defer || store_.tracker().is_due(each->shard))
+      locked.take_changes();
     if (locked->rounds_to_rest > 0)
       --locked->rounds_to_rest;
     if (!is_on && locked.file().exists())
@@ -115,55 +116,39 @@ seq_range_list node_index::list_ranges(shard_id shard,
     = locked->index.catch_up(convs, locked.may_write() ? budget : nothing);
   seq_range_list found;
   for (const auto& conv : convs)
-    for (const auto& each : locked.file().ranges_of(conv))
+    for (const auto& each : locked.file().segments_of(conv))
       found.ranges.emplace_back(conv, each);
   found.is_complete = is_current && locked.file().error().empty();
   return found;
 }
 
-lookup node_index::find(const conv_id& conv, std::uint64_t range_number,
+lookup node_index::find(const conv_id& conv, seq_range seqs,
                         const std::vector<std::string>& terms) {
   const locked_slot locked{*this, shard_of(conv)};
-  return locked.file().find(conv, range_number, terms);
+  return locked.file().find(conv, seqs, terms);
 }
 
-bool node_index::purge(shard_id shard,
-                       std::span<const storage::message_span> messages,
-                       const std::atomic<bool>& stop) {
-  // On any problem, delete the whole index file, which removes the deleted
-  // words too.
-  bool is_stuck = false;
-  const auto change = [&](auto work) {
+bool node_index::purge(shard_id shard, const std::atomic<bool>& stop) {
+  // Yielding lets a waiting search take the lock.
+  for (purge_cursor cursor; !stop; std::this_thread::yield()) {
     const locked_slot locked{*this, shard};
     locked.take_changes();
-    const bool may_write = locked.may_write();
-    if (may_write && locked.file().exists())
-      work(locked->index);
-    if (!may_write || !locked.file().error().empty()) {
-      locked.discard();
-      is_stuck = is_stuck || locked.file().exists();
+    auto& file = locked.file();
+    if (!file.exists())
+      return true;
+    if (locked.may_write()) {
+      if (locked->index.purge_step(cursor, limits::index_step_messages)
+          && file.error().empty())
+        continue;
+      file.empty_log();
+      if (file.error().empty())
+        return true;
     }
-  };
-  std::set<std::int64_t> parts;
-  change([&](shard_index& index) { parts = index.file().parts_of(messages); });
-  // Rebuild the newest index partition first. It may have spare capacity, and
-  // would otherwise receive reindexed messages only to be dropped afterwards.
-  for (auto part = parts.rbegin(); part != parts.rend() && !stop; ++part) {
-    change([&](shard_index& index) { index.drop_part(*part); });
-    while (!stop && refill(shard))
-      std::this_thread::yield(); // lets a waiting search take the lock
+    // Deleting the whole index file removes the deleted words too.
+    locked.discard();
+    return !file.exists();
   }
-  change([](shard_index& index) { index.file().empty_log(); });
-  return !stop && !is_stuck;
-}
-
-bool node_index::refill(shard_id shard) {
-  const locked_slot locked{*this, shard};
-  if (!locked.may_write() || !locked->index.has_work()
-      || !locked.file().has_gaps())
-    return false;
-  locked->index.step(limits::index_step_messages);
-  return true;
+  return false;
 }
 
 std::size_t node_index::shards_behind() const {

@@ -31,7 +31,7 @@ struct index_options {
 };
 
 struct seq_range_list {
-  std::vector<std::pair<conv_id, seq_range>> ranges{};
+  std::vector<std::pair<conv_id, segment_info>> ranges{};
   bool is_complete = false;
 };
 
@@ -47,8 +47,8 @@ public:
   // -- called on the indexing thread ------------------------------------------
 
   /// Starts an indexing round with the conversations changed since the last
-  /// one.
-  void begin_round();
+  /// one. With `may_defer`, skips shards that have only a few changes.
+  void begin_round(bool may_defer = false);
   /// Indexes one batch of messages in one transaction, choosing shards
   /// round-robin. Returns false when the work collected by `begin_round` is
   /// done.
@@ -57,23 +57,21 @@ public:
   // -- called on the query thread ---------------------------------------------
 
   /// Indexes the new messages of these conversations, as far as `budget` allows
-  /// (see `shard_index`), and returns their indexed seq ranges.
+  /// (see `shard_index`), and returns their segments.
   [[nodiscard]] seq_range_list list_ranges(shard_id shard,
                                            std::span<const conv_id> convs,
                                            std::size_t& budget);
   /// See `index_file::find`.
-  [[nodiscard]] lookup find(const conv_id& conv, std::uint64_t range_number,
+  [[nodiscard]] lookup find(const conv_id& conv, seq_range seqs,
                             const std::vector<std::string>& terms);
 
   // -- called on the purge thread ---------------------------------------------
 
-  /// Rebuilds the index partitions that contain these messages, one at a time.
+  /// Removes the words of all text that was deleted before this call.
   /// If disk space is low, deletes the whole index instead. Returns false if
   /// deleted words may remain, because `stop` was set or a file deletion
   /// failed.
-  [[nodiscard]] bool purge(shard_id shard,
-                           std::span<const storage::message_span> messages,
-                           const std::atomic<bool>& stop);
+  [[nodiscard]] bool purge(shard_id shard, const std::atomic<bool>& stop);
 
   // -- non-blocking, and callable from any thread -----------------------------
 
@@ -86,9 +84,6 @@ private:
   struct slot;
   class locked_slot;
 
-  /// Reindexes one batch of messages from the index partitions that `purge` has
-  /// dropped. Returns false if none is left or the index cannot be written.
-  bool refill(shard_id shard);
   [[nodiscard]] std::filesystem::path path_of(std::string_view name) const;
 
   storage::state_store& store_;

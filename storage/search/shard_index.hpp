@@ -9,12 +9,15 @@
 
 namespace caucus::search {
 
-/// Tracks which conversations may have unindexed messages or edits; at startup,
-/// all of them may. Not thread safe.
-///
-/// A `budget` limits the work of one call. It is measured in short messages,
-/// and a long message counts as several. Each call subtracts its work, and
-/// stops at 0.
+/// How far a purge has progressed in a shard.
+struct purge_cursor {
+  std::string after{}; // the last conversation that is finished
+  std::string conv{};  // the conversation that is finished up to `seq`
+  message_seq seq{};
+};
+
+/// Tracks which conversations may have unindexed changes; at startup, all of
+/// them may. See `conversation_index` for `budget`. Not thread safe.
 class shard_index {
 public:
   /// `store` must outlive the index.
@@ -36,8 +39,9 @@ public:
     return is_rescanning() || !pending_.empty();
   }
 
-  /// Drops an index partition, and schedules its messages for reindexing.
-  void drop_part(std::int64_t part) { pending_.merge(file_.drop_part(part)); }
+  /// Removes deleted words from the next conversations in one transaction.
+  /// Returns false at the end of the shard.
+  bool purge_step(purge_cursor& cursor, std::size_t budget);
 
   /// Indexes the next batch of new messages and edits in one transaction.
   void step(std::size_t budget);
@@ -47,6 +51,9 @@ public:
 
 private:
   void advance_rescan();
+  [[nodiscard]] bool may_be_behind(const conv_id& conv) const {
+    return is_rescanning() || pending_.contains(conv.value());
+  }
 
   storage::state_store& store_;
   shard_id shard_;

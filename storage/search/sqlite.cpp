@@ -15,14 +15,6 @@ sqlite_connection::sqlite_connection(const std::filesystem::path& path) {
                              nullptr)))
     return;
   sqlite3_db_config(db_, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
-  constexpr int instructions_between_checks = 200;
-  sqlite3_progress_handler(
-    db_, instructions_between_checks,
-    [](void* self) -> int {
-      const auto& connection = *static_cast<sqlite_connection*>(self);
-      return connection.pages_read() > connection.pages_max_;
-    },
-    this);
 }
 
 sqlite_connection::~sqlite_connection() {
@@ -36,46 +28,55 @@ void sqlite_connection::run_script(const std::string& sql) {
     check(sqlite3_exec(db_, sql.c_str(), nullptr, nullptr, nullptr));
 }
 
-std::vector<std::int64_t>
-sqlite_connection::run(const std::string& sql,
-                       std::initializer_list<argument> arguments,
-                       std::size_t pages_max) {
+sqlite3_stmt*
+sqlite_connection::bind(const std::string& sql,
+                        std::initializer_list<argument> arguments) {
   auto& statement = statements_[sql];
   if (error_.empty() && statement == nullptr)
     check(sqlite3_prepare_v2(db_, sql.c_str(), -1, &statement, nullptr));
   if (!error_.empty())
-    return {};
+    return nullptr;
   int number = 0;
   for (const auto& value : arguments)
     if (const auto* text = std::get_if<std::string_view>(&value))
-      check(sqlite3_bind_text(statement, ++number, text->data(),
+      check(sqlite3_bind_blob(statement, ++number, text->data(),
                               static_cast<int>(text->size()), SQLITE_STATIC));
     else
       check(
         sqlite3_bind_int64(statement, ++number, std::get<std::int64_t>(value)));
-  count_pages(true);
-  pages_max_ = pages_max;
+  return statement;
+}
+
+std::vector<std::int64_t>
+sqlite_connection::run(const std::string& sql,
+                       std::initializer_list<argument> arguments) {
+  auto* statement = bind(sql, arguments);
   std::vector<std::int64_t> values;
-  while (sqlite3_step(statement) == SQLITE_ROW)
+  while (statement != nullptr && sqlite3_step(statement) == SQLITE_ROW)
     for (int i = 0; i < sqlite3_column_count(statement); ++i)
       values.push_back(sqlite3_column_int64(statement, i));
-  pages_max_ = SIZE_MAX;
-  const int code = sqlite3_reset(statement);
-  if (code == SQLITE_INTERRUPT || !check(code))
-    return {};
+  if (!check(sqlite3_reset(statement)))
+    values.clear();
   return values;
 }
 
-std::set<std::string> sqlite_connection::read_texts(const std::string& sql) {
-  std::set<std::string> texts;
-  const auto add_row = [](void* into, int, char** columns, char**) {
-    if (columns[0] != nullptr)
-      static_cast<std::set<std::string>*>(into)->insert(columns[0]);
-    return 0;
-  };
-  if (error_.empty())
-    check(sqlite3_exec(db_, sql.c_str(), add_row, &texts, nullptr));
-  return texts;
+std::vector<std::string>
+sqlite_connection::read_blobs(const std::string& sql,
+                              std::initializer_list<argument> arguments) {
+  auto* statement = bind(sql, arguments);
+  std::vector<std::string> blobs;
+  while (statement != nullptr && sqlite3_step(statement) == SQLITE_ROW) {
+    const auto* bytes
+      = static_cast<const char*>(sqlite3_column_blob(statement, 0));
+    blobs.emplace_back(bytes, bytes + sqlite3_column_bytes(statement, 0));
+  }
+  if (!check(sqlite3_reset(statement)))
+    blobs.clear();
+  return blobs;
+}
+
+bool sqlite_connection::is_in_transaction() const {
+  return error_.empty() && sqlite3_get_autocommit(db_) == 0;
 }
 
 void sqlite_connection::fail(std::string reason) {
@@ -88,17 +89,6 @@ bool sqlite_connection::check(int code) {
   if (code != SQLITE_OK)
     fail(sqlite3_errstr(code));
   return code == SQLITE_OK;
-}
-
-std::size_t sqlite_connection::count_pages(bool reset) const {
-  int hits = 0;
-  int misses = 0;
-  int unused = 0;
-  if (error_.empty()) {
-    sqlite3_db_status(db_, SQLITE_DBSTATUS_CACHE_HIT, &hits, &unused, reset);
-    sqlite3_db_status(db_, SQLITE_DBSTATUS_CACHE_MISS, &misses, &unused, reset);
-  }
-  return static_cast<std::size_t>(hits + misses);
 }
 
 } // namespace caucus::search

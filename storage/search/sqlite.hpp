@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <initializer_list>
 #include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -32,21 +31,15 @@ public:
   void run_script(const std::string& sql);
 
   /// Returns all result values in row-major order, and caches the prepared
-  /// statement. After reading `pages_max` pages, aborts the query and returns
-  /// an empty result without an error.
+  /// statement. Strings are bound as blobs.
   std::vector<std::int64_t> run(const std::string& sql,
-                                std::initializer_list<argument> arguments = {},
-                                std::size_t pages_max = SIZE_MAX);
+                                std::initializer_list<argument> arguments = {});
 
-  /// Runs a single-column query and returns its distinct strings.
-  std::set<std::string> read_texts(const std::string& sql);
+  /// Like `run`, for a query with a single column of blobs.
+  std::vector<std::string>
+  read_blobs(const std::string& sql, std::initializer_list<argument> arguments);
 
-  /// How many SQLite database pages the last `run` call has read.
-  [[nodiscard]] std::size_t pages_read() const { return count_pages(false); }
-
-  [[nodiscard]] std::size_t statement_count() const noexcept {
-    return statements_.size();
-  }
+  [[nodiscard]] bool is_in_transaction() const;
 
   /// Returns the first error, or an empty string if all calls have succeeded.
   [[nodiscard]] const std::string& error() const noexcept { return error_; }
@@ -54,11 +47,12 @@ public:
 
 private:
   bool check(int code);
-  std::size_t count_pages(bool reset) const;
+  /// Returns null after a failure.
+  sqlite3_stmt* bind(const std::string& sql,
+                     std::initializer_list<argument> arguments);
 
   sqlite3* db_ = nullptr;
   std::unordered_map<std::string, sqlite3_stmt*> statements_;
-  std::size_t pages_max_ = SIZE_MAX;
   std::string error_;
 };
 

@@ -1,5 +1,5 @@
 // Treats arbitrary bytes as a file name and as a search query. A text must
-// match itself, and no index term may contain FTS5 syntax characters.
+// match itself, and no index term may contain ASCII punctuation, such as `*`.
 #include "model/limits/search.hpp"
 #include "storage/search/pattern.hpp"
 

@@ -50,8 +50,7 @@ private:
       // the database's last step marks the whole purge as done.
       for (const auto& task : ready_)
         if (index_ != nullptr
-            && !index_->purge(task.shard, store_->stale_messages(task.shard),
-                              services_->status.stopping))
+            && !index_->purge(task.shard, services_->status.stopping))
           return fail("cannot delete a search index file");
       is_running_ = true;
       self_->send(services_->actors.maintenance, purge_problem{});

@@ -37,11 +37,12 @@ test("the index is purged, is rebuilt after corruption, and is deleted by --sear
   assert.deepEqual((await ann.ask("msg.search", { conv, text: '"DÖN\n' })).messages[0].matches, [
     { start: 0, end: 21 },
   ]);
-  for (const text of ['"DÖN*(\n', "NEAR(a b) OR ^c", "{terms}: -a + *", 'a"b']) // SQLite FTS5 query syntax
+  for (const text of ['"DÖN*(\n', "NEAR(a b) OR ^c", "{terms}: -a + *", 'a"b']) // query syntax of other engines
     assert.deepEqual(await find(ann, { conv, text }), []);
   await ann.ask("msg.delete", { conv, seq });
   await ann.ask("msg.edit", { conv, seq: seq + 1, body: { text: words[1] } });
-  await until("the indexer", async () => (await wordsIn(folder, words)).length === 2);
+  assert.deepEqual(await find(ann, { conv, text: "kraft" }), [words[1]]);
+  assert.deepEqual(await wordsIn(folder, words), words);
   assert.equal((await adminAt(node, "purge")).code, 0);
   assert.deepEqual(await wordsIn(folder, words), [words[1]]);
 

@@ -65,8 +65,28 @@ struct rig {
       continue;
   }
 
-  bool purge(const storage::message_span& messages) {
-    return index->purge(shard_of(club), {&messages, 1}, false);
+  bool purge() { return index->purge(shard_of(club), false); }
+
+  void edit(std::uint64_t seq, const std::string& text,
+            const conv_id& conv = club) {
+    apply(conv,
+          edit_message{conv, ann, message_seq{seq}, body_of(text), next_id()});
+  }
+
+  /// Creates conversations in the shard of `club`, until there are `count`.
+  void fill_shard(std::size_t count) {
+    for (int i = 2; convs.size() < count; ++i)
+      if (const conv_id conv{"g:" + std::to_string(i)};
+          shard_of(conv) == shard_of(club))
+        create(conv);
+  }
+
+  /// Returns the number of rows that indexing and purging read.
+  std::uint64_t count_purge() {
+    const auto before = db->handles().counts.rows_read.load();
+    run_round();
+    REQUIRE(purge());
+    return db->handles().counts.rows_read - before;
   }
 
   bool has_bytes(const std::string& text) const {
@@ -163,13 +183,8 @@ TEST_CASE_FIXTURE(rig, "only members find a message") {
 TEST_CASE_FIXTURE(
   rig,
   "pages have each match once, by time, even if times are mixed or equal") {
-  // Use conversations of one shard, because rowids in the search index can
-  // collide only within a shard.
-  for (int i = 2; convs.size() < 4; ++i)
-    if (const conv_id conv{"g:" + std::to_string(i)};
-        shard_of(conv) == shard_of(club))
-      create(conv);
-  say("coffee", search::seq_range_size - 20);
+  fill_shard(4);
+  say("coffee", limits::index_segment_messages - 20);
   std::mt19937 random{1};
   std::vector<unix_ms> sent;
   for (std::size_t i = 0; i < 200; ++i) {
@@ -207,7 +222,7 @@ TEST_CASE_FIXTURE(
   run_round();
   CHECK(find("tea") == seqs{1});
   CHECK_FALSE(last.is_complete);
-  CHECK(purge({}));
+  CHECK(purge());
   CHECK(std::filesystem::is_empty(dir.path()));
   has_room = true;
   CHECK(find("tea") == seqs{2, 1});
@@ -245,20 +260,26 @@ TEST_CASE_FIXTURE(rig, "the index is deleted with its replica") {
   CHECK(std::filesystem::is_empty(dir.path()));
 }
 
-TEST_CASE_FIXTURE(rig, "a purge rebuilds only the part that had the words") {
-  constexpr std::size_t part
-    = limits::index_part_messages + search::seq_range_size;
+TEST_CASE_FIXTURE(rig, "a purge rebuilds only the segment that had the words") {
+  constexpr auto size = limits::index_segment_messages;
   say("a zyxwvutsrq");
   say("tea");
-  say("a", 2 * part);
+  say("a", 2 * size + 500);
   run_round();
-  apply(club,
-        edit_message{club, ann, message_seq{1}, body_of("tea"), next_id()});
+  edit(1, "tea");
+  CHECK(find("tea") == seqs{2, 1});
+  REQUIRE(has_bytes("yxwvutsrq"));
+  restart();
+  CHECK(count_purge() < size * 11 / 10);
+  CHECK_FALSE(has_bytes("yxwvutsrq"));
+
+  // A new message does not join a large segment.
+  say("a zyxwvutsrq");
   run_round();
   REQUIRE(has_bytes("yxwvutsrq"));
-  const auto rows_before = db->handles().counts.rows_read.load();
-  CHECK(purge({{club.value(), 1}, {club.value(), 1}}));
-  CHECK(db->handles().counts.rows_read - rows_before < part * 11 / 10);
+  edit(db->state().conversation(club)->head.value(), "coffee");
+  restart();
+  CHECK(count_purge() < 100);
   CHECK_FALSE(has_bytes("yxwvutsrq"));
   has_room = false; // keeps the search from updating the index itself
   CHECK(find("tea") == seqs{2, 1});
@@ -266,21 +287,116 @@ TEST_CASE_FIXTURE(rig, "a purge rebuilds only the part that had the words") {
   CHECK(index->failures() == 0);
 }
 
-TEST_CASE_FIXTURE(rig, "a search fills the gaps of an unfinished purge") {
-  say("tea");
+TEST_CASE_FIXTURE(rig, "a purge finds text that was removed before a restart") {
+  say("a zyxwvutsrq");
   run_round();
-  index.reset();
-  search::index_file{dir.path()
-                     / (std::to_string(shard_of(club).value()) + ".sqlite")}
-    .drop_part(1);
+  REQUIRE(has_bytes("yxwvutsrq"));
+  SUBCASE("by deleting the message") {
+    apply(club, delete_message{club, ann, message_seq{1}, next_id()});
+  }
+  SUBCASE("by retention") {
+    apply(club, expire_entries{club, message_seq{2}, 1});
+  }
+  SUBCASE("by deleting the conversation") {
+    apply(club, delete_conversation{club, ann, true});
+  }
+  SUBCASE("by replacing the conversation") {
+    apply(club, delete_conversation{club, ann, true});
+    create(club);
+    say("tea");
+  }
   restart();
-  has_room = false;
-  CHECK(find("tea").empty());
-  CHECK_FALSE(last.is_complete);
-  has_room = true;
+  count_purge();
+  CHECK_FALSE(has_bytes("yxwvutsrq"));
+  CHECK(index->failures() == 0);
+}
+
+TEST_CASE_FIXTURE(rig, "retention reindexes a small multiple of what expired") {
+  constexpr std::uint64_t count = 2000;
+  say("tea", count);
+  run_round();
+  std::uint64_t rows = 0;
+  for (std::uint64_t seq = 40; seq <= count; seq += 40) {
+    apply(club, expire_entries{club, message_seq{seq}, 1});
+    rows += count_purge();
+  }
+  CHECK(rows < 7 * count);
+  CHECK(find("tea") == seqs{count});
+}
+
+TEST_CASE_FIXTURE(rig, "single messages are merged into a few segments") {
+  page_size = 300;
+  for (std::size_t i = 0; i < page_size; ++i) {
+    say("tea");
+    std::size_t budget = 100;
+    REQUIRE(index->list_ranges(shard_of(club), convs, budget).ranges.size()
+            <= 5);
+  }
+  CHECK(find("tea").size() == page_size);
+}
+
+TEST_CASE_FIXTURE(rig, "indexing is deferred only while the backlog is small") {
+  run_round();
   say("tea");
-  CHECK(find("tea") == seqs{2, 1});
-  CHECK(last.is_complete);
+  index->begin_round(true);
+  CHECK_FALSE(index->step());
+  CHECK(find("tea") == seqs{1});
+  say(std::string(limits::index_deferred_bytes_max, 'a'));
+  index->begin_round(true);
+  CHECK(index->step());
+}
+
+TEST_CASE_FIXTURE(rig, "random changes stay searchable, and leave no words") {
+  std::mt19937 random{63};
+  std::map<std::uint64_t, std::string> live;
+  std::vector<std::string> gone;
+  const auto replace_word = [&](std::uint64_t seq) {
+    std::string word(20, 'a');
+    for (auto& letter : word)
+      letter = static_cast<char>('a' + random() % 26);
+    if (const auto old = std::exchange(live[seq], word); !old.empty())
+      gone.push_back(old.substr(6));
+    return word;
+  };
+  page_size = 100;
+  for (int i = 1; i <= 1000; ++i) {
+    say("tea "
+        + replace_word(db->state().conversation(club)->head.value() + 1));
+    const auto seq
+      = std::next(live.begin(), static_cast<int>(random() % live.size()))
+          ->first;
+    const auto action = random() % 32;
+    if (action < 3)
+      edit(seq, "tea " + replace_word(seq));
+    if (action > 1 && action < 8)
+      REQUIRE(find(live[seq].substr(0, 10)) == seqs{seq});
+    if (action == 8) {
+      apply(club, delete_message{club, ann, message_seq{seq}, next_id()});
+      replace_word(seq);
+      live.erase(seq);
+    }
+    if (action == 9)
+      restart();
+    if (i % 200 != 0)
+      continue;
+    REQUIRE(purge());
+    for (const auto& word : std::exchange(gone, {}))
+      REQUIRE_FALSE(has_bytes(word));
+    REQUIRE(find("tea").size() == live.size());
+  }
+  CHECK(index->failures() == 0);
+}
+
+TEST_CASE_FIXTURE(rig, "words are stored only in SQLite's overflow pages") {
+  say("a zyxwvutsrq");
+  count_purge();
+  std::ifstream file{dir.path()
+                     / (std::to_string(shard_of(club).value()) + ".sqlite")};
+  std::string page_types;
+  for (std::string page(1024, ' '); file.read(page.data(), std::ssize(page));)
+    if (page.find("yxwvutsrq") != page.npos)
+      page_types += page[0];
+  CHECK(page_types == std::string(1, '\0')); // B-tree pages have other types
 }
 
 TEST_CASE_FIXTURE(rig, "a search is charged for each word that it compares") {
@@ -312,13 +428,31 @@ std::string han_text() {
 
 TEST_CASE_FIXTURE(rig, "a transaction ends after a few long messages") {
   run_round();
-  say(han_text(), 10);
+  page_size = 3 * limits::index_segment_messages / 400;
+  say(han_text(), page_size);
   index->begin_round();
   int steps = 0;
   while (index->step())
     ++steps;
   CHECK(steps >= 3);
-  CHECK(find("北").size() == 10);
+  CHECK(find("北").size() == page_size);
+}
+
+TEST_CASE_FIXTURE(rig, "messages that outgrow their segment stay searchable") {
+  say("tea", 100);
+  run_round();
+  say("tea");
+  run_round();
+  for (std::uint64_t seq = 1; seq <= 15; ++seq)
+    edit(seq, han_text());
+  CHECK(purge());
+  restart();
+  has_room = false;
+  CHECK(find("tea") == seqs{101});
+  CHECK_FALSE(last.is_complete);
+  has_room = true;
+  CHECK(find("tea").size() == 86);
+  CHECK(last.is_complete);
 }
 
 TEST_CASE_FIXTURE(rig, "short edits do not index a later long one again") {
