@@ -6,7 +6,6 @@
 #include "support/codec.hpp"
 
 #include <algorithm>
-#include <iterator>
 
 namespace caucus::search {
 
@@ -34,9 +33,12 @@ struct term_block {
 void scan_block(std::string_view block, auto take) {
   decoder in{block};
   for (std::string key;;) {
-    const auto suffix = in.get_bytes();
+    std::string_view suffix;
+    std::string_view value;
+    in.get(suffix);
     key.resize(std::min<std::size_t>(in.get_number(), key.size()));
-    if (suffix.empty() || !take(key.append(suffix), in.get_bytes()))
+    in.get(value);
+    if (suffix.empty() || !take(key.append(suffix), value))
       return;
   }
 }

@@ -15,6 +15,8 @@ sqlite_connection::sqlite_connection(const std::filesystem::path& path) {
                              nullptr)))
     return;
   sqlite3_db_config(db_, SQLITE_DBCONFIG_NO_CKPT_ON_CLOSE, 1, nullptr);
+  // Never prepare a statement again because its arguments have changed.
+  sqlite3_db_config(db_, SQLITE_DBCONFIG_ENABLE_QPSG, 1, nullptr);
 }
 
 sqlite_connection::~sqlite_connection() {

@@ -1,12 +1,30 @@
-// Treats arbitrary bytes as a file name and as a search query. A text must
-// match itself, and no index term may contain ASCII punctuation, such as `*`.
+// Treats arbitrary bytes as a file name, a search query and an index segment.
+// A text must match itself, also in a segment, and no index term may contain
+// ASCII punctuation, such as `*`.
 #include "model/limits/search.hpp"
 #include "storage/search/pattern.hpp"
+#include "storage/search/segment.hpp"
 
 #include <cctype>
 #include <cstdlib>
 
 using namespace caucus;
+
+namespace {
+
+/// Queries and merges a segment. Returns the number of matches.
+std::size_t read_segment(const std::vector<std::string>& blocks,
+                         const std::vector<std::string>& terms) {
+  const search::segment_reader reader{
+    {}, blocks.size(), [&](std::size_t number) { return blocks.at(number); }};
+  search::segment_builder merged;
+  merged.add(reader);
+  if (std::move(merged).encode({}, 32).empty())
+    std::abort();
+  return reader.find(terms, {}).size();
+}
+
+} // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
@@ -27,5 +45,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     for (const unsigned char byte : term)
       if (byte < 0x80 && !std::islower(byte) && !std::isdigit(byte))
         std::abort();
+  search::segment_builder segment;
+  segment.add({1, message_seq{1}}, search::terms_of(entry));
+  if (read_segment(std::move(segment).encode({}, 32), search::terms_of(entry))
+      != 1)
+    std::abort();
+  read_segment({text}, {"*"});
+  read_segment({text, text.substr(text.size() / 2), text}, {"w*", "f"});
   return 0;
 }
