@@ -44,17 +44,27 @@ inline constexpr std::chrono::milliseconds purge_poll{250};
 /// follower that is lagging. Afterwards the log is truncated, and the follower
 /// needs a snapshot.
 inline constexpr std::chrono::seconds purge_follower_wait{30};
-/// Bytes of bottom-level SST files compacted per step when purging deleted
-/// text, but at least one file. Reduced if the disk is nearly full.
-inline constexpr std::uint64_t purge_step_bytes = 256 * 1024 * 1024;
+/// How many SST files one step of a purge searches for deleted text. The next
+/// step continues with the remaining files.
+inline constexpr std::size_t purge_step_probes = 256;
+/// A purge merges RocksDB's level 0 into one file. Beyond this total size, or
+/// this much new data, the purge compacts level 0 into the next level instead.
+/// The second limit lets a busy period pay for that, not a later quiet period.
+inline constexpr std::uint64_t purge_level_0_bytes = 16 * 1024 * 1024;
+inline constexpr std::uint64_t purge_level_0_new_bytes = 4 * 1024 * 1024;
+/// RocksDB replaces its MANIFEST beyond a size that is set at startup: this
+/// much per existing file, but at least the minimum. If the list of live files
+/// outgrows that size, every flush rewrites the MANIFEST until the next start.
+inline constexpr std::uint64_t manifest_bytes_per_file = 1024;
+inline constexpr std::uint64_t manifest_bytes_min = 4 * 1024 * 1024;
 /// The size of RocksDB's SST files, and thus the least data that a purge of
 /// deleted text rewrites. With smaller files, the limit on open files
 /// (`store_files_max`) would cover too little of the database.
 inline constexpr std::uint64_t table_file_bytes = 8 * 1024 * 1024;
-/// Maximum ranges of deleted RocksDB keys, and of overwritten keys, tracked per
-/// shard for the next purge of deleted text. Above this limit, adjacent ranges
-/// are merged, so the purge rewrites more data.
-inline constexpr std::size_t stale_spans_max = 512;
+/// How many ranges of deleted or overwritten rows a purge loads before it
+/// leaves the remaining shards to another pass. If one shard has more, its
+/// closest ranges are merged, so the purge searches more rows.
+inline constexpr std::size_t stale_spans_max = 65'536;
 /// The retry delay after a purge of deleted text fails on a node.
 inline constexpr std::chrono::seconds purge_retry{30};
 /// How long a manually requested purge of deleted text waits for a shard

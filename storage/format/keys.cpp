@@ -29,6 +29,12 @@ std::string raft_keys::entry(log_index index) const {
   return key;
 }
 
+std::string raft_keys::stale_rows(std::uint64_t number) const {
+  auto key = table(raft_table::stale_rows);
+  append_number(key, number);
+  return key;
+}
+
 std::string data_keys::begin() const {
   auto key = shard_begin(shard_);
   append_number(key, generation_.value());

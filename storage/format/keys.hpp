@@ -26,7 +26,15 @@ enum class raft_table : std::uint8_t {
   hard_state = 2,
   snapshot = 3,
   log = 4,
+  stale_rows = 5,
+  stale_through = 6,
 };
+
+// Release 1.0 ignores these local tables, so nodes write them at any version.
+constexpr auto added_values(raft_table) {
+  return std::array{added_value{raft_table::stale_rows, 4},
+                    added_value{raft_table::stale_through, 4}};
+}
 
 /// Tables of the column family `data`.
 enum class data_table : std::uint8_t {
@@ -84,6 +92,9 @@ public:
   std::string entry(log_index index) const;
   /// The exclusive upper bound of the shard's log entry keys.
   std::string entries_end() const { return end_of(table(raft_table::log)); }
+  /// A record of the `stale_list`, and the applied index that the list covers.
+  std::string stale_rows(std::uint64_t number) const;
+  std::string stale_through() const { return table(raft_table::stale_through); }
 
 private:
   std::string table(raft_table which) const;

@@ -49,6 +49,7 @@ enum class purged {
   with_text,   // if deleted, or overwritten in a batch that removes text
   always,      // if deleted or overwritten: the row has a copy of a name
   when_erased, // only if deleted: overwrites keep the row's text
+  with_key,    // if deleted, including the tombstone: the key has user text
   never,       // the rows change constantly, and contain no user text
 };
 

@@ -56,7 +56,8 @@ CAUCUS_TABLE(33, reply, reply_row,
   (conv_id conv, message_seq root, message_seq seq),
   .conversation = erased,
   .deleted_message = kept("a tombstone stays in its thread"),
-  .expired_message = by_handler.except("newer replies to the message"))
+  .expired_message = by_handler.except("newer replies to the message"),
+  .purge = purged::never)
 // `position` sorts a user's mentions newest first (see mention_position.hpp).
 CAUCUS_TABLE(88, mention, mention_row,
   (conv_id conv, user_id user, key_text position),
@@ -113,13 +114,15 @@ CAUCUS_TABLE(72, reserved_name, reserved_name_row, (user_id user),
 CAUCUS_TABLE(57, sweep, sweep_row, (user_id user),
   .person = by_sweep)
 CAUCUS_TABLE(22, written, written_row, (user_id user),
-  .person = erased)
+  .person = erased,
+  .purge = purged::never)
 CAUCUS_TABLE(10, online, online_row, (user_id user),
   .person = kept("until the user's connections have closed"),
   .purge = purged::never)
 CAUCUS_TABLE(9, user_conversation, membership_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
-  .person = with(data_table::member).except("direct conversations, and the user id in `adder`"))
+  .person = with(data_table::member).except("direct conversations, and the user id in `adder`"),
+  .purge = purged::when_erased)
 // Drafts are stored in the conversation's shard, not in the user's.
 CAUCUS_TABLE(94, draft, draft_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
@@ -132,7 +135,8 @@ CAUCUS_TABLE(30, left_conversation, membership_row,
   .conversation = kept("the row's version rejects delayed commands"),
   .person = erased.since(version_1_0).except("the user id in other users' rows"))
 CAUCUS_TABLE(31, adder, adder_row, (user_id user, user_id adder),
-  .person = with(data_table::user_conversation).except("rows whose membership is kept"))
+  .person = with(data_table::user_conversation).except("rows whose membership is kept"),
+  .purge = purged::never)
 CAUCUS_TABLE(15, contact, contact_row, (user_id user, user_id contact),
   .person = by_sweep.except("the user id in other users' contacts"))
 CAUCUS_TABLE(16, watcher, watcher_row, (user_id user, user_id watcher),
@@ -159,7 +163,8 @@ CAUCUS_TABLE(84, pushed, pushed_row, (user_id user, conv_id conv),
   .purge = purged::never)
 CAUCUS_TABLE(19, reach, reach_row, (conv_id conv, user_id user),
   .conversation = erased,
-  .person = with(data_table::member).except("in direct conversations"))
+  .person = with(data_table::member).except("in direct conversations"),
+  .purge = purged::when_erased)
 CAUCUS_TABLE(20, unpushed, unpushed_row, (conv_id conv),
   .conversation = erased,
   .person = kept("until the push worker processes the row"),
@@ -187,7 +192,8 @@ CAUCUS_TABLE(53, file_cid, file_index_row,
   .person = with(data_table::file))
 // The row with an empty `id` holds the total size of the user's files.
 CAUCUS_TABLE(52, file_usage, file_usage_row, (user_id user, file_id id),
-  .person = with(data_table::file))
+  .person = with(data_table::file),
+  .purge = purged::when_erased)
 CAUCUS_TABLE(50, expiring_file, file_index_row, (unix_ms at_ms, file_id id),
   .of_shard = true)
 CAUCUS_TABLE(51, released_file, file_index_row, (log_index cause, file_id id),
@@ -228,7 +234,8 @@ CAUCUS_TABLE(40, listing, listing_row, (key_text id),
 CAUCUS_TABLE(39, term, directory_row,
   (directory_section section, key_text position),
   .conversation = with(data_table::listing),
-  .person = with(data_table::listing).except("the user id, visible to admins"))
+  .person = with(data_table::listing).except("the user id, visible to admins"),
+  .purge = purged::with_key)
 CAUCUS_TABLE(41, directory, directory_row, (key_text mark), .of_shard = true)
 
 // -- shard bookkeeping --------------------------------------------------------

@@ -6,6 +6,7 @@
 #include "storage/format/records.hpp"
 #include "storage/repair/repair_steps.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/rocks/stale_list.hpp"
 #include "storage/rocks/stop_if.hpp"
 #include "storage/rocks/sync_mark.hpp"
 #include "support/bytes.hpp"
@@ -13,6 +14,7 @@
 #include <rocksdb/db.h>
 #include <rocksdb/table.h>
 #include <rocksdb/wal_filter.h>
+#include <rocksdb/write_batch.h>
 
 #include <algorithm>
 #include <exception>
@@ -183,6 +185,10 @@ public:
     rebuild(fresh, report);
     repair_logs(fresh, report);
     repair_tables(fresh, report);
+    rocksdb::WriteBatch batch;
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+      stale_list{fresh, shard_id{i}}.mark_incomplete(batch);
+    stop_if(status_of(fresh.db->Write({}, &batch)));
     stop_if(
       status_of(fresh.db->Flush({}, {fresh.raft, fresh.data, fresh.node})));
   }
@@ -228,15 +234,12 @@ private:
   }
 
   /// Rebuilds the MANIFEST from the existing SST files.
-  rocksdb::Status list_tables(rocksdb::DBOptions options,
+  rocksdb::Status list_tables(const rocksdb::DBOptions& options,
                               const rocksdb::ColumnFamilyOptions& family) {
     for (const auto& file : fs::directory_iterator{copy_})
       // Delete the WAL files, which `read_rocks_logs` has already read.
       if (file.path().extension() == ".log")
         fs::remove(file);
-    // RocksDB aborts if it begins another MANIFEST during a repair.
-    options.max_manifest_file_size
-      = rocksdb::DBOptions{}.max_manifest_file_size;
     return rocksdb::RepairDB(copy_.string(), options,
                              {{"default", family},
                               {"raft", family},

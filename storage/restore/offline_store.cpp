@@ -2,9 +2,11 @@
 #include "storage/restore/offline_store.hpp"
 
 #include "model/limits.hpp"
+#include "storage/rocks/stale_list.hpp"
 #include "storage/rocks/stop_if.hpp"
 
 #include <rocksdb/db.h>
+#include <rocksdb/write_batch.h>
 
 #include <algorithm>
 #include <memory>
@@ -12,6 +14,20 @@
 #include <utility>
 
 namespace caucus::storage {
+
+namespace {
+
+/// Writes a batch that changes the row `key`, and lists that row for the next
+/// purge.
+void write_listed(const rocks_handles& handles, rocksdb::WriteBatch& batch,
+                  const std::string& key) {
+  stale_rows rows;
+  rows.add_rows(key, key);
+  stale_list{handles, generation_of(key)->first}.add(batch, rows);
+  stop_if(status_of(handles.db->Write({}, &batch)));
+}
+
+} // namespace
 
 offline_store::offline_store(database& db) : db_(db) {
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
@@ -93,13 +109,15 @@ apply_result offline_store::commit(shard_id shard, const command& change) {
 
 void offline_store::put_bytes(const std::string& key,
                               const std::string& value) {
-  const auto& handles = db_.handles();
-  stop_if(status_of(handles.db->Put({}, handles.data, key, value)));
+  rocksdb::WriteBatch batch;
+  batch.Put(db_.handles().data, key, value);
+  write_listed(db_.handles(), batch, key);
 }
 
 void offline_store::erase(const std::string& key) {
-  const auto& handles = db_.handles();
-  stop_if(status_of(handles.db->Delete({}, handles.data, key)));
+  rocksdb::WriteBatch batch;
+  batch.Delete(db_.handles().data, key);
+  write_listed(db_.handles(), batch, key);
 }
 
 void offline_store::start_group(shard_id shard, replica_id replica,

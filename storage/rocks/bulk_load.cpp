@@ -7,7 +7,6 @@
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
 #include <rocksdb/sst_file_writer.h>
-#include <rocksdb/sst_partitioner.h>
 #include <rocksdb/write_batch.h>
 
 namespace caucus::storage {
@@ -76,32 +75,6 @@ rocksdb::Status write_chunk_batch(const rocks_handles& handles,
                                           : status;
 }
 
-struct shard_gap_partitioner final : rocksdb::SstPartitioner {
-  const char* Name() const override { return "caucus.shard_gaps"; }
-
-  rocksdb::PartitionerResult
-  ShouldPartition(const rocksdb::PartitionerRequest& keys) override {
-    const auto last = generation_of(keys.prev_user_key->ToStringView());
-    const auto next = generation_of(keys.current_user_key->ToStringView());
-    return last && next && next->first.value() > last->first.value() + 1
-             ? rocksdb::kRequired
-             : rocksdb::kNotRequired;
-  }
-
-  bool CanDoTrivialMove(const rocksdb::Slice&, const rocksdb::Slice&) override {
-    return true;
-  }
-};
-
-struct shard_gap_factory final : rocksdb::SstPartitionerFactory {
-  const char* Name() const override { return "caucus.shard_gaps"; }
-
-  std::unique_ptr<rocksdb::SstPartitioner>
-  CreatePartitioner(const rocksdb::SstPartitioner::Context&) const override {
-    return std::make_unique<shard_gap_partitioner>();
-  }
-};
-
 } // namespace
 
 bool is_valid_chunk(std::string_view chunk) {
@@ -134,10 +107,6 @@ io_status delete_bulk_load_file(const rocks_handles& handles) {
   const auto path = bulk_load_path(handles);
   return env.FileExists(path).IsNotFound() ? io_status{}
                                            : status_of(env.DeleteFile(path));
-}
-
-std::shared_ptr<rocksdb::SstPartitionerFactory> make_shard_gap_partitioner() {
-  return std::make_shared<shard_gap_factory>();
 }
 
 } // namespace caucus::storage

@@ -4,14 +4,9 @@
 
 #include "storage/rocks/rocks_handles.hpp"
 
-#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
-
-namespace rocksdb {
-class SstPartitionerFactory;
-} // namespace rocksdb
 
 namespace caucus::storage {
 
@@ -29,10 +24,5 @@ io_status bulk_load(const rocks_handles& handles, const std::string& prefix,
 /// startup: the file contains message text, and may be a hard link to a live
 /// SST file, which the next `bulk_load` would overwrite.
 io_status delete_bulk_load_file(const rocks_handles& handles);
-
-/// Makes compactions end an SST file before an absent shard. RocksDB ingests a
-/// file into the last LSM level only if no file there spans its keys.
-[[nodiscard]] std::shared_ptr<rocksdb::SstPartitionerFactory>
-make_shard_gap_partitioner();
 
 } // namespace caucus::storage

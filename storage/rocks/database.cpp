@@ -8,8 +8,10 @@
 #include "storage/rocks/bulk_load.hpp"
 #include "storage/rocks/file_rewrite.hpp"
 #include "storage/rocks/folder_lock.hpp"
+#include "storage/rocks/manifest_file.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
+#include "storage/rocks/stale_list.hpp"
 #include "storage/rocks/sync_mark.hpp"
 #include "storage/rocks/wal_order.hpp"
 #include "support/metric.hpp"
@@ -19,6 +21,7 @@
 #include <rocksdb/compaction_filter.h>
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
+#include <rocksdb/write_batch.h>
 
 #include <algorithm>
 #include <chrono>
@@ -183,6 +186,7 @@ void open_stores(const database_options& options, rocksdb::Env* env,
     = rocks_family_options(cache, filter, options.cache_percent);
   auto how = rocks_db_options(env, options.open_files_max);
   how.max_background_jobs = static_cast<int>(options.background_jobs);
+  how.max_manifest_file_size = manifest_bytes_max(*env, rocks_dir);
   if (options.read_only) // in read-only mode, RocksDB aborts on background work
     how.avoid_unnecessary_blocking_io = false;
   if (on_disk)
@@ -204,6 +208,15 @@ void check_schema(const rocks_handles& handles) {
   synced.sync = true;
   refuse_if(handles.db->Put(synced, handles.node, schema_key(),
                             encode_fact(schema_version)));
+}
+
+void recover_stale_lists(const rocks_handles& handles,
+                         const shard_table& table) {
+  rocksdb::WriteBatch batch;
+  for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+    stale_list{handles, shard_id{i}}.recover(batch, table.applied(shard_id{i}));
+  if (batch.Count() > 0)
+    refuse_if(handles.db->Write({}, &batch));
 }
 
 /// Stores the node's metadata in RocksDB.
@@ -251,8 +264,10 @@ public:
 
   bool Filter(int level, const rocksdb::Slice& key, const rocksdb::Slice& value,
               std::string*, bool*) const override {
+    if (stale_row_filter().Filter(level, key, value, nullptr, nullptr))
+      return true;
     if (table_of(key.ToStringView()) != data_table::dedupe)
-      return stale_row_filter().Filter(level, key, value, nullptr, nullptr);
+      return false;
     dedupe_row row;
     if (!decode(value.ToStringView(), row))
       return false; // keep the row: the next read reports the corruption
@@ -378,6 +393,8 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     status = delete_bulk_load_file(handles);
   if (!status.ok())
     refuse_damaged(status.error);
+  if (!options.read_only)
+    recover_stale_lists(handles, table);
 }
 
 database::database(std::unique_ptr<parts> opened) : parts_(std::move(opened)) {}

@@ -7,6 +7,8 @@
 #include <rocksdb/compaction_filter.h>
 #include <rocksdb/db.h>
 #include <rocksdb/snapshot.h>
+#include <rocksdb/sst_file_reader.h>
+#include <rocksdb/table_properties.h>
 
 namespace caucus::storage {
 
@@ -64,7 +66,90 @@ struct staleness_filter final : rocksdb::CompactionFilter {
   }
 };
 
+constexpr const char* no_hidden_values = "caucus.no_hidden_values";
+
+/// A file has several versions of a row only if a RocksDB snapshot was open
+/// when the file was written.
+class hidden_value_detector final : public rocksdb::TablePropertiesCollector {
+public:
+  const char* Name() const override { return no_hidden_values; }
+
+  rocksdb::Status AddUserKey(const rocksdb::Slice& key, const rocksdb::Slice&,
+                             rocksdb::EntryType type, rocksdb::SequenceNumber,
+                             std::uint64_t) override {
+    if (type == rocksdb::kEntryRangeDeletion)
+      return {};
+    found_ = found_ || (type == rocksdb::kEntryPut && key == previous_);
+    previous_ = key.ToStringView();
+    return {};
+  }
+
+  rocksdb::Status Finish(rocksdb::UserCollectedProperties* out) override {
+    if (!found_)
+      out->emplace(no_hidden_values, "1");
+    return {};
+  }
+
+  rocksdb::UserCollectedProperties GetReadableProperties() const override {
+    return {};
+  }
+
+private:
+  std::string previous_;
+  bool found_ = false;
+};
+
+struct hidden_value_detectors final : rocksdb::TablePropertiesCollectorFactory {
+  const char* Name() const override { return no_hidden_values; }
+
+  rocksdb::TablePropertiesCollector*
+  CreateTablePropertiesCollector(Context) override {
+    return new hidden_value_detector; // RocksDB takes ownership
+  }
+};
+
 } // namespace
+
+bool needs_rewrite(const rocks_handles& handles,
+                   rocksdb::ColumnFamilyHandle* family,
+                   const rocksdb::SstFileMetaData& file, const span_set& keys) {
+  if (!keys.overlaps(file.smallestkey, file.largestkey))
+    return false;
+  rocksdb::Options options;
+  options.env = handles.db->GetEnv();
+  rocksdb::SstFileReader reader{options};
+  if (!reader.Open(file.db_path + file.name).ok())
+    return true; // the rewrite reports the error
+  // Release 1.0 does not mark its files. Versions of one row differ in their
+  // sequence numbers, and those are all 0 in most files of the last level.
+  if (file.smallest_seqno != file.largest_seqno
+      && !reader.GetTableProperties()->user_collected_properties.contains(
+        no_hidden_values))
+    return true;
+  const rocksdb::ReadOptions how;
+  const std::unique_ptr<rocksdb::Iterator> row{reader.NewIterator(how)};
+  std::string newest;
+  for (row->SeekToFirst(); row->Valid();) {
+    const auto key = row->key().ToStringView();
+    if (keys.overlaps(key, key)) {
+      if (!handles.db->Get(how, family, row->key(), &newest).ok()
+          || row->value() != newest)
+        return true;
+      row->Next();
+    } else if (const auto next = keys.spans().upper_bound(key);
+               next != keys.spans().end()) {
+      row->Seek(next->first);
+    } else {
+      break;
+    }
+  }
+  return !row->status().ok();
+}
+
+std::shared_ptr<rocksdb::TablePropertiesCollectorFactory>
+make_hidden_value_detector() {
+  return std::make_shared<hidden_value_detectors>();
+}
 
 rocksdb::Status rewrite_files(const rocks_handles& handles,
                               const file_rewrite& job, const span_set& keys) {
@@ -74,7 +159,8 @@ rocksdb::Status rewrite_files(const rocks_handles& handles,
   rocksdb::CompactionOptions how;
   // Use the column family's configured compression.
   how.compression = rocksdb::kDisableCompressionOption;
-  how.output_file_size_limit = limits::table_file_bytes;
+  if (job.output_level > 0)
+    how.output_file_size_limit = limits::table_file_bytes;
   how.max_subcompactions = 1;
   staleness_check check{handles, job.family, keys};
   running_check = &check;

@@ -6,7 +6,24 @@
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/stale_rows.hpp"
 
+namespace rocksdb {
+struct SstFileMetaData;
+class TablePropertiesCollectorFactory;
+} // namespace rocksdb
+
 namespace caucus::storage {
+
+/// Reads the rows within `keys` from one file. Returns false only if the file
+/// certainly holds no overwritten or deleted value of these rows.
+[[nodiscard]] bool needs_rewrite(const rocks_handles& handles,
+                                 rocksdb::ColumnFamilyHandle* family,
+                                 const rocksdb::SstFileMetaData& file,
+                                 const span_set& keys);
+
+/// Marks the files in which no row version hides an older value.
+/// `needs_rewrite` can read only the newest version of each row in a file.
+[[nodiscard]] std::shared_ptr<rocksdb::TablePropertiesCollectorFactory>
+make_hidden_value_detector();
 
 struct file_rewrite {
   rocksdb::ColumnFamilyHandle* family = nullptr;

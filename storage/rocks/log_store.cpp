@@ -5,6 +5,7 @@
 #include "storage/format/records.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
+#include "storage/rocks/stale_list.hpp"
 #include "storage/rocks/sync_mark.hpp"
 
 #include <rocksdb/db.h>
@@ -143,6 +144,7 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
   batch.Put(handles.raft, keys.snapshot(), encode(staged->meta));
   batch.Put(handles.data, shard_state_key(write.shard),
             encode(shard_state::at(staged->meta, staged->generation)));
+  stale_list{handles, write.shard}.mark_complete(batch, staged->meta.index);
   return {};
 }
 

@@ -5,7 +5,6 @@
 
 #include "model/ids.hpp"
 #include "storage/rocks/log_store.hpp"
-#include "storage/rocks/stale_rows.hpp"
 
 #include <atomic>
 #include <cstdint>
@@ -65,18 +64,14 @@ public:
   /// returns them again.
   io_status begin(const std::vector<purge_task>& ready);
 
-  /// Returns the shard's messages whose old text must also be purged from the
-  /// search index. Call this after `begin`.
-  [[nodiscard]] std::vector<message_span> stale_messages(shard_id shard) const;
-
   enum class progress : std::uint8_t {
     working, // call `step` again
     waiting, // blocked by a snapshot, backup or reader: call `step` later
     done,
   };
 
-  /// Rewrites up to limits::purge_step_bytes, without blocking reads or writes.
-  /// Fails soon after `stop` is set, or if the disk lacks space for the step.
+  /// Rewrites a few files, without blocking reads or writes. Fails if `stop` is
+  /// set, or if the disk lacks space for the step.
   io_status step(std::atomic<bool>& stop, progress& out);
 
   /// Whether the purge only waits for RocksDB to delete the replaced files.
@@ -90,9 +85,6 @@ private:
   state_store& state_;
   snapshot_store& snapshots_;
   std::unique_ptr<run> run_;
-  /// The key ranges that the current purge must rewrite. They are kept for a
-  /// retry if the purge fails.
-  std::map<shard_id, stale_rows> unfinished_;
 };
 
 } // namespace caucus::storage

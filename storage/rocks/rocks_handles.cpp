@@ -3,7 +3,7 @@
 
 #include "model/limits/jobs.hpp"
 #include "model/limits/memory.hpp"
-#include "storage/rocks/bulk_load.hpp"
+#include "storage/rocks/file_partitioner.hpp"
 #include "storage/rocks/file_rewrite.hpp"
 
 #include <rocksdb/cache.h>
@@ -63,6 +63,7 @@ rocksdb::ColumnFamilyOptions large_family_options() {
   // RocksDB derives this limit from the file size. Keep the value that it has
   // with the default file size.
   options.max_compaction_bytes = 1600 * mib;
+  options.table_properties_collector_factories = {make_hidden_value_detector()};
   return options;
 }
 
@@ -86,7 +87,11 @@ data_options(const std::shared_ptr<rocksdb::Cache>& cache,
   auto options = large_family_options();
   options.compression = fast_compression();
   options.level_compaction_dynamic_level_bytes = true;
-  options.sst_partitioner_factory = make_shard_gap_partitioner();
+  // Level 0 files span all shards, so compacting them rewrites all of the next
+  // level. Keep that level about as small as a full level 0.
+  options.max_bytes_for_level_base = 64 * mib;
+  options.sst_partitioner_factory
+    = make_file_partitioner(options.num_levels - 1);
   // Each new message looks up its idempotency key, which almost never exists.
   // Bloom filters on SST files and memtables avoid a block read for that miss.
   auto table = table_options(cache);
@@ -131,14 +136,6 @@ rocksdb::DBOptions rocks_db_options(rocksdb::Env* env, std::size_t open_files) {
   // Delete old files and free memtables in the background, not on the state
   // machine's thread.
   options.avoid_unnecessary_blocking_io = true;
-  // Scan for obsolete files after every flush instead of every 6 hours. Startup
-  // can leave an old WAL behind, and a purge of deleted text waits until that
-  // file is gone.
-  options.delete_obsolete_files_period_micros = 0;
-  // The MANIFEST holds the first and last key of each SST file, and the keys of
-  // the user search index contain names. Start a new MANIFEST on every change,
-  // so that the keys of deleted files do not linger.
-  options.max_manifest_file_size = 1;
   // Sync large files incrementally. Otherwise a WAL sync may have to wait for
   // hundreds of megabytes of dirty pages.
   options.bytes_per_sync = mib;
@@ -313,6 +310,16 @@ io_status visit_hot_list(const rocks_handles& handles,
 }
 
 } // namespace
+
+bool may_have_rows(const rocks_handles& handles,
+                   rocksdb::ColumnFamilyHandle* family,
+                   const std::string& begin, const std::string& end) {
+  bool found = false;
+  const auto status = visit_rows(
+    handles, family, begin, end,
+    [&found](std::string_view, std::string_view) { return !(found = true); });
+  return found || !status.ok();
+}
 
 void scan_rows(const rocks_handles& handles, const std::string& begin,
                const std::string& end, const row_visitor& visit,

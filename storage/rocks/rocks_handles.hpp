@@ -130,6 +130,12 @@ io_status visit_rows(const rocks_handles& handles,
                      const std::string& begin, const std::string& end,
                      const row_visitor& visit, visit_options options = {});
 
+/// Whether [begin, end) has any rows. Also true after a read error.
+[[nodiscard]] bool may_have_rows(const rocks_handles& handles,
+                                 rocksdb::ColumnFamilyHandle* family,
+                                 const std::string& begin,
+                                 const std::string& end);
+
 // -- reading a shard's tables ------------------------------------------------
 // These functions abort the process if a row cannot be read.
 

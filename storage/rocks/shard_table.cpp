@@ -16,10 +16,6 @@ io_status shard_table::load(const rocks_handles& handles) {
       return {"the applied index of shard " + std::to_string(i) + ": "
                 + status.error,
               status.damaged};
-    // The key ranges that may contain deleted text are not persisted, so after
-    // a restart the next purge must cover the whole shard.
-    if (state)
-      stale_[i].add_shard(shard);
     set(shard, std::move(state).value_or(shard_state{}));
     filter(shard).note_unknown_changes(applied(shard));
   }
@@ -38,7 +34,6 @@ void shard_table::dropped(shard_id shard) {
   ++drops_[shard.value()];
   ++replacements_;
   set(shard, {});
-  stale_[shard.value()].add_shard(shard);
   tracker_.note_replacement(shard);
   set_log_seconds(shard, 0);
   std::erase_if(outdated_, [shard](const auto& one) {
@@ -78,7 +73,6 @@ void shard_table::outdate(shard_id shard, data_generation generation) {
   auto& newest = newest_generation_[shard.value()];
   newest = std::max(newest, generation.value());
   outdated_.emplace_back(shard, generation);
-  stale_[shard.value()].add_shard(shard);
 }
 
 std::vector<std::pair<shard_id, data_generation>> shard_table::take_outdated() {

@@ -8,7 +8,6 @@
 #include "storage/rocks/change_tracker.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/rocks_handles.hpp"
-#include "storage/rocks/stale_rows.hpp"
 
 #include <array>
 #include <atomic>
@@ -116,10 +115,6 @@ public:
     return drops_[shard.value()];
   }
 
-  /// The key ranges that may still have deleted text on disk, indexed by shard.
-  /// The next purge rewrites them.
-  [[nodiscard]] std::span<stale_rows> stale() noexcept { return stale_; }
-
   /// Incremented by each snapshot install or replica drop, which invalidates
   /// the state machine's caches.
   [[nodiscard]] std::uint64_t replacements() const noexcept {
@@ -155,7 +150,6 @@ private:
   std::array<std::uint32_t, limits::raft_group_count> newest_generation_{};
   std::uint64_t replacements_ = 0;
   std::array<std::uint64_t, limits::raft_group_count> drops_{};
-  std::array<stale_rows, limits::raft_group_count> stale_;
   std::map<shard_id, staged_tables> staged_;
   std::vector<std::pair<shard_id, data_generation>> outdated_;
   // Copies of `states_` for readers without the lock:

@@ -7,6 +7,7 @@
 #include "storage/rocks/bulk_load.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
+#include "storage/rocks/stale_list.hpp"
 #include "support/bytes.hpp"
 
 #include <rocksdb/db.h>
@@ -211,10 +212,17 @@ io_status snapshot_store::sweep() {
   if (outdated.empty())
     return {};
   rocksdb::WriteBatch batch;
+  std::map<shard_id, stale_rows> stale;
   for (const auto& [shard, generation] : outdated) {
-    data_keys keys{shard, generation};
+    const data_keys keys{shard, generation};
+    // The first snapshot of a new replica leaves nothing to delete or purge.
+    if (!may_have_rows(handles_, handles_.data, keys.begin(), keys.end()))
+      continue;
     batch.DeleteRange(handles_.data, keys.begin(), keys.end());
+    stale[shard].keys.add(keys.begin(), keys.end());
   }
+  for (const auto& [shard, rows] : stale)
+    stale_list{handles_, shard}.add(batch, rows);
   return status_of(handles_.db->Write({}, &batch));
 }
 

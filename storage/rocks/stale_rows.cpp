@@ -7,7 +7,6 @@
 #include "storage/rocks/stale_rows.hpp"
 
 #include "model/limits.hpp"
-#include "model/limits/jobs.hpp"
 #include "storage/apply/apply_view.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/ownership.hpp"
@@ -40,13 +39,12 @@ std::string conversation_key_of(const std::string& key) {
   return keys.conversation(rest.substr(0, rest.find('\0')));
 }
 
-/// Parses a message key without its shard, generation and table prefix. A range
-/// bound may lack the seq, in which case `default_seq` is used.
-message_span::position parse_message_key(std::string_view rest,
-                                         std::uint64_t default_seq) {
-  const auto conv = rest.substr(0, rest.find('\0'));
-  const bool has_seq = rest.size() == conv.size() + 1 + sizeof default_seq;
-  return {std::string{conv}, has_seq ? last_number_of(rest) : default_seq};
+/// Whether two keys differ only in their final numbers, which are consecutive.
+bool is_next_key(std::string_view before, std::string_view key) {
+  constexpr auto number_size = sizeof(std::uint64_t);
+  return key.size() == before.size() && key.size() > number_size
+         && key.starts_with(before.substr(0, key.size() - number_size))
+         && last_number_of(key) == last_number_of(before) + 1;
 }
 
 } // namespace
@@ -80,71 +78,68 @@ bool span_set::overlaps(std::string_view first, std::string_view last) const {
   return next != spans_.begin() && std::prev(next)->second >= first;
 }
 
+stale_rows stale_rows::whole_shard(shard_id shard) {
+  stale_rows rows;
+  rows.keys.add(shard_begin(shard), shard_end(shard));
+  return rows;
+}
+
 void stale_rows::add(const stale_rows& other) {
-  for (const auto& [first, last] : other.erased.spans())
-    erased.add(first, last);
-  for (const auto& [first, last] : other.overwritten.spans())
-    overwritten.add(first, last);
+  for (const auto& [first, last] : other.keys.spans())
+    keys.add(first, last);
+  for (const auto& [first, last] : other.values.spans())
+    values.add(first, last);
 }
 
-void stale_rows::add_shard(shard_id shard) {
-  erased.add(shard_begin(shard), shard_end(shard));
+void stale_rows::add_rows(const std::string& first, const std::string& last) {
+  const auto table = *table_of(first);
+  if (owners_of(table).purge == purged::with_key) {
+    // Add the whole table, so that the stored list contains no such key.
+    const auto [shard, generation] = *generation_of(first);
+    const data_keys tables{shard, generation};
+    keys.add(tables.begin_of(table), tables.end_of_table(table));
+    return;
+  }
+  // Keep a run of expired messages in one range.
+  const auto next = values.spans().upper_bound(first);
+  const bool continues_run = next != values.spans().begin()
+                             && is_next_key(std::prev(next)->second, first);
+  values.add(continues_run ? std::prev(next)->second : first, last);
 }
 
-std::vector<message_span> stale_rows::messages(const data_keys& keys) const {
-  const auto head = keys.begin_of(data_table::message);
-  std::vector<message_span> found;
-  for (const auto* set : {&erased, &overwritten})
-    for (const auto& [first, last] : set->spans()) {
-      if (last < head || first >= end_of(head))
-        continue;
-      auto& span = found.emplace_back();
-      if (first.starts_with(head))
-        span.first = parse_message_key(rest_of(first, head), 0);
-      if (last.starts_with(head))
-        span.last = parse_message_key(rest_of(last, head), UINT64_MAX);
-    }
-  return found;
-}
-
-void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard) {
+std::map<shard_id, stale_rows> find_stale_rows(apply_view& batch) {
+  std::map<shard_id, stale_rows> found;
   const auto shard_in
-    = [](const std::string& key) { return generation_of(key)->first.value(); };
-  const auto note = [&](span_set stale_rows::*which, const std::string& first,
-                        const std::string& last) {
-    auto& set = by_shard[shard_in(first)].*which;
-    set.add(first, last);
-    set.coarsen(limits::stale_spans_max);
-  };
+    = [](const std::string& key) { return generation_of(key)->first; };
+  const auto note
+    = [&](const std::string& key) { found[shard_in(key)].add_rows(key, key); };
   // Mark every deleted row for the next purge from disk. Some rows, such as a
   // streamed message's chunks, hold text that a user may delete later.
   for (const auto& [begin, end] : batch.erased())
     if (owners_of(*table_of(begin)).purge != purged::never)
-      note(&stale_rows::erased, begin, end);
+      found[shard_in(begin)].add_rows(begin, end);
   std::bitset<limits::raft_group_count> removes_text;
   for (const auto& [key, value] : batch.changes())
     if (const auto table = *table_of(key); table == data_table::job_queue)
-      removes_text.set(shard_in(key)); // `note_removed_text` writes this row
+      removes_text.set(shard_in(key).value()); // see `note_removed_text`
     else if (table == data_table::former)
       // Mark a deleted conversation for the next purge from disk, even if the
       // same write batch has recreated it.
-      note(&stale_rows::erased, conversation_key_of(key),
-           conversation_key_of(key));
-    else if (!value && owners_of(table).purge != purged::never)
-      note(&stale_rows::erased, key, key);
-    else if (owners_of(table).purge == purged::always)
-      note(&stale_rows::overwritten, key, key);
+      note(conversation_key_of(key));
+    else if (value ? owners_of(table).purge == purged::always
+                   : owners_of(table).purge != purged::never)
+      note(key);
   if (removes_text.none())
-    return;
+    return found;
   for (const auto& [key, value] : batch.changes())
-    if (value && removes_text[shard_in(key)]
+    if (value && removes_text[shard_in(key).value()]
         && may_replace_text(*table_of(key), *value))
-      note(&stale_rows::overwritten, key, key);
+      note(key);
     else if (!value && table_of(key) == data_table::message)
       // An expired system message may have held the group's former title, so
       // purge the old versions of the conversation row too.
-      note(&stale_rows::overwritten, conversation_key_of(key),
-           conversation_key_of(key));
+      note(conversation_key_of(key));
+  return found;
 }
 
 } // namespace caucus::storage

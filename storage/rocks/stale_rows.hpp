@@ -5,14 +5,11 @@
 #include "model/ids.hpp"
 
 #include <map>
-#include <span>
 #include <string>
-#include <vector>
 
 namespace caucus::storage {
 
 class apply_view;
-class data_keys;
 
 /// A set of keys, stored as inclusive ranges.
 class span_set {
@@ -33,34 +30,22 @@ private:
   std::map<std::string, std::string, std::less<>> spans_;
 };
 
-/// An inclusive range of messages in key order. The default covers all of them.
-struct message_span {
-  struct position {
-    std::string conv;
-    std::uint64_t seq = 0;
-  };
-
-  position first{"", 0};
-  position last{"\x7f", 0};
-};
-
-/// The key ranges that were deleted or overwritten since the last purge.
+/// The key ranges that were deleted or overwritten since the last purge. The
+/// bounds of the ranges contain no user text.
 struct stale_rows {
-  span_set erased;      // both keys and values may contain deleted text
-  span_set overwritten; // only the old values may contain deleted text
+  span_set keys;   // both keys and values may contain deleted text
+  span_set values; // only the old values may contain deleted text
+
+  /// For a shard whose exact rows are unknown.
+  [[nodiscard]] static stale_rows whole_shard(shard_id shard);
 
   void add(const stale_rows& other);
-  /// Marks the whole shard as possibly containing deleted text. Used when the
-  /// exact rows are unknown.
-  void add_shard(shard_id shard);
-
-  /// Returns the ranges of messages, in the shard of `keys`, whose old versions
-  /// may contain deleted text.
-  [[nodiscard]] std::vector<message_span> messages(const data_keys& keys) const;
+  /// Adds an inclusive range of rows within one table.
+  void add_rows(const std::string& first, const std::string& last);
 };
 
-/// Records the rows that a state machine write batch has deleted or
-/// overwritten, and whose old versions must be purged from disk.
-void note_stale_rows(apply_view& batch, std::span<stale_rows> by_shard);
+/// Returns the rows that a state machine write batch deletes or overwrites, and
+/// whose old versions must be purged from disk.
+[[nodiscard]] std::map<shard_id, stale_rows> find_stale_rows(apply_view& batch);
 
 } // namespace caucus::storage

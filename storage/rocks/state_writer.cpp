@@ -6,6 +6,7 @@
 #include "storage/apply/state_machine.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
+#include "storage/rocks/stale_list.hpp"
 
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
@@ -70,7 +71,6 @@ public:
       return status;
     }
     note_changes(states);
-    note_stale_rows(view_, table_.stale());
     view_.done();
     for (auto& [shard, state] : states)
       table_.set(shard, std::move(state));
@@ -160,9 +160,13 @@ private:
       handles_.counts.rows_written += batch_.Count();
       handles_.counts.bytes_written += batch_.GetDataSize();
     }
+    for (const auto& [shard, rows] : find_stale_rows(view_))
+      stale_list{handles_, shard}.add(batch_, rows);
     for (const auto& [shard, state] : states)
-      if (state.applied != table_.applied(shard))
+      if (state.applied != table_.applied(shard)) {
         batch_.Put(handles_.data, shard_state_key(shard), encode(state));
+        stale_list{handles_, shard}.mark_complete(batch_, state.applied);
+      }
     return batch_.Count() == 0 ? io_status{}
                                : status_of(handles_.db->Write({}, &batch_));
   }

@@ -269,8 +269,6 @@ test("a purge takes out a draft that was replaced, or whose group was deleted", 
     const conv = "a:drafts";
     await client.ask("conv.put", { conv, members: ["ann"] });
     const words = [newWord(), newWord(), newWord()];
-    // The first purge after startup rewrites whole shards, so only later purges test the tracking
-    // of deleted data.
     for (const text of words) {
       await client.ask("conv.draft", { as: "ann", conv, draft: { text } });
       await purge(node);

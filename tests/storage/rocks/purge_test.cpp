@@ -2,7 +2,8 @@
 #include "model/limits/jobs.hpp"
 #include "model/snowflake.hpp"
 #include "storage/format/content_hash.hpp"
-#include "storage/rocks/purge_plan.hpp"
+#include "storage/restore/offline_store.hpp"
+#include "storage/rocks/stale_list.hpp"
 #include "support/codec.hpp"
 #include "tests/storage/folder_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
@@ -10,6 +11,7 @@
 #include <doctest/doctest.h>
 #include <rocksdb/db.h>
 #include <rocksdb/sst_file_reader.h>
+#include <rocksdb/write_batch.h>
 
 #include <algorithm>
 #include <fstream>
@@ -135,7 +137,90 @@ struct purged_node : test::folder {
     return false;
   }
 
+  void restart() {
+    db.reset();
+    db = open_good();
+  }
+  void flush() {
+    REQUIRE(db->handles().db->Flush({}, db->handles().data).ok());
+  }
+  stale_rows listed() const {
+    return stale_list{db->handles(), shard}.read(UINT64_MAX);
+  }
+  std::string manifest_name() const {
+    std::string name;
+    std::ifstream{dir.path() / "db" / "CURRENT"} >> name;
+    return name;
+  }
+
+  /// Returns the total size of the SST files that a purge creates.
+  std::uint64_t measure_purge() {
+    std::vector<rocksdb::LiveFileMetaData> before, after;
+    db->handles().db->GetLiveFilesMetaData(&before);
+    commit(start_purge{});
+    purge();
+    db->handles().db->GetLiveFilesMetaData(&after);
+    std::uint64_t bytes = 0;
+    for (const auto& file : after)
+      if (std::ranges::count(before, file.name, &rocksdb::SstFileMetaData::name)
+          == 0)
+        bytes += file.size;
+    return bytes;
+  }
+
+  /// Adds incompressible messages of 10 kB each.
+  void add_history(int messages) {
+    for (int i = 0; i < messages; ++i) {
+      std::string body(10'000, ' ');
+      std::ranges::generate(
+        body, [&] { return static_cast<char>('a' + random() % 26); });
+      test::applier{*db}(
+        group,
+        append_message{group, ann, std::to_string(random()), body, {}, id});
+    }
+  }
+
+  std::minstd_rand random;
   std::unique_ptr<database> db = open_good();
+};
+
+/// Has 200 kB of history in each of the last two levels, like a large database.
+/// Files are uncompressed, so that `has` finds the keys of tombstones too.
+struct deep_node : purged_node {
+  static constexpr std::uint64_t cheap_bytes = 50'000;
+
+  deep_node() {
+    const auto& rocks = db->handles();
+    REQUIRE(rocks.db
+              ->SetOptions(rocks.data, {{"compression", "kNoCompression"},
+                                        {"disable_auto_compactions", "true"},
+                                        {"max_bytes_for_level_base", "10000"}})
+              .ok());
+    while (shard_of(user) != shard)
+      user = user_id{"u" + std::to_string(random())};
+    commit(create_user{user, "xformername", "hash", 1});
+    commit(set_profile{user, {}, "former about", 1});
+    add_history(20);
+    move_down(0, 5);
+    add_history(20);
+    move_down(5, 6);
+    move_down(0, 5);
+  }
+
+  void move_down(std::size_t from, int to) {
+    flush();
+    const auto& rocks = db->handles();
+    rocksdb::ColumnFamilyMetaData tree;
+    rocks.db->GetColumnFamilyMetaData(rocks.data, &tree);
+    std::vector<std::string> names;
+    for (const auto& file : tree.levels.at(from).files)
+      names.push_back(file.name);
+    rocksdb::CompactionOptions how;
+    how.compression = rocksdb::kNoCompression;
+    REQUIRE(rocks.db->CompactFiles(how, rocks.data, names, to).ok());
+  }
+
+  user_id user{"u"};
 };
 
 } // namespace
@@ -235,8 +320,7 @@ TEST_CASE_FIXTURE(purged_node, "an interrupted purge is repeated") {
   CHECK(step() == progress::working);
   SUBCASE("by a failure") {}
   SUBCASE("by a restart") {
-    db.reset();
-    db = open_good();
+    restart();
   }
   SUBCASE("by the end of the replica") {
     REQUIRE(db->log().drop(shard).ok());
@@ -273,27 +357,10 @@ TEST_CASE("with ten times the history, a purge writes at most twice as much") {
     REQUIRE(
       rocks.db->SetOptions(rocks.data, {{"target_file_size_base", "65536"}})
         .ok());
-    std::minstd_rand random;
-    for (int i = 0; i < messages; ++i) {
-      std::string body(10'000, ' ');
-      std::ranges::generate(
-        body, [&] { return static_cast<char>('a' + random() % 26); });
-      test::applier{*node.db}(
-        group, append_message{group, ann, std::to_string(i + 3), body, {}, id});
-    }
+    node.add_history(messages);
     node.compact();
-    std::vector<rocksdb::LiveFileMetaData> before, after;
-    rocks.db->GetLiveFilesMetaData(&before);
     node.commit(edit_message{group, ann, message_seq{1}, "{}", id, "edit"});
-    node.commit(start_purge{});
-    node.purge();
-    rocks.db->GetLiveFilesMetaData(&after);
-    std::uint64_t bytes = 0;
-    for (const auto& file : after)
-      if (std::ranges::count(before, file.name, &rocksdb::SstFileMetaData::name)
-          == 0)
-        bytes += file.size;
-    return bytes;
+    return node.measure_purge();
   };
   CHECK(bytes_rewritten(200) <= 2 * bytes_rewritten(20));
 }
@@ -331,26 +398,112 @@ TEST_CASE("entries that wait for their job cannot be read") {
   CHECK(page().size() == 1);
 }
 
-TEST_CASE("a purge rewrites only the files of its shards, a few at a time") {
-  using spans = std::vector<key_span>;
-  const auto after = [](const char* key) { return std::string{key} + '\0'; };
-  const auto plan
-    = [](const spans& wanted, const spans& level, unsigned bytes) {
-        span_set keys;
-        for (const auto& span : wanted)
-          keys.add(span.first, span.last);
-        return plan_purge(keys, level, bytes);
-      };
-  const spans files{
-    {"b", "c", 10}, {"e", "f", 10}, {"h", "i", 10}, {"k", "l", 10}};
-  CHECK(plan({{"a", "b"}, {"x", "y"}}, {}, 20) == spans{{"a", "y"}});
-  CHECK(plan({{"e1", "e2"}, {"e3", "e4"}}, files, 20)
-        == spans{{after("c"), "f", 10}});
-  CHECK(plan({{"a", "a1"}, {"x", "y"}}, files, 20)
-        == spans{{"", "c", 10}, {after("i"), "y", 10}});
-  CHECK(plan({{"a", "h"}}, files, 20)
-        == spans{{"", "f", 20}, {after("f"), "i", 10}});
-  CHECK(plan({{"a", "e"}}, files, 1).size() == 2);
+TEST_CASE_FIXTURE(purged_node, "purging recent changes rewrites no history") {
+  const message_seq seq{23};
+  const std::string recent(200, 'r');
+  add_history(20);
+  compact();
+  const auto send = [&](const std::string& text) {
+    commit(append_message{group, ann, "new", text, {}, id});
+    flush();
+  };
+  SUBCASE("an edit") {
+    send(recent);
+    commit(edit_message{group, ann, seq, "{}", id, "edit"});
+  }
+  SUBCASE("a deletion before a restart") {
+    send(recent);
+    commit(delete_message{group, ann, seq, id});
+    restart();
+  }
+  SUBCASE("the reaction to a deleted message") {
+    send("{}");
+    commit(react_message{group, ann, seq, recent, true, id});
+    flush();
+    commit(delete_message{group, ann, seq, id});
+  }
+  SUBCASE("a draft") {
+    commit(set_draft{group, ann, recent, 1});
+    flush();
+    commit(set_draft{group, ann, "", 2});
+  }
+  REQUIRE(has(recent));
+  const auto manifest = manifest_name();
+  CHECK(measure_purge() < deep_node::cheap_bytes);
+  CHECK_FALSE(has(recent));
+  CHECK(manifest_name() == manifest); // despite the purge's flushes
+  CHECK(listed().values.spans().empty());
+}
+
+TEST_CASE_FIXTURE(deep_node, "a former name leaves all keys and the MANIFEST") {
+  commit(set_profile{user, "Bea", "", 2});
+  REQUIRE(has("ormername"));
+  const auto manifest = manifest_name();
+  CHECK(measure_purge() < cheap_bytes);
+  CHECK_FALSE(has("ormername"));
+  CHECK_FALSE(has("former about"));
+  CHECK(manifest_name() != manifest);
+  restart();
+  CHECK(has(harmless));
+}
+
+TEST_CASE_FIXTURE(deep_node, "an old message's edit rewrites only its level") {
+  commit(edit_message{group, ann, message_seq{1}, "{}", id, "edit"});
+  CHECK(measure_purge() < 200'000 + cheap_bytes);
+  CHECK_FALSE(has(secret));
+  CHECK_FALSE(has(to_bytes(message_hash(secret, {}))));
+}
+
+TEST_CASE_FIXTURE(deep_node, "a dropped replica leaves every level") {
+  REQUIRE(db->log().drop(shard).ok());
+  purge();
+  CHECK_FALSE(has(secret));
+  CHECK_FALSE(has("ormername"));
+}
+
+TEST_CASE_FIXTURE(purged_node, "a purge finds what release 1.0 has deleted") {
+  compact();
+  const auto applied = db->state().applied(shard);
+  delete_secret();
+  // Release 1.0 would have left the list as it was before the deletion.
+  rocksdb::WriteBatch batch;
+  const stale_list list{db->handles(), shard};
+  list.trim(batch, UINT64_MAX);
+  list.mark_complete(batch, applied);
+  REQUIRE(db->handles().db->Write({}, &batch).ok());
+  restart();
+  commit(append_message{group, ann, "3", harmless, {}, id});
+  restart();
+  purge();
+  CHECK_FALSE(has(secret));
+}
+
+TEST_CASE_FIXTURE(purged_node, "a deletion during a purge stays on the list") {
+  compact();
+  delete_secret();
+  begin_purge();
+  commit(delete_message{group, ann, message_seq{2}, id});
+  finish_purge();
+  commit(start_purge{});
+  purge();
+  CHECK_FALSE(has(harmless));
+}
+
+TEST_CASE_FIXTURE(purged_node, "a new replica has nothing to purge") {
+  const test::folder other;
+  offline_store{*other.open_good()}.copy_shard(*db, shard);
+  const auto copy = other.open_good();
+  REQUIRE(copy->snapshots().sweep().ok());
+  CHECK(
+    stale_list{copy->handles(), shard}.read(UINT64_MAX).keys.spans().empty());
+}
+
+TEST_CASE_FIXTURE(purged_node, "a run of expired messages is one range") {
+  commit(expire_entries{group, message_seq{3}, snowflake::epoch_ms + 2});
+  const data_keys keys{shard};
+  const std::string first = keys.message(group, message_seq{1});
+  const std::string last = keys.message(group, message_seq{2});
+  CHECK(listed().values.spans().at(first) == last);
 }
 
 } // namespace purge_test

@@ -121,6 +121,12 @@ struct node_tables {
       if ((row.first + row.second).find(text) != std::string::npos)
         FAIL_CHECK("no purge takes ", text, " out of the table ",
                    table_names.at(storage::table_of(row.first).value()));
+    if (text.size() == file_id_size)
+      return; // a file id is not user content
+    for (const auto& key : unpurged.keys_left())
+      if (key.find(text) != std::string::npos)
+        FAIL_CHECK("a tombstone keeps ", text, " in the table ",
+                   table_names.at(storage::table_of(key).value()));
   }
 
   void check_remains(const std::string& owner,
