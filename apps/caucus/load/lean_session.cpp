@@ -69,9 +69,12 @@ void loop::add_target(const cli::target& target) {
                              + ::gai_strerror(failed)};
   auto& node = endpoints_.emplace_back();
   node.upgrade = upgrade_request(target, how_);
+  node.host = target.host;
   std::memcpy(&node.address, found->ai_addr, found->ai_addrlen);
   node.address_bytes = found->ai_addrlen;
   ::freeaddrinfo(found);
+  if (target.tls)
+    node.tls = make_client_tls("");
 }
 
 std::shared_ptr<lean_session> loop::open(session_owner& owner) {
@@ -139,6 +142,8 @@ void lean_session::connect(const loop::endpoint& node) {
   // Ignore the result: `flush` detects a failed connect later, so `on_closed`
   // is never called from here.
   (void)::connect(socket_.raw(), to, node.address_bytes);
+  if (node.tls)
+    tls_.emplace(*node.tls, node.host);
   leaving_ = node.upgrade;
   epoll_event event{};
   event.events = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET;
@@ -148,7 +153,7 @@ void lean_session::connect(const loop::endpoint& node) {
 }
 
 void lean_session::on_events(std::uint32_t events) {
-  if ((events & EPOLLOUT) != 0 && !leaving_.empty())
+  if ((events & EPOLLOUT) != 0 && !(leaving_.empty() && wire_.empty()))
     flush();
   if ((events & (EPOLLIN | EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0)
     read((events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0);
@@ -171,17 +176,23 @@ void lean_session::want_flush() {
 void lean_session::flush() {
   eager_ = false;
   while (!ended_) {
-    if (leaving_.empty() && open_)
-      gather();
-    if (leaving_.empty())
+    if (wire_.empty()) {
+      if (open_)
+        gather();
+      if (!tls_)
+        wire_.swap(leaving_);
+      else if (!tls_->encrypt(leaving_, wire_))
+        return end(tls_->failure());
+    }
+    if (wire_.empty())
       return;
     const auto sent
-      = ::send(socket_.raw(), leaving_.data(), leaving_.size(), MSG_NOSIGNAL);
+      = ::send(socket_.raw(), wire_.data(), wire_.size(), MSG_NOSIGNAL);
     if (sent < 0 && errno == EAGAIN)
       return; // epoll reports when the socket is writable again
     if (sent < 0)
       return end(error_text("send", errno));
-    leaving_.erase(0, static_cast<std::size_t>(sent));
+    wire_.erase(0, static_cast<std::size_t>(sent));
   }
 }
 
@@ -227,10 +238,23 @@ void lean_session::read(bool to_the_end) {
     if (got == 0)
       return end("the server closed the connection");
     const auto size = static_cast<std::size_t>(got);
-    take({buffer.data(), size});
+    if (tls_)
+      decrypt({buffer.data(), size});
+    else
+      take({buffer.data(), size});
     if (size < buffer.size() && !to_the_end)
       return; // the socket is empty: epoll reports new bytes
   }
+}
+
+void lean_session::decrypt(std::string_view bytes) {
+  std::string plain;
+  const auto is_alive = tls_->decrypt(bytes, plain);
+  take(plain);
+  if (!is_alive)
+    end(tls_->failure());
+  else if (!open_)
+    flush(); // continues the handshake
 }
 
 void lean_session::take(std::string_view bytes) {

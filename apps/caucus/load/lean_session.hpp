@@ -3,6 +3,7 @@
 #pragma once
 
 #include "apps/caucus/load/frames.hpp"
+#include "apps/caucus/load/tls_codec.hpp"
 #include "apps/caucus/timer_queue.hpp"
 #include "apps/caucus/ws_session.hpp"
 #include "support/file.hpp"
@@ -33,7 +34,7 @@ class lean_session;
 /// What `loop::pace` does after a call of its task.
 enum class pace_step : std::uint8_t { next, wait, end };
 
-/// An event loop over epoll for plain sockets, with one thread. We do not use
+/// An event loop over epoll, with one thread. We do not use
 /// Asio: the generator shares the machine with the node, and this loop needs
 /// fewer system calls.
 class loop {
@@ -70,6 +71,8 @@ private:
 
   struct endpoint {
     std::string upgrade; // the HTTP upgrade request
+    std::string host;
+    std::shared_ptr<boost::asio::ssl::context> tls; // null: no TLS
     sockaddr_storage address{};
     socklen_t address_bytes = 0;
   };
@@ -107,6 +110,7 @@ private:
   /// Sends queued commands until the socket would block.
   void flush();
   void read(bool to_the_end);
+  void decrypt(std::string_view bytes);
   void take(std::string_view bytes);
   [[nodiscard]] std::string_view read_upgrade(std::string_view bytes);
   [[nodiscard]] std::string_view read_frames(std::string_view bytes);
@@ -120,7 +124,9 @@ private:
   session_owner& owner_;
   fd socket_;
   std::vector<std::string> waiting_;
-  std::string leaving_;
+  std::optional<tls_codec> tls_;
+  std::string leaving_; // frames, before encryption
+  std::string wire_;    // bytes that the socket has not accepted yet
   std::string rest_;    // incomplete frame at the end of the last read
   std::string message_; // fragments of an incomplete message
   bool open_ = false;

@@ -2,10 +2,12 @@
 #include "apps/caucus/load/load.hpp"
 
 #include "apps/caucus/commands.hpp"
+#include "apps/caucus/load/day/habits.hpp"
 #include "apps/caucus/load/report.hpp"
 #include "apps/caucus/target.hpp"
 #include "apps/caucusd/file_limit.hpp"
 #include "model/limits.hpp"
+#include "net/admission/client_address.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -30,6 +32,9 @@ std::string complete_day(load_options& options) {
            "add`";
   if (options.users == 0)
     options.users = traits_of(scenario::day).users_max;
+  if (!options.push_url.empty() && options.users % habits::online_together != 0)
+    return "with --push-url, --users must be a multiple of "
+           + std::to_string(habits::online_together);
   options.connections = options.users;
   return options.users > connections_max * options.urls.size()
            ? "--users may be at most " + std::to_string(connections_max)
@@ -69,7 +74,8 @@ int run_and_report(load_options options) {
   (void)node::raise_file_limit();
   const auto report = run_load(options);
   const auto result = to_json(report);
-  std::cout << to_table(result) << std::flush;
+  if (!options.scripted)
+    std::cout << to_table(result) << std::flush;
   if (!options.json_file.empty())
     std::ofstream{options.json_file} << result.dump(2) << '\n';
   if (good(report))
@@ -120,6 +126,10 @@ void add_load_shape(CLI::App& load, load_options& into) {
     ->check(CLI::Range(0.0, 1e9));
   load.add_option("--seconds", into.seconds, "Duration of the measurement")
     ->check(CLI::Range(0.1, 3600.0));
+  load
+    .add_option("--warm-up", into.warm_up_seconds,
+                "Seconds of load before the measurement (default: at most 1)")
+    ->check(CLI::Range(0.0, 3600.0));
 }
 
 void add_day_options(CLI::App& load, load_options& into) {
@@ -132,8 +142,20 @@ void add_day_options(CLI::App& load, load_options& into) {
     .add_option("--speed", into.speed,
                 "For the day scenario: speed-up factor for user activity")
     ->check(CLI::Range(0.01, 1000.0));
+  load
+    .add_option("--push-url", into.push_url,
+                "For the day scenario: add nine offline users per online user, "
+                "and give every new user a Web Push device with this endpoint")
+    ->type_name("URL");
+  load
+    .add_option("--history", into.history,
+                "For the day scenario: extra messages per online user to "
+                "import into new conversations")
+    ->check(CLI::Range(0, 100'000));
+  load.add_flag("--edits", into.edits,
+                "For the day scenario: edit one message in ten");
   // Hidden option for the test that compares the `day` scenario with the real
-  // web client.
+  // web client. With an empty script, it only creates the users.
   load.add_flag("--scripted", into.scripted)->group("");
 }
 
@@ -156,13 +178,17 @@ const scenario_traits& traits_of(scenario workload) noexcept {
 std::string complete(load_options& options) {
   for (const auto& url : options.urls) {
     const auto target = parse_target(url);
-    if (!target || target->tls)
-      return "--url must be ws://HOST:PORT";
-    if (!options.allow_remote && is_exposed(*target))
+    if (!target)
+      return "--url must be ws://HOST:PORT or wss://HOST:PORT";
+    if (!options.allow_remote && !net::is_loopback(target->host))
       return "the target is a remote host; add --allow-remote to allow it";
   }
+  if (options.warm_up_seconds == 0)
+    options.warm_up_seconds = std::min(1.0, options.seconds / 10);
   if (options.workload == scenario::day)
     return complete_day(options);
+  if (!options.push_url.empty() || options.history > 0 || options.edits)
+    return "--push-url, --history and --edits require the day scenario";
   const auto& traits = traits_of(options.workload);
   if (options.connections == 0)
     options.connections = traits.connections;
@@ -185,8 +211,9 @@ runner add_load(CLI::App& app) {
     = *app.add_subcommand("load", "Run a WebSocket load test against a node");
   load
     .add_option("--url", into.urls,
-                "ws://HOST:PORT of a node. Repeat it to spread the connections "
-                "over several nodes")
+                "ws://HOST:PORT or wss://HOST:PORT of a node. Repeat it to "
+                "spread the connections over several nodes. To trust a private "
+                "CA, set SSL_CERT_FILE")
     ->capture_default_str();
   std::map<std::string, scenario> scenarios;
   for (auto each :

@@ -50,6 +50,10 @@ struct load_options {
   std::size_t window = 0; // total messages in flight
   double rate = 0;        // total messages per second; 0: use `window`
   double seconds = 10;
+  double warm_up_seconds = 0;
+  std::size_t history = 0;   // day: extra stored messages per online user
+  std::string push_url{};    // day: empty means no offline users and no pushes
+  bool edits = false;        // day: users edit some of their messages
   double speed = 1;          // day: speed-up factor
   std::string key{};         // API key that creates the users
   std::string user_prefix{}; // account name prefix; random if empty

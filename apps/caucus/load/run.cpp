@@ -10,6 +10,7 @@
 #include "model/limits.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <iostream>
 #include <random>
 #include <stdexcept>
@@ -23,7 +24,6 @@ using clock = loop::clock;
 /// Stop waiting for the last responses after this long without traffic.
 constexpr auto silence_max = std::chrono::seconds{5};
 constexpr auto reconnect_max = std::chrono::seconds{60};
-constexpr double warm_up_share = 0.1;
 constexpr auto sample_interval = std::chrono::seconds{10};
 /// Backoff after an error, so that retries do not dominate the load.
 constexpr auto pause_after_error = std::chrono::milliseconds{20};
@@ -333,12 +333,17 @@ void pass_time(load_context& run, double seconds) {
               << " connections, " << run.report.totals.acked
               << " messages acknowledged, " << run.report.totals.delivered
               << " delivered, " << run.report.errand.count()
-              << " other requests\n";
+              << " other requests";
+    if (const auto& delivery = run.report.delivery; delivery.count() > 0)
+      std::cerr << ", delivery p99 "
+                << std::lround(delivery.latencies().at("p99_us") / 1000)
+                << " ms";
+    std::cerr << '\n';
   }
 }
 
 void warm_up(load_context& run) {
-  pass_time(run, std::min(1.0, run.options.seconds * warm_up_share));
+  pass_time(run, run.options.warm_up_seconds);
 }
 
 /// Repeatedly closes all connections and waits until all have reconnected.
@@ -371,9 +376,11 @@ void measure(load_context& run, void (*work)(load_context&, double seconds)) {
   auto& report = run.report;
   report.own.begin = own_usage();
   report.server.begin = usage_of(run.options.server);
+  std::cerr << "  the measurement begins\n";
   run.from = clock::now();
   work(run, run.options.seconds);
   run.to = clock::now();
+  std::cerr << "  the measurement ends\n";
   report.seconds = std::chrono::duration<double>{run.to - run.from}.count();
   report.server.end = usage_of(run.options.server);
   report.own.end = own_usage();

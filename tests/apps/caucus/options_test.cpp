@@ -45,6 +45,13 @@ TEST_CASE("--window and --rate exclude each other") {
   CHECK(options.window == 0);
 }
 
+TEST_CASE("a remote target needs --allow-remote, also with TLS") {
+  load_options options{.urls = {"wss://chat.example.org"}};
+  CHECK(!complete(options).empty());
+  options.allow_remote = true;
+  CHECK(complete(options).empty());
+}
+
 TEST_CASE("more sessions than ports are refused") {
   load_options options{.workload = scenario::idle, .connections = 60'000};
   CHECK(!complete(options).empty());

@@ -94,7 +94,8 @@ TEST_CASE("idle sessions share their users and send nothing") {
 
 TEST_CASE(
   "every user in the scenario `day` has the same kinds of conversations") {
-  const auto companies = plan_companies("p", habits::company_size + 1);
+  const auto companies
+    = plan_companies("p", {.users = habits::company_size + 1});
   REQUIRE(companies.size() == 2);
   CHECK(companies[1].size == 1);
   std::vector<double> shares(habits::company_size);
@@ -103,6 +104,31 @@ TEST_CASE(
       shares[person] += room.share;
   for (const auto share : shares)
     CHECK(share == doctest::Approx(100));
+}
+
+TEST_CASE(
+  "with pushes, the scenario `day` has nine offline users per online user") {
+  const auto companies = plan_companies("p", {.users = 35, .push_url = "url"});
+  REQUIRE(companies.size() == 2);
+  std::set<std::size_t> mixed_sizes;
+  for (const auto& firm : companies)
+    CHECK(firm.size == 10 * firm.online.size());
+  for (const auto& room : companies[0].rooms)
+    if (room.online < room.members.size())
+      mixed_sizes.insert(room.members.size());
+  CHECK(mixed_sizes.size() == 1 + habits::groups.size());
+}
+
+TEST_CASE("--history adds that many messages per online user") {
+  const auto count_messages = [](std::size_t history) {
+    const auto companies = plan_companies(
+      "p", {.users = 30, .history = history, .push_url = "url"});
+    std::size_t sum = 0;
+    for (const auto& room : companies[0].rooms)
+      sum += room.history;
+    return sum;
+  };
+  CHECK(count_messages(500) - count_messages(0) == 30 * 500);
 }
 
 } // namespace plan_test

@@ -24,11 +24,11 @@ constexpr auto input_poll_interval = std::chrono::milliseconds{10};
 } // namespace
 
 busy_day::busy_day(load_context& run, const std::string& prefix)
-  : run_(run), companies_(plan_companies(prefix, run.options.users)) {
+  : run_(run), companies_(plan_companies(prefix, run.options)) {
   run.accounts = create_companies(run, companies_);
   run.client_pool.add(run.accounts, run.plan.user_of_session);
   for (auto& firm : companies_)
-    for (std::size_t person = 0; person < firm.size; ++person)
+    for (const auto person : firm.online)
       pages_.emplace_back(run, run.client_pool[pages_.size()], firm, person);
   run.client_pool.greet
     = [this](const client& session) { pages_[session.number].on_open(); };
@@ -145,6 +145,12 @@ void busy_day::write(std::size_t person, time_point due) {
     if (is_running_)
       pages_[person].send(random_sentence(random_), typed);
   });
+  if (run_.options.edits
+      && std::bernoulli_distribution{habits::edited_share}(random_))
+    run_.loop.at(add_seconds(typed, habits::edit_seconds), [this, &page] {
+      if (is_running_)
+        page.edit(random_sentence(random_));
+    });
 }
 
 void busy_day::open_unread(web_page& page) {
@@ -212,6 +218,8 @@ void busy_day::perform_line(const std::string& line) {
     return page.type();
   if (verb == "send")
     return page.send(word, loop::clock::now());
+  if (verb == "edit")
+    return page.edit(word);
   if (verb == "scroll")
     return page.scroll();
   if (verb == "search")

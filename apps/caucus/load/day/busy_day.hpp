@@ -52,7 +52,7 @@ private:
 
   load_context& run_;
   std::vector<company> companies_;
-  std::deque<web_page> pages_; // one per user, across all companies
+  std::deque<web_page> pages_; // one per online user, across all companies
   std::set<std::size_t> typing_;
   std::set<std::size_t> away_;
   std::mt19937 random_{std::random_device{}()};

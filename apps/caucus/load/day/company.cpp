@@ -19,6 +19,15 @@ namespace caucus::cli {
 
 namespace {
 
+/// A connection runs most set-up commands one at a time, so several connections
+/// are needed to share disk syncs.
+constexpr std::size_t setup_connections = 16;
+
+/// The example subscription keys from RFC 8291.
+constexpr std::string_view web_push_keys
+  = R"("p256dh":"BCVxsr7N_eNgVRqvHtD0zTZsEc6-VV-JvLexhqUzORcxaOzi6-AYWXvTBHm4)"
+    R"(bjyPjs7Vd8pZGH6SRpkNtoIAiw4","auth":"BTBZMqHH6r4Tts7J_aSIgg")";
+
 void plan_rooms(company& firm) {
   std::set<std::pair<std::size_t, std::size_t>> pairs;
   for (std::size_t person = 0; person < firm.size; ++person)
@@ -41,14 +50,26 @@ void plan_rooms(company& firm) {
     }
 }
 
+/// Divides each online user's `history` messages among the conversations, and
+/// drops the conversations without an online member.
+void plan_traffic(company& firm, std::size_t history) {
+  for (auto& room : firm.rooms) {
+    for (const auto person : room.members)
+      room.online += std::ranges::binary_search(firm.online, person) ? 1 : 0;
+    room.history += static_cast<std::size_t>(
+      static_cast<double>(history * room.online) * room.share / 100);
+  }
+  std::erase_if(firm.rooms, [](const auto& room) { return room.online == 0; });
+}
+
 /// Creates the users and conversations of simulated companies, using the API
 /// key.
 class company_creator {
 public:
   explicit company_creator(load_context& run)
     : run_(run), service_{account{.user = "", .token = run.options.key}} {
-    session_.add(service_, {0});
-    session_.open(run.loop, 1, loop::clock::now() + setup_max, [] {});
+    session_.add(service_, std::vector<std::size_t>(setup_connections));
+    session_.open(run.loop, opening_max, loop::clock::now() + setup_max, [] {});
   }
 
   void create(const company& firm) {
@@ -56,7 +77,9 @@ public:
     // completely created this simulated company.
     const auto marker = R"(,"user":")" + firm.name + '"';
     bool exists = false;
-    session_[0].ask("user.info", marker, [&exists](const frame_item& answer) {
+    ++pending_;
+    session_[0].ask("user.info", marker, [&](const frame_item& answer) {
+      --pending_;
       exists = answer.type == frame_item::kind::reply;
     });
     await_answers();
@@ -72,6 +95,8 @@ public:
       insist("conv.put", fields_of(firm, room),
              [this, &firm, &room](const frame_item&) { fill(firm, room, 0); });
     await_answers();
+    if (!run_.options.push_url.empty())
+      add_push_devices(firm);
     insist("user.put", marker);
     await_answers();
   }
@@ -103,6 +128,16 @@ private:
                        room.conv, fmt::join(users, R"(",")"));
   }
 
+  void add_push_devices(const company& firm) {
+    for (std::size_t person = 0; person < firm.size; ++person)
+      insist("push.register",
+             fmt::format(R"(,"as":"{0}","device":"phone","kind":"webpush",)"
+                         R"("url":"{1}/{0}",{2})",
+                         firm.user_of(person), run_.options.push_url,
+                         web_push_keys));
+    await_answers();
+  }
+
   /// Imports the history from the message `first` on.
   void fill(const company& firm, const company::room& room, std::size_t first) {
     const auto end
@@ -127,14 +162,17 @@ private:
   /// Sends a command, and retries it while the error is retryable.
   void insist(const std::string& op, const std::string& fields,
               const client::answer& then = {}) {
-    session_[0].ask(op, fields, [=, this](const frame_item& answer) {
+    ++pending_;
+    auto& connection = session_[sent_++ % session_.size()];
+    connection.ask(op, fields, [=, this](const frame_item& answer) {
+      --pending_;
       if (answer.type == frame_item::kind::reply)
         return then ? then(answer) : void();
       if (answer.text.find(R"("retry":true)") == std::string_view::npos)
         throw std::runtime_error{op + " failed: " + std::string{answer.text}};
-      ++paused_;
+      ++pending_;
       run_.loop.at(loop::clock::now() + pause_after_refusal, [=, this] {
-        --paused_;
+        --pending_;
         insist(op, fields, then);
       });
     });
@@ -143,7 +181,7 @@ private:
   void await_answers() {
     const auto in_time
       = run_.loop.run_until(loop::clock::now() + setup_max, [this] {
-          return session_[0].unanswered() + paused_ == 0 || session_.lost() > 0;
+          return pending_ == 0 || session_.lost() > 0;
         });
     if (!in_time || session_.lost() > 0)
       throw std::runtime_error{"timed out creating users "
@@ -154,7 +192,8 @@ private:
   std::vector<account> service_;
   client_pool session_;
   std::mt19937 random_{1};
-  std::size_t paused_ = 0; // commands that wait for their next attempt
+  std::size_t sent_ = 0;
+  std::size_t pending_ = 0; // commands in flight or awaiting a retry
 };
 
 } // namespace
@@ -173,12 +212,21 @@ std::size_t company::person_of(std::string_view user) const {
 }
 
 std::vector<company> plan_companies(const std::string& prefix,
-                                    std::size_t people) {
+                                    const load_options& options) {
+  const auto has_offline = !options.push_url.empty();
+  const auto factor = has_offline ? habits::users_per_online_user : 1;
+  const auto people = options.users * factor;
   std::vector<company> companies;
   for (std::size_t first = 0; first < people; first += habits::company_size) {
-    const auto size = std::min(habits::company_size, people - first);
-    companies.push_back({fmt::format("{}-c{}", prefix, first + size), size});
-    plan_rooms(companies.back());
+    auto& firm = companies.emplace_back();
+    firm.size = std::min(habits::company_size, people - first);
+    firm.name = fmt::format("{}-{}{}", prefix, has_offline ? 'p' : 'c',
+                            first + firm.size);
+    for (std::size_t person = 0; person < firm.size; ++person)
+      if (person / habits::online_together % factor == 0)
+        firm.online.push_back(person);
+    plan_rooms(firm);
+    plan_traffic(firm, options.history);
   }
   return companies;
 }
@@ -190,7 +238,7 @@ std::vector<account> create_companies(load_context& run,
   std::vector<account> accounts;
   for (const auto& firm : companies) {
     founder.create(firm);
-    for (std::size_t person = 0; person < firm.size; ++person)
+    for (const auto person : firm.online)
       accounts.push_back({.user = firm.user_of(person), .token = ""});
     meter.show(accounts.size(), run.options.users);
   }

@@ -21,6 +21,7 @@ struct company {
     std::vector<std::size_t> members;
     double share;            // percentage of each member's messages sent here
     std::size_t history;     // messages that exist before the run
+    std::size_t online = 0;  // members who connect
     std::uint64_t acked = 0; // the highest acknowledged seq
 
     [[nodiscard]] bool is_direct() const { return conv.starts_with("d:"); }
@@ -28,7 +29,8 @@ struct company {
 
   std::string name;
   std::size_t size = 0;
-  std::vector<room> rooms{};
+  std::vector<std::size_t> online{}; // the users who connect, in order
+  std::vector<room> rooms{};         // only those with an online member
 
   [[nodiscard]] std::string user_of(std::size_t person) const;
   /// The inverse of `user_of`. Returns `size` for a user outside the company.
@@ -38,11 +40,11 @@ struct company {
 /// Divides users into companies. Only the last may be smaller than
 /// habits::company_size. The same name always denotes the same company.
 [[nodiscard]] std::vector<company> plan_companies(const std::string& prefix,
-                                                  std::size_t people);
+                                                  const load_options& options);
 
 /// Creates the companies that do not exist yet, using the API key in `--key`.
-/// Returns all accounts in order. Throws std::runtime_error if the node rejects
-/// a command, or a step takes longer than `setup_max`.
+/// Returns the online users' accounts in order. Throws std::runtime_error if
+/// the node rejects a command, or a step takes longer than `setup_max`.
 [[nodiscard]] std::vector<account>
 create_companies(load_context& run, const std::vector<company>& companies);
 

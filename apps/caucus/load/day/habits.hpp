@@ -14,6 +14,14 @@ namespace caucus::cli::habits {
 /// constant, and a per-core result can be extrapolated.
 inline constexpr std::size_t company_size = 300;
 
+/// With `--push-url`, only one user in ten is online. The conversations stay
+/// the same, so most recipients of a message get a push notification.
+inline constexpr std::size_t users_per_online_user = 10;
+/// Close colleagues are online at the same time. With five in a row, every kind
+/// of conversation has both online and offline recipients.
+inline constexpr std::size_t online_together = 5;
+static_assert(company_size % (online_together * users_per_online_user) == 0);
+
 /// A kind of conversation in the simulated workload, with its size and traffic.
 struct circle {
   std::size_t members;
@@ -70,6 +78,10 @@ inline constexpr std::array<habit, 7> rates{{
 
 /// The time to type a short sentence. It produces two typing events.
 inline constexpr double typing_seconds = 4;
+/// With `--edits`: the fraction of messages that their author corrects, and how
+/// long after sending them.
+inline constexpr double edited_share = 0.1;
+inline constexpr double edit_seconds = 5;
 /// How long a simulated phone is offline while it changes networks.
 inline constexpr double roaming_seconds = 2;
 /// How long a user keeps the web client closed: long enough to appear offline.

@@ -47,6 +47,23 @@ void begin_chat_at(web_page::chat& shown, std::uint64_t seq) {
     shown.base = shown.seen = seq;
 }
 
+/// Records the conversation event with this seq. Returns whether it is new.
+bool take_seq(web_page::chat& shown, std::uint64_t seq) {
+  if (seq <= shown.seen || !shown.held.insert(seq).second)
+    return false;
+  while (shown.held.erase(shown.seen + 1) > 0)
+    ++shown.seen;
+  shown.head = std::max(shown.head, seq);
+  return true;
+}
+
+/// Records the seqs of the edits that a history page covers but does not list.
+void take_page_range(web_page::chat& shown, std::string_view page) {
+  const auto last = number_after(page, R"("to_seq")");
+  for (auto seq = number_after(page, R"("from_seq")"); seq <= last; ++seq)
+    take_seq(shown, seq);
+}
+
 } // namespace
 
 web_page::web_page(load_context& run, client& session, company& firm,
@@ -172,13 +189,28 @@ void web_page::send(const std::string& text, loop::clock::time_point due) {
     [this, &shown, due](const frame_item& answer) {
       if (answer.type == frame_item::kind::failure)
         return run_.count_error(answer);
-      run_.count_ack(due, loop::clock::now(), shown.room->members.size() - 1);
+      run_.count_ack(due, loop::clock::now(), shown.room->online - 1);
       const auto seq = number_after(answer.text, R"("seq")");
       shown.room->acked = std::max(shown.room->acked, seq);
+      sent_chat_ = &shown;
+      sent_seq_ = seq;
+      sent_id_ = string_after(answer.text, R"("id")");
       note_newest(shown, answer.text);
       take_entry(shown, seq, me_);
       confirm(shown);
     });
+}
+
+void web_page::edit(const std::string& text) {
+  if (!is_online_ || !sent_chat_)
+    return;
+  ask("msg.edit",
+      fmt::format(R"({},"seq":{},"id":"{}","cid":"e{}","body":{{"text":"{}"}})",
+                  conv_field_of(*sent_chat_), sent_seq_, sent_id_, random_(),
+                  text),
+      [room = sent_chat_->room](std::string_view answer) {
+        room->acked = std::max(room->acked, number_after(answer, R"("seq")"));
+      });
 }
 
 void web_page::scroll() {
@@ -244,6 +276,8 @@ void web_page::on_event(const frame_item& event) {
     take_message(*shown, event.text, true);
     confirm(*shown);
     draw();
+  } else if (name == "message.edited") {
+    take_edit(*shown, number_after(event.text, R"("seq")"));
   } else if (name == "conv.added" && !shown->is_known) {
     load_row(*shown);
   }
@@ -359,6 +393,7 @@ void web_page::take_row(std::string_view row) {
   for_each_object(row, R"("messages")", [&](std::string_view message) {
     take_message(shown, message, is_online_);
   });
+  take_page_range(shown, row);
   const auto last = value_after(row, R"("last")");
   note_newest(shown, last);
   if (const auto seq = number_after(last, R"("seq")"); seq > shown.last) {
@@ -391,11 +426,8 @@ void web_page::take_entry(chat& shown, std::uint64_t seq, std::size_t author) {
   if (!shown.is_known)
     load_row(shown);
   begin_chat_at(shown, seq - 1);
-  if (seq <= shown.seen || !shown.held.insert(seq).second)
+  if (!take_seq(shown, seq))
     return;
-  while (shown.held.erase(shown.seen + 1) > 0)
-    ++shown.seen;
-  shown.head = std::max(shown.head, seq);
   shown.authors.set(author);
   if (seq > shown.last) {
     shown.last = seq;
@@ -407,6 +439,14 @@ void web_page::take_entry(chat& shown, std::uint64_t seq, std::size_t author) {
     shown.read.seq = seq;
   else if (author != me_ && seq > shown.read.seq)
     ++shown.unread;
+}
+
+void web_page::take_edit(chat& shown, std::uint64_t seq) {
+  if (!shown.is_known)
+    load_row(shown);
+  begin_chat_at(shown, seq - 1);
+  take_seq(shown, seq);
+  fill_hole(shown);
 }
 
 void web_page::fill_hole(chat& shown) {
@@ -424,6 +464,7 @@ void web_page::fill_hole(chat& shown) {
           for_each_object(page, R"("messages")", [&](std::string_view message) {
             take_message(shown, message, true);
           });
+          take_page_range(shown, page);
           confirm(shown);
         });
   });

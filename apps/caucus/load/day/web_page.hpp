@@ -80,6 +80,8 @@ public:
   void send(const std::string& text, loop::clock::time_point due);
   void scroll();
   void search(const std::string& word);
+  /// Edits the user's latest message. Does nothing while disconnected.
+  void edit(const std::string& text);
   /// Runs the scheduled `sync` now, if any. With `--scripted`, this replaces
   /// the timer.
   void skip_wait();
@@ -118,6 +120,7 @@ private:
   void take_row(std::string_view row);
   void take_message(chat& shown, std::string_view message, bool is_timed);
   void take_entry(chat& shown, std::uint64_t seq, std::size_t author);
+  void take_edit(chat& shown, std::uint64_t seq);
   void fill_hole(chat& shown);
   void confirm(chat& shown);
   void schedule_receipt(chat& shown, own_mark& mark);
@@ -140,6 +143,10 @@ private:
   std::size_t me_;
   std::vector<chat> chats_;
   chat* current_ = nullptr;
+  // The user's latest acknowledged message.
+  chat* sent_chat_ = nullptr;
+  std::uint64_t sent_seq_ = 0;
+  std::string sent_id_;
   std::minstd_rand random_;
   std::string cursor_;
   // The conversation that contains the message with the highest id.
