@@ -3,8 +3,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { addKey } from "../tests/process/lib/back_end.mjs";
-import { binary } from "../tests/process/lib/node.mjs";
+import { createInterface } from "node:readline";
+import { addKey, call } from "../tests/process/lib/back_end.mjs";
+import { until } from "../tests/process/lib/wait.mjs";
 
 /// Node options that disable the rate limits, which the load generator would exceed.
 export const UNLIMITED = [
@@ -21,18 +22,20 @@ export class Generator {
   /// nodes whose CPU and memory it reports. They must stay alive.
   static async of(nodes, { wrap = [], measured = nodes } = {}) {
     const key = await addKey(nodes[0], "load");
+    for (const node of nodes)
+      await until("the key to arrive", async () => (await call(node, key, "GET", "users/load")).status === 200);
     return Object.assign(new Generator(), { nodes, wrap, measured, key });
   }
 
-  /// Returns { begun, report, stop }. `begun` resolves when the load has started, or
-  /// the generator exits. `report` resolves to null if the load never started. Later
-  /// runs reuse the accounts of earlier runs.
+  /// Returns { lines, prints, begun, exitCode, report, stop }. `lines` emits the progress output. `prints(pattern)`
+  /// resolves at the next matching line, and `begun` when the load has started; both also resolve when the generator
+  /// exits. `report` resolves to null if the load never started. Later runs reuse the accounts of earlier runs.
   start(...options) {
     const file = join(this.nodes[0].data, "load.json");
     rmSync(file, { force: true });
     const [program, ...args] = [
       ...this.wrap,
-      join(dirname(binary), "caucus"),
+      join(dirname(this.nodes[0].program), "caucus"),
       "load",
       "--key",
       this.key,
@@ -46,17 +49,15 @@ export class Generator {
     ];
     const child = spawn(program, args, { stdio: ["ignore", "inherit", "pipe"] });
     let said = "";
-    const talks = new Promise(resolve =>
-      child.stderr.on("data", text => {
-        said = (said + text).slice(-300);
-        if (text.includes("acknowledged")) resolve();
-      }),
-    );
-    const report = once(child, "close").then(() => {
+    const lines = createInterface(child.stderr).on("line", line => (said = `${said}\n${line}`.slice(-300)));
+    const exitCode = once(child, "close").then(([code]) => code);
+    const report = exitCode.then(code => {
       if (existsSync(file)) return JSON.parse(readFileSync(file));
-      if (!child.killed) console.log(said, child.signalCode ?? "");
+      if (code !== 0 && !child.killed) console.log(said, child.signalCode ?? "");
       return null;
     });
-    return { begun: Promise.race([talks, report]), report, stop: () => (child.kill(), report) };
+    const prints = pattern =>
+      Promise.race([report, new Promise(resolve => lines.on("line", line => pattern.test(line) && resolve()))]);
+    return { lines, prints, begun: prints(/acknowledged/), exitCode, report, stop: () => (child.kill(), report) };
   }
 }

@@ -9,8 +9,8 @@ Usage: python3 bench/report actors PROGRAM   runs caucus_bench, and prints one t
        python3 bench/report write FOLDER PAGE.html NUMBERS.json
        python3 bench/report compare BEFORE.json AFTER.json
        python3 bench/report document NUMBERS.json   updates scaling.md, and the capacity table in README.md
+       python3 bench/report document FOLDER  the same, but replaces only the results that FOLDER contains
        python3 bench/report readme FOLDER    updates docs/speed
-       python3 bench/report timelines FOLDER TO     plots each long `day` run
 """
 
 import json
@@ -25,7 +25,6 @@ from page import page
 from readme import readme_files
 from run import Run, facts_of_here
 from tables import as_text, figure_rows, peer_rows, scenario_rows
-from timeline import timeline
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
@@ -60,23 +59,23 @@ def main(arguments):
             runs = Run.of_file(before), Run.of_file(after)
             print(as_text(figure_changes(*runs)) + "\n")
             print(as_text(part_changes(*runs)))
-        case ["document", json_file]:
-            docs = ROOT / "docs"
-            run = Run.of_file(json_file)
+        case ["document", source]:
+            published = ROOT / "docs/internals/measured.json"
+            if pathlib.Path(source).is_dir():
+                run = Run.of_file(published)
+                run.measured |= Run.of_folder(source).measured
+            else:
+                run = Run.of_file(source)
             if bad := list(bad_parts(run)):
                 sys.exit("scaling.md was not changed, because this run has problems: " + "; ".join(bad))
             for path, text in document_files(ROOT, run).items():
                 path.write_text(text, "utf-8")
-            run.save(docs / "internals/measured.json")
+            run.save(published)
         case ["readme", folder]:
             run = Run.of_folder(folder)
             for path, text in readme_files(ROOT, run).items():
                 path.write_text(text, "utf-8")
             run.save(ROOT / "docs/speed/run.json")
-        case ["timelines", folder, charts]:
-            for name, part in Run.of_folder(folder).measured.items():
-                if name.startswith("long-day-"):
-                    pathlib.Path(charts, f"{name}.svg").write_text(timeline(part))
         case _:
             sys.exit(__doc__)
     return 0

@@ -3,7 +3,7 @@
 import sys
 
 from curves import all_curves
-from figures import SPREAD_NODES, number
+from figures import number
 from plots import exponent
 from tables import figure_rows, peer_rows
 
@@ -37,46 +37,21 @@ def measured(run, *path):
 
 
 def day_rows(run):
-    yield "", "concurrent users per core", "all runs", "memory"
+    yield "", "concurrent users per core", "delivery p99", "CPU utilisation", "memory"
     for name, part in (("one node", "day-1"), ("three nodes", "day-3")):
         yield (
             name,
             f"**{number(measured(run, part, 'users'))}**",
-            " / ".join(map(number, measured(run, part, "runs"))),
+            f"{measured(run, part, 'delivery', 'p99_us') / 1000:.0f} ms",
+            f"{100 * measured(run, part, 'server', 'cpu_share'):.0f} %",
             f"{number(measured(run, part, 'server', 'rss_bytes') / 1e6)} MB",
         )
 
 
-def need_rows(run, users):
-    """Estimates the resources for USERS from the three-node `day` run, with the
-    assumptions of scaling.md."""
-    online, nodes = users / 10, max(SPREAD_NODES)
-    cpu = ("server", "cpu_us_per_unit")
-    people = measured(run, "day-3", "users")
-    memory = measured(run, "day-3", "server", "rss_bytes") / people
-    growth = measured(run, f"spread-2000x100-{nodes}", *cpu) / measured(run, "spread-2000x100-3", *cpu)
-    yield "item", "unit cost", "total"
-    yield (f"{number(online)} concurrent users", f"{number(people)} per core", f"{number(online / people)} cores")
-    yield (
-        f"with the cost of a message on {nodes} nodes instead of 3",
-        f"{growth:.2f} times",
-        f"{number(online / people * growth)} cores",
-    )
-    yield (
-        "memory, with the caches of small nodes",
-        f"{number(memory / 1e3)} KB",
-        f"{number(memory * online / 1e9)} GB",
-    )
-    yield (
-        "disk, three replicas",
-        f"200 bytes (the benchmark's text compresses to {number(packed(run))})",
-        f"{users * 40 * 200 * 3 / 1e9:,.0f} GB a day",
-    )
-
-
-def packed(run):
-    most = run.largest("start")
-    return measured(run, f"start-{most}", "bytes") / (most or 1)
+def sizing_rows(run):
+    yield "", "one node", "three nodes"
+    for pair in zip(*(run.get(part, "rows") or [] for part in ("day-1", "day-3"))):
+        yield pair[0]["name"], *(f"{number(row['value'])} {row.get('unit', '')}" for row in pair)
 
 
 def with_table(text, heading, rows):
@@ -92,12 +67,10 @@ def with_table(text, heading, rows):
 
 def document(text, run):
     for heading, rows in (
-        ("Concurrent users per core", day_rows(run)),
+        ("Concurrent users per core", sizing_rows(run)),
         ("Benchmark results", figure_rows(run)),
         ("Other servers", peers_in_short(run)),
         ("How cost grows", curve_rows(run)),
-        ("Estimate for ten million users", need_rows(run, 10e6)),
-        ("Estimate for a hundred million users", need_rows(run, 100e6)),
     ):
         text = with_table(text, heading, rows)
     return text

@@ -307,8 +307,11 @@ def actors(run):
 def real_clients(run):
     for nodes, people in run.curve("day", "users"):
         yield Figure(f"concurrent users per core, {nodes} node(s)", people, "")
-    for row in run.get("attention", "rows") or []:
-        yield at_most(row["name"], row["value"], row["unit"], row["max"])
+    for part in ("day-counts", "day-compare-1", "day-compare-3", "attention"):
+        for row in run.get(part, "rows") or []:
+            result = row["name"], row["value"], row.get("unit", "")
+            baseline = {"beside": "the previous release", "limit": row["baseline"]} if "baseline" in row else {}
+            yield at_most(*result, row["max"], **baseline) if "max" in row else Figure(*result, **baseline)
 
 
 def all_figures(run):

@@ -1,20 +1,33 @@
 #!/usr/bin/env bash
-# Finds the maximum number of concurrent users per core at a p99 delivery latency of 100 ms.
+# Measures what a connected user costs, and how many users a core serves.
 #
-# Usage: day.sh [BUILD_DIR [OPTION]...]     (any directory with caucusd and caucus)
-#   --nodes 1,3     cluster sizes
-#   --users 1800    initial number of users
-#   --runs 3        number of searches, on the same nodes
-#   --seconds 60    duration of each attempt. Shorter attempts miss client checkpoints
-#                   and returning users
-#   --minutes N     instead of searching, run --users users for N minutes with a purge
-#                   in the middle, and write bench/long-day-NODES.svg
+# Usage: day.sh [BUILD_DIR [PART]... [OPTION]...]     (any directory with caucusd and caucus)
+# Parts (default: counts and capacity):
+#   counts          commands, rows, actor messages, log syncs and CPU per user and minute, on one node
+#   compare         the same counts for this build and a baseline, in alternating runs
+#   capacity        concurrent users per core at a p99 delivery latency of 100 ms, with TLS, offline
+#                   users, pushes, edits, history and backups
+# Options:
+#   --nodes 1,3     compare, capacity: cluster sizes
+#   --users N       concurrent users (default: 900; capacity starts at 1800 divided by the nodes)
+#   --seconds N     duration of a measurement (default: 120; capacity: 300)
+#   --runs 3        compare: runs per build. capacity: maximum long runs; a failed run is repeated
+#                   with a quarter fewer users
+#   --probes 3      capacity: maximum short runs that choose the size. 0 measures --users directly
+#   --history 500   capacity: stored messages per online user
+#   --baseline DIR  compare: a directory with caucusd and caucus (default: build the previous
+#                   release with the release preset)
+# The results go to CAUCUS_BENCH_RESULTS (default: build/day).
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
+: "${CAUCUS_BENCH_RESULTS:=$root/build/day}"
 . "$root/scripts/lib.sh"
 . "$root/scripts/bench/javascript.sh"
+. "$root/scripts/deps/previous_release.sh"
 
-code=0
-run_benchmark day "${@:2}" || code=1
-python3 "$root/bench/report" timelines "$results" "$root/bench"
-exit "$code"
+options=("${@:2}")
+if [[ " ${options[*]} " == *" compare "* && " ${options[*]}" != *" --baseline"* ]]; then
+  build_previous_release release bin-release
+  options+=(--baseline "$previous_release/bin-release")
+fi
+run_benchmark day "${options[@]}"

@@ -7,7 +7,7 @@
 . "$root/scripts/deps/node.sh"
 . "$root/scripts/deps/previous_release.sh"
 
-build_previous_release
+build_previous_release quick bin
 "$root/scripts/deps/install.sh" node
 [ -n "${CAUCUSD:-}" ] || "$root/dev" build quick caucusd caucus
 use_node

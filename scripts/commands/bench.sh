@@ -5,8 +5,8 @@ bench="$root/build/release/caucus_bench"
 # shellcheck disable=SC2034 # build_preset reads `targets`
 case "${1:-}" in
   "" | --benchmark_*) targets=(caucus_bench) ;;
-  --sockets) targets=(caucusd caucus) ;;
-  --full | --day | --choose | --readme)
+  --sockets | --day) targets=(caucusd caucus) ;;
+  --full | --choose | --readme)
     targets=(caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill)
     ;;
   --compare)

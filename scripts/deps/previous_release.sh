@@ -4,17 +4,19 @@
 previous_commit=b9fe023947201e6686c14f61738b30a1a2c1ad77 # 1.0.0
 previous_release="$caucus_cache/releases/$previous_commit"
 
-# Puts the release's sources into $previous_release, and its binaries into bin/
+# Puts the release's sources into $previous_release, and its binaries into DIRECTORY
 # there. A second call does nothing, and an interrupted build resumes.
+# Usage: build_previous_release PRESET DIRECTORY
 build_previous_release() {
-  [ ! -d "$previous_release/bin" ] || return 0
+  local bin="$previous_release/$2"
+  [ ! -d "$bin" ] || return 0
   git_here cat-file -e "$previous_commit" 2>/dev/null \
     || fail "this clone lacks commit $previous_commit, the previous release; run: git fetch --unshallow"
   say "building the previous release; this is needed only once"
-  mkdir -p "$previous_release/bin.partial"
+  mkdir -p "$bin.partial"
   git_here archive "$previous_commit" | tar -C "$previous_release" -x
-  "$previous_release/dev" build quick caucusd caucus
-  mv "$previous_release"/build/quick/{caucusd,caucus} "$previous_release/bin.partial"
-  mv "$previous_release/bin.partial" "$previous_release/bin"
+  "$previous_release/dev" build "$1" caucusd caucus
+  mv "$previous_release/build/$1"/{caucusd,caucus} "$bin.partial"
+  mv "$bin.partial" "$bin"
   rm -rf "$previous_release/build"
 }

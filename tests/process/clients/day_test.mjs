@@ -77,6 +77,12 @@ const STORY = {
     ["0 send missed", "0 msg.send"],
     ["1 connect", "1 mark.delivered"],
   ],
+  editing: [["0 edit fixed", "0 msg.edit"]],
+  "a missed edit": [
+    ["1 disconnect", "1 closed"],
+    ["0 edit again", "0 msg.edit"],
+    ["1 connect", "1 sync"],
+  ],
   "a later visit": [
     ["1 close", "1 closed"],
     ["1 connect", "1 msg.history"],
@@ -88,7 +94,14 @@ const COSTS = {
   "writing to one person": ["msg.history", "conv.members", "typing", "msg.send"],
   "an unknown author": [],
   // The checkpoint has reported new receipts in the small and the direct conversation. `profile.get` is absent.
-  "a second look": ["presence.watch", "conv.members", "presence.watch", "presence.get", "conv.members", "presence.unwatch"],
+  "a second look": [
+    "presence.watch",
+    "conv.members",
+    "presence.watch",
+    "presence.get",
+    "conv.members",
+    "presence.unwatch",
+  ],
 };
 
 let node, tap, generator, pages;
@@ -107,7 +120,8 @@ async function createCompany(key, prefix) {
   for (const person of ACTORS) {
     const client = await Client.open(node, mint(node, `${prefix}-c${PEOPLE}-00${person}`));
     await until("all memberships", async () => (await client.ask("conv.list")).conversations.length === CONVERSATIONS);
-    if (person === 0) await client.ask("msg.pin", { conv: SMALL.replace("@", `${prefix}-c${PEOPLE}`), seq: 1, on: true });
+    if (person === 0)
+      await client.ask("msg.pin", { conv: SMALL.replace("@", `${prefix}-c${PEOPLE}`), seq: 1, on: true });
     await client.close();
   }
 }
@@ -142,7 +156,7 @@ after(async () => {
 
 /// A JSON replacer that sorts keys and masks the values that differ between runs.
 function canonical(key, value) {
-  if (["rid", "token", "device", "agent", "cid", "cursor"].includes(key)) return "*";
+  if (["rid", "token", "device", "agent", "id", "cid", "cursor"].includes(key)) return "*";
   return value?.constructor === Object ? Object.fromEntries(Object.entries(value).sort()) : value;
 }
 

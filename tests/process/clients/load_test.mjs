@@ -2,11 +2,13 @@
 // `send` against three nodes.
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
+import { globalAgent } from "node:https";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { addKey } from "../lib/back_end.mjs";
 import { caucus } from "../lib/caucus.mjs";
-import { Node } from "../lib/node.mjs";
+import { Node, freePort, tempDir } from "../lib/node.mjs";
+import { TlsNode, makeCertificate } from "../lib/tls.mjs";
 
 let node;
 
@@ -67,6 +69,26 @@ test("a burst waits in the generator and does not exceed a connection's limits",
 test("day: everybody gets every message, also across reconnects", async () => {
   const report = await load("day", "--key", await addKey(node, "day"), "--speed", "1000");
   assert(report.delivered > 0);
+});
+
+test("day: edits, history and offline users work over TLS, but only with a trusted certificate", async t => {
+  const { args, ca } = makeCertificate(node.data, "load");
+  globalAgent.options.ca = ca;
+  const secure = await TlsNode.start({
+    data: tempDir(),
+    port: await freePort(),
+    ca,
+    args: [...node.args, ...args, "--push-private"],
+  });
+  t.after(() => secure.remove());
+  const line = [
+    ..."load --scenario day --users 5 --speed 1000 --seconds 1 --edits --history 10".split(" "),
+    ...["--url", secure.ws, "--key", await addKey(secure, "day"), "--push-url", node.http],
+  ];
+  assert.match((await caucus(...line)).text, /certificate verify failed/);
+  process.env.SSL_CERT_FILE = join(node.data, "ca.pem");
+  const { code, text } = await caucus(...line);
+  assert.equal(code, 0, text);
 });
 
 test("history: connections read pages", async () => {

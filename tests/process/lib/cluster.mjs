@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fetch } from "./contract/contract_http.mjs";
 import { Node, freePort, tempDir } from "./node.mjs";
+import { TlsNode } from "./tls.mjs";
 import { adminToken } from "./token.mjs";
 import { longMs, parallel, until } from "./wait.mjs";
 
@@ -41,7 +42,7 @@ export class Cluster {
   /// Starts one more node without waiting for it. `links` is the HOST:PORT for cluster links.
   /// `files` is the value of --files, or null for none. `expect` is the value of
   /// --bootstrap-expect. With `begins`, the node bootstraps the cluster alone and becomes node 0.
-  /// See Node for `wrap`, `program` and `realHashes`.
+  /// See Node for `wrap`, `program` and `realHashes`. With `ca`, the node is a TlsNode.
   async launch({
     begins = false,
     expect = begins ? 1 : 0,
@@ -52,9 +53,11 @@ export class Cluster {
     wrap,
     program,
     realHashes,
+    ca,
     files = this.filesDir,
   } = {}) {
-    const node = new Node({
+    const node = new (ca ? TlsNode : Node)({
+      ca,
       data,
       port: await freePort(),
       host,

@@ -1,6 +1,7 @@
 // Checks HTTP requests and responses against docs/reference/openapi.yaml.
 import assert from "node:assert/strict";
 import { Agent, request } from "node:http";
+import { globalAgent as tlsAgent } from "node:https";
 import { openapi } from "./contract_files.mjs";
 
 const routes = Object.entries(openapi.doc.paths).map(([path, methods]) => ({
@@ -73,10 +74,11 @@ export function httpFault(method, path, body, { status, headers, text }) {
   );
 }
 
-const agent = new Agent({ keepAlive: true, timeout: 4000 }); // closes only idle connections
+const plainAgent = new Agent({ keepAlive: true, timeout: 4000 }); // closes only idle connections
 
 /// Sends a request without contract validation. Returns { status, headers, text }.
 export function exchange(url, { method, body, headers, signal } = {}) {
+  const agent = `${url}`.startsWith("https:") ? tlsAgent : plainAgent;
   const bytes = body && Buffer.from(body); // with a string, Node would send the headers as UTF-8
   const content = bytes && { "content-type": "text/plain", "content-length": bytes.length };
   return new Promise((resolve, reject) =>

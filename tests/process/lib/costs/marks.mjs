@@ -36,10 +36,10 @@ function recordingSocket(packets) {
   };
 }
 
-/// Returns the total number of entries in the node's Raft logs, once it stops changing.
-export async function settledEntries(node) {
+/// Returns the total number of entries in the node's Raft logs, once it stops changing. The default pause between
+/// polls is longer than the time for which the SDK or the node delays a receipt.
+export async function settledEntries(node, pause = 600) {
   let count;
-  // The pause between polls is longer than the time for which the SDK or the node delays a receipt.
   await until(
     "quiet logs",
     async () => {
@@ -47,7 +47,7 @@ export async function settledEntries(node) {
       count = Number(/^caucus_log_writer_entries_per_batch_sum (\S+)$/m.exec(await node.metrics())[1]);
       return count === before;
     },
-    { pause: 600 },
+    { pause },
   );
   return count;
 }

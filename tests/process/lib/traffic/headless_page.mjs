@@ -81,6 +81,12 @@ export class HeadlessPage {
     this.store.send(text);
   }
 
+  /// Edits the latest message in the open conversation.
+  async edit(text) {
+    const { conv, last } = this.client.conversations.get(this.store.openConv);
+    await this.client.edit(conv, last.seq, { text });
+  }
+
   /// Imitates closing the tab: discards all state except the URL, which identifies the open conversation.
   close() {
     const { openConv } = this.store;
