@@ -27,9 +27,9 @@ struct offer_pushes {
 };
 
 enum class offer_outcome : std::uint8_t {
-  skipped, // not needed, or the user's shard will find the message later
-  queued,  // stored in the user's shard
-  sent,    // stored nowhere: the caller must commit `note_pushed`
+  skipped = 0, // not needed, or the user's shard will find the message later
+  queued = 1,  // stored in the user's shard
+  sent = 2,    // stored nowhere: the caller must commit `note_pushed`
   last = sent,
 };
 

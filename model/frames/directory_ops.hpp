@@ -207,7 +207,8 @@ struct author_profile {
   file_id avatar{};
 
   void describe(auto& d) const {
-    d.object("Author", "The display name and avatar of a message's author.");
+    d.object("AuthorProfile",
+             "The display name and avatar of a message's author.");
     d.required("name", name, api::display_name);
     d.optional("avatar", avatar, api::avatar);
   }

@@ -7,7 +7,12 @@
 namespace caucus::outbound {
 
 /// `clear` dismisses the conversation's existing notification.
-enum class notice_type : std::uint8_t { message, clear, test, last = test };
+enum class notice_type : std::uint8_t {
+  message = 0,
+  clear = 1,
+  test = 2,
+  last = test,
+};
 
 /// The content of a push notification about one conversation.
 struct notice {
