@@ -73,6 +73,15 @@ export interface Decision<B = Body> {
   body?: B;
 }
 
+/** The display name and avatar of a message's author. */
+export interface AuthorProfile {
+  /** A display name. */
+  name: string;
+  /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
+   * the avatar. */
+  avatar?: string;
+}
+
 /** A message was sent. */
 export interface MessageEvent<B = Body> {
   ev: "message";
@@ -144,6 +153,9 @@ export interface MessageEvent<B = Body> {
   /** The thread's participants at the time of this reply. Present only with `thread_only`. */
   participants?: string[];
   replies?: number;
+  /** May be present in groups, so that members can display the message without `profile.get`.
+   * Not stored, and omitted from history and the event feed. */
+  author?: AuthorProfile;
 }
 
 /** A message was edited. */
@@ -1117,6 +1129,9 @@ export interface SyncRow<B = Body> {
   check?: string;
   /** The caller's current permissions in this conversation. Returned only by `conv.info`. */
   rights?: Right[];
+  /** True if the conversation has pinned messages. Before cluster version 4, a node may omit
+   * this field even then. */
+  has_pins?: true;
   /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
    * the avatar. */
   avatar?: string;
@@ -1702,6 +1717,9 @@ export interface ConversationRow<B = Body> {
   check?: string;
   /** The caller's current permissions in this conversation. Returned only by `conv.info`. */
   rights?: Right[];
+  /** True if the conversation has pinned messages. Before cluster version 4, a node may omit
+   * this field even then. */
+  has_pins?: true;
   /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
    * the avatar. */
   avatar?: string;
@@ -1783,6 +1801,9 @@ export interface MemberPage {
   members: Member[];
   /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
+  /** The caller's current permissions in this conversation, as in `conv.info`. Present from
+   * cluster version 4. */
+  rights?: Right[];
 }
 
 /** Times out (mutes) a member, who then cannot write in the conversation until the given
@@ -1837,12 +1858,18 @@ export interface PresenceWatchFields {
   users?: string[];
   /** A conversation id. Clients must treat it as opaque. */
   conv?: string;
+  /** A group to unsubscribe from first, which saves a `presence.unwatch`. Requires cluster
+   * version 4. */
+  replaces?: string;
 }
 
 /** The response to `presence.get` and `presence.watch`. */
 export interface PresenceList {
   /** The presence of the users requested in `users`. */
   presence?: Presence[];
+  /** For `presence.watch` with `conv`: no member has changed their profile for at least this
+   * many milliseconds. Reload only the profiles that you fetched earlier. Defaults to 0. */
+  profiles_unchanged_ms?: number;
 }
 
 /** Unsubscribes from the presence of users or of a group. */
@@ -4190,7 +4217,7 @@ export interface Methods<B = Body> {
   /** Starts or stops the caller's typing indicator.
    *
    * Typing indicators are not stored, and may be lost. Repeat the command with `on` every 3 s
-   * while the user is typing.
+   * while the user is typing. A message from the user also ends the indicator.
    * @param conv A conversation id. Clients must treat it as opaque. */
   typing(conv: string, on: boolean): Promise<Empty>;
   /** Appends text to a streamed message.

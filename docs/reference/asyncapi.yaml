@@ -911,7 +911,7 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Starts or stops the caller's typing indicator.
-    description: Typing indicators are not stored, and may be lost. Repeat the command with `on` every 3 s while the user is typing.
+    description: Typing indicators are not stored, and may be lost. Repeat the command with `on` every 3 s while the user is typing. A message from the user also ends the indicator.
     x-errors: []
     messages:
       - $ref: "#/channels/client/messages/command.typing"
@@ -1215,7 +1215,7 @@ operations:
       $ref: "#/channels/client"
     summary: Subscribes to presence changes of users or of a group's members.
     description: |-
-      The subscription lasts until the connection closes. A connection can watch up to 100 users and 20 groups. With `users`, the response has the current presence of each existing user, sorted by user id. With `conv`, the response is empty: call `conv.members` for the current presence. Watch a group while it is on screen, because only subscribers receive its presence and typing events.
+      The subscription lasts until the connection closes. A connection can watch up to 100 users and 20 groups. With `users`, the response has the current presence of each existing user, sorted by user id. With `conv`, call `conv.members` for the current presence. Watch a group while it is on screen, because only subscribers receive its presence and typing events.
 
       - `too_large`: The connection would exceed the limit on watched users or groups.
     x-errors:
@@ -3104,6 +3104,16 @@ components:
       maxLength: 64
       pattern: ^(?!\.{1,2}$)[A-Za-z0-9._@|+=~-]+$
       description: The user to record as the author, who does not have to be a member. Only services may set this field.
+    AuthorProfile:
+      type: object
+      description: The display name and avatar of a message's author.
+      required:
+        - name
+      properties:
+        name:
+          $ref: "#/components/schemas/Name"
+        avatar:
+          $ref: "#/components/schemas/Avatar"
     Avatar:
       type: string
       maxLength: 32
@@ -4565,6 +4575,10 @@ components:
           items:
             $ref: "#/components/schemas/Right"
           description: The caller's current permissions in this conversation. Returned only by `conv.info`.
+        has_pins:
+          type: boolean
+          const: true
+          description: True if the conversation has pinned messages. Before cluster version 4, a node may omit this field even then.
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:
@@ -6610,6 +6624,11 @@ components:
             $ref: "#/components/schemas/Member"
         next:
           $ref: "#/components/schemas/Next"
+        rights:
+          type: array
+          items:
+            $ref: "#/components/schemas/Right"
+          description: The caller's current permissions in this conversation, as in `conv.info`. Present from cluster version 4.
     MemberRole:
       type: string
       enum:
@@ -7195,6 +7214,9 @@ components:
         replies:
           type: integer
           minimum: 1
+        author:
+          $ref: "#/components/schemas/AuthorProfile"
+          description: May be present in groups, so that members can display the message without `profile.get`. Not stored, and omitted from history and the event feed.
       allOf:
         - oneOf:
             - anyOf:
@@ -8169,6 +8191,10 @@ components:
           items:
             $ref: "#/components/schemas/Presence"
           description: The presence of the users requested in `users`.
+        profiles_unchanged_ms:
+          type: integer
+          minimum: 0
+          description: "For `presence.watch` with `conv`: no member has changed their profile for at least this many milliseconds. Reload only the profiles that you fetched earlier. Defaults to 0."
     PresenceSetCommand:
       type: object
       description: Sets the caller's presence status.
@@ -8250,6 +8276,9 @@ components:
             $ref: "#/components/schemas/UserId"
         conv:
           $ref: "#/components/schemas/ConvId"
+        replaces:
+          $ref: "#/components/schemas/ConvId"
+          description: A group to unsubscribe from first, which saves a `presence.unwatch`. Requires cluster version 4.
       required:
         - op
       allOf:
@@ -9254,6 +9283,10 @@ components:
           items:
             $ref: "#/components/schemas/Right"
           description: The caller's current permissions in this conversation. Returned only by `conv.info`.
+        has_pins:
+          type: boolean
+          const: true
+          description: True if the conversation has pinned messages. Before cluster version 4, a node may omit this field even then.
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:

@@ -4256,6 +4256,16 @@ components:
       maxLength: 64
       pattern: ^(?!\.{1,2}$)[A-Za-z0-9._@|+=~-]+$
       description: The user to record as the author, who does not have to be a member. Only services may set this field.
+    AuthorProfile:
+      type: object
+      description: The display name and avatar of a message's author.
+      required:
+        - name
+      properties:
+        name:
+          $ref: "#/components/schemas/Name"
+        avatar:
+          $ref: "#/components/schemas/Avatar"
     Avatar:
       type: string
       maxLength: 32
@@ -5551,6 +5561,9 @@ components:
           items:
             $ref: "#/components/schemas/Right"
           description: The caller's current permissions in this conversation. Returned only by `conv.info`.
+        has_pins:
+          type: boolean
+          description: True if the conversation has pinned messages. Before cluster version 4, a node may omit this field even then.
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:
@@ -7668,6 +7681,9 @@ components:
           type: integer
           minimum: 1
           format: int64
+        author:
+          $ref: "#/components/schemas/AuthorProfile"
+          description: May be present in groups, so that members can display the message without `profile.get`. Not stored, and omitted from history and the event feed.
     MessagePinnedEvent:
       type: object
       description: A message was pinned or unpinned.
@@ -9858,6 +9874,9 @@ components:
           items:
             $ref: "#/components/schemas/Right"
           description: The caller's current permissions in this conversation. Returned only by `conv.info`.
+        has_pins:
+          type: boolean
+          description: True if the conversation has pinned messages. Before cluster version 4, a node may omit this field even then.
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:

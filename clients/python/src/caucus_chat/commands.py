@@ -423,7 +423,7 @@ class Commands(Sender):
         """Starts or stops the caller's typing indicator.
 
         Typing indicators are not stored, and may be lost. Repeat the command with `on`
-        every 3 s while the user is typing.
+        every 3 s while the user is typing. A message from the user also ends the indicator.
 
         `conv`: A conversation id. Clients must treat it as opaque."""
         return cast(types.Empty, await self._persist("typing", **{
@@ -761,22 +761,27 @@ class Commands(Sender):
             **given(important=important),
         })
 
-    def members(
+    async def members(
         self,
         conv: str,
         *,
+        after: str | None = None,
+        limit: int | None = None,
         users: Iterable[str] | None = None,
-    ) -> AsyncIterator[types.Member]:
+    ) -> types.MemberPage:
         """Lists a conversation's members.
 
-        Paginates automatically, and yields each item.
-
         `conv`: A conversation id. Clients must treat it as opaque.
+        `after`: The pagination cursor: the `next` value from the previous page.
+        `limit`: The maximum number of results per page. 0 selects the default. Values above
+        100 are treated as 100.
         `users`: Returns only members with these user ids."""
-        return self._rows("conv.members", "members", **{
+        return cast(types.MemberPage, await self._persist("conv.members", **{
             "conv": conv,
+            **given(after=after),
+            **given(limit=limit),
             **given(users=None if users is None else checked_list(users, "users")),
-        })
+        }))
 
     async def mute(
         self,

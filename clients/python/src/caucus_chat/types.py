@@ -84,6 +84,16 @@ the button click or issued the token used for it.
 `body`: The message body when a button click decided the approval. Present only if
 the message was edited afterwards."""
 
+AuthorProfile = TypedDict("AuthorProfile", {
+    "name": str,
+    "avatar": NotRequired[str],
+})
+"""The display name and avatar of a message's author.
+
+`name`: A display name.
+`avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
+empty string removes the avatar."""
+
 MessageEvent = TypedDict("MessageEvent", {
     "ev": Literal["message"],
     "cursor": NotRequired[str],
@@ -119,6 +129,7 @@ MessageEvent = TypedDict("MessageEvent", {
     "thread_only": NotRequired[Literal[True]],
     "participants": NotRequired[list[str]],
     "replies": NotRequired[int],
+    "author": NotRequired[AuthorProfile],
 })
 """A message was sent.
 
@@ -165,7 +176,9 @@ of that user. Omitted if the sender replied to their own message.
 `thread`: The seq of the thread's root message.
 `thread_only`: If true, display the reply only in its thread.
 `participants`: The thread's participants at the time of this reply. Present only
-with `thread_only`."""
+with `thread_only`.
+`author`: May be present in groups, so that members can display the message without
+`profile.get`. Not stored, and omitted from history and the event feed."""
 
 MessageEditedEvent = TypedDict("MessageEditedEvent", {
     "ev": Literal["message.edited"],
@@ -1287,6 +1300,7 @@ SyncRow = TypedDict("SyncRow", {
     "history": NotRequired[HistoryMode],
     "check": NotRequired[str],
     "rights": NotRequired[list[Right]],
+    "has_pins": NotRequired[Literal[True]],
     "avatar": NotRequired[str],
     "data": NotRequired[Data],
     "last": NotRequired[Message],
@@ -1343,6 +1357,8 @@ write.
 the webhook from the conversation.
 `rights`: The caller's current permissions in this conversation. Returned only by
 `conv.info`.
+`has_pins`: True if the conversation has pinned messages. Before cluster version 4,
+a node may omit this field even then.
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `data`: Custom application data: a JSON object of at most 4 KiB.
@@ -1518,6 +1534,7 @@ ConversationRow = TypedDict("ConversationRow", {
     "history": NotRequired[HistoryMode],
     "check": NotRequired[str],
     "rights": NotRequired[list[Right]],
+    "has_pins": NotRequired[Literal[True]],
     "avatar": NotRequired[str],
     "data": NotRequired[Data],
     "last": NotRequired[Message],
@@ -1565,6 +1582,8 @@ write.
 the webhook from the conversation.
 `rights`: The caller's current permissions in this conversation. Returned only by
 `conv.info`.
+`has_pins`: True if the conversation has pinned messages. Before cluster version 4,
+a node may omit this field even then.
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `data`: Custom application data: a JSON object of at most 4 KiB.
@@ -1610,11 +1629,14 @@ MemberPage = TypedDict("MemberPage", {
     "conv": str,
     "members": list[Member],
     "next": NotRequired[str],
+    "rights": NotRequired[list[Right]],
 })
 """The response to `conv.members`.
 
 `conv`: A conversation id. Clients must treat it as opaque.
-`next`: The cursor for the next page, to pass as `after`. Omitted on the last page."""
+`next`: The cursor for the next page, to pass as `after`. Omitted on the last page.
+`rights`: The caller's current permissions in this conversation, as in `conv.info`.
+Present from cluster version 4."""
 
 Ban = TypedDict("Ban", {
     "user": str,
@@ -1638,10 +1660,14 @@ BanPage = TypedDict("BanPage", {
 
 PresenceList = TypedDict("PresenceList", {
     "presence": NotRequired[list[Presence]],
+    "profiles_unchanged_ms": NotRequired[int],
 })
 """The response to `presence.get` and `presence.watch`.
 
-`presence`: The presence of the users requested in `users`."""
+`presence`: The presence of the users requested in `users`.
+`profiles_unchanged_ms`: For `presence.watch` with `conv`: no member has changed
+their profile for at least this many milliseconds. Reload only the profiles that you
+fetched earlier. Defaults to 0."""
 
 ContactPage = TypedDict("ContactPage", {
     "contacts": list[Presence],
