@@ -144,7 +144,8 @@ export class People extends Emitter {
    * retried at the conversation's next event.
    */
   refreshLargeGroup(conv) {
-    if (this.membersOf(conv) && isLargeGroup(this.#client.conversations.get(conv))) this.reloadMembers(conv).catch(() => {});
+    if (this.membersOf(conv) && isLargeGroup(this.#client.conversations.get(conv)))
+      this.reloadMembers(conv).catch(() => {});
   }
 
   loadMoreMembers(conv) {

@@ -28,7 +28,8 @@ export class Pins {
       const targets = news.map(({ seq, target = seq }) => target);
       const list = this.#lists.get(conversation);
       list?.changed?.push(...targets);
-      if (news.some(isAboutPin) || list?.messages?.some(({ seq }) => targets.includes(seq))) this.#invalidate(conversation);
+      if (news.some(isAboutPin) || list?.messages?.some(({ seq }) => targets.includes(seq)))
+        this.#invalidate(conversation);
     });
   }
 

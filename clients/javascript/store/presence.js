@@ -120,7 +120,10 @@ export class Presence {
       else users.push(user);
     return this.fetch(
       () => this.#client.presence(users, { unless }),
-      ({ presence }) => [...users.filter(user => this.get(user).status !== unless).map(user => ({ user, status: unless })), ...presence],
+      ({ presence }) => [
+        ...users.filter(user => this.get(user).status !== unless).map(user => ({ user, status: unless })),
+        ...presence,
+      ],
     );
   }
 

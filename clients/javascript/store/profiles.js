@@ -77,7 +77,10 @@ export class Profiles extends Emitter {
   fetch(request, rowsOf = ({ profiles }) => profiles) {
     const requestedAt = this.#timers.now();
     return this.#guard.run(request, (response, changed) =>
-      this.#store(rowsOf(response).filter(({ user }) => !changed.has(user)), requestedAt),
+      this.#store(
+        rowsOf(response).filter(({ user }) => !changed.has(user)),
+        requestedAt,
+      ),
     );
   }
 
@@ -100,7 +103,9 @@ export class Profiles extends Emitter {
     const lines = this.#client.conversations.get(conv)?.log.lines ?? [];
     const former = new Set(lines.flatMap(({ ev, members }) => (ev === "conv.member_removed" ? members : [])));
     this.invalidate(
-      user => isAffected(user) && (this.#requestedAt.get(user) <= changedAt || former.has(user) || this.#hinted.get(user) === conv),
+      user =>
+        isAffected(user) &&
+        (this.#requestedAt.get(user) <= changedAt || former.has(user) || this.#hinted.get(user) === conv),
     );
   }
 
@@ -118,8 +123,8 @@ export class Profiles extends Emitter {
   }
 
   /**
-   * Uses the name and avatar that came with a message. A rename can overtake a message, so they never overwrite a cached
-   * profile, and are verified when the user opens the group.
+   * Uses the name and avatar that came with a message. A rename can overtake a message, so they never overwrite a
+   * cached profile, and are verified when the user opens the group.
    */
   #takeAuthor({ conv, ...author }) {
     const { user, name, avatar } = author;

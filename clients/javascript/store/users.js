@@ -10,9 +10,9 @@ import { Profiles } from "./profiles.js";
 import { EMPTY } from "./snapshots.js";
 
 /**
- * Emits `change`, and `watching` {conv, isNew, unchangedMs} when the server has acknowledged a subscription to a group's
- * events. `isNew` is false if the subscription was only renewed, for example after a reconnect. The members' profiles
- * have not changed for `unchangedMs`.
+ * Emits `change`, and `watching` {conv, isNew, unchangedMs} when the server has acknowledged a subscription to a
+ * group's events. `isNew` is false if the subscription was only renewed, for example after a reconnect. The members'
+ * profiles have not changed for `unchangedMs`.
  */
 export class Users extends Emitter {
   #client;

@@ -54,7 +54,10 @@ describe("the presence of visible users", () => {
     await settled();
     calls[0].resolve({ presence: [rows.at(-1)] });
     await settled();
-    assert.deepEqual(calls.map(({ users, unless }) => `${users.length} ${unless}`), ["32 online", "20 offline"]);
+    assert.deepEqual(
+      calls.map(({ users, unless }) => `${users.length} ${unless}`),
+      ["32 online", "20 offline"],
+    );
     assert.deepEqual([presence.get("away0").status, presence.get("away1").status], ["online", "away"]);
   });
 
