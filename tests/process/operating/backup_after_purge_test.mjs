@@ -1,14 +1,14 @@
 // Tests that a purge forces no full backup, and that a hanging backup does not block a purge.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { readdirSync, rmSync, statSync } from "node:fs";
+import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { succeeds } from "../files/album.mjs";
 import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
+import { preload } from "../lib/faults/preload.mjs";
 import { makeKey } from "../lib/feed.mjs";
 import { wordsIn } from "../lib/files.mjs";
 import { tempDir } from "../lib/node.mjs";
@@ -28,14 +28,10 @@ async function startWithBackup(t, size, isScheduled) {
   const token = await makeKey(node, "shop");
   const connect = () => Client.open(node, { user: "shop", token });
   const backUp = via => succeeds(adminAt(via, "backup", ...(isScheduled ? [] : ["--dir", dir])));
-  const objects = shard => {
-    const root = join(dir, readdirSync(dir)[0]);
-    return readdirSync(root)
-      .filter(name => shard.test(name))
-      .flatMap(folder => readdirSync(join(root, folder)).map(name => join(root, folder, name)))
-      .filter(path => /\/\d+-\w{64}$/.test(path));
-  };
-  const largeObjects = () => objects(/^shard-/).filter(path => statSync(path).size > 20_000);
+  const largeObjects = () =>
+    readdirSync(dir, { recursive: true })
+      .filter(path => /shard-\d+\/\d+-/.test(path) && statSync(join(dir, path)).size > 20_000)
+      .sort();
 
   /// Returns the old and the new text of the edited message.
   async function editAndPurge() {
@@ -63,7 +59,7 @@ async function startWithBackup(t, size, isScheduled) {
     await succeeds(caucus("admin", "restore", "--from", dir, "--data", data));
     assert.deepEqual(await wordsIn(data, words), [words[1]]);
   }
-  return { cluster, node, objects, editAndPurge, checkIncrementalBackup };
+  return { cluster, node, place, editAndPurge, checkIncrementalBackup };
 }
 
 test("a manual backup stays incremental after a crash and a purge", async t => {
@@ -84,17 +80,16 @@ test("scheduled backups stay incremental after a purge and a crash of all nodes"
   await checkIncrementalBackup(words);
 });
 
-test("a purge finishes while a backup hangs", async t => {
-  const { node, objects, editAndPurge } = await startWithBackup(t, 1, true);
-  await editAndPurge(); // creates table files, which the backup's snapshot keeps on disk
-  await succeeds(adminAt(node, "backup"));
-  for (const path of objects(/^shard-0$/)) {
-    rmSync(path);
-    execFileSync("mkfifo", [path]); // opening a pipe without a writer blocks
-  }
-  const counters = () => node.counters("backup_sent_bytes", "backup_failures");
-  const before = await counters();
-  await editAndPurge();
-  assert.deepEqual(await counters(), before);
+test("a purge finishes while a backup hangs, and the backup then continues", async t => {
+  const { node, place, editAndPurge, checkIncrementalBackup } = await startWithBackup(t, 1, true);
+  const frozen = join(place, "frozen");
   await node.kill();
+  node.wrap = ["env", `LD_PRELOAD=${preload("slow_sync")}`, `FROZEN_DISK=${frozen}`, "FROZEN_THREAD=backup"];
+  await node.up();
+  writeFileSync(frozen, "");
+  const words = await editAndPurge();
+  assert.deepEqual(await node.counters("backup_sent_bytes"), [0]);
+  rmSync(frozen);
+  await checkIncrementalBackup(words);
+  assert.deepEqual(await node.counters("backup_failures"), [0]);
 });

@@ -1,7 +1,9 @@
 // An LD_PRELOAD library that simulates a slow disk. While the file $SLOW_SYNC
 // exists, each sync is delayed by the number of milliseconds in that file.
 // While the file $FROZEN_DISK exists, syncs, file writes and statvfs block.
+// If $FROZEN_THREAD is set, only the threads with that name block.
 #define _GNU_SOURCE
+#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
@@ -9,10 +11,15 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
 static void wait_for_thaw(void) {
+  const char* only = getenv("FROZEN_THREAD");
+  char name[16];
+  if (only != NULL && prctl(PR_GET_NAME, name) == 0 && strcmp(name, only) != 0)
+    return;
   const char* path = getenv("FROZEN_DISK");
   const int saved = errno;
   while (path != NULL && access(path, F_OK) == 0)
