@@ -102,6 +102,7 @@ public:
       return among.empty() || std::ranges::binary_search(among, user);
     };
     std::vector<member_row> rows;
+    rows.reserve(std::min(limit, members_.size()));
     for (auto i = members_.upper_bound(user_id{std::string{after}});
          i != members_.end() && rows.size() < limit; ++i)
       if (is_wanted(i->first))

@@ -7,22 +7,21 @@
 #include "model/rights/moderation.hpp"
 #include "net/protocol/frame_codec.hpp"
 
-#include <unordered_map>
-
 namespace caucus {
 
 namespace {
 
+/// `known` has the presence of some or all `members`. Both are sorted by user
+/// id.
 frame::member_page page_of(const conv_id& conv, std::vector<member_row> members,
-                           const std::vector<frame::presence_row>& known) {
-  std::unordered_map<user_id, const frame::presence_row*> by_user;
-  for (const auto& row : known)
-    by_user.emplace(row.user, &row);
+                           std::vector<frame::presence_row> known) {
   frame::member_page page{.conv = conv, .members = {}, .next = {}};
+  page.members.reserve(members.size());
+  auto next = known.begin();
   for (auto& member : members) {
-    frame::presence_row presence{.user = member.user};
-    if (const auto i = by_user.find(member.user); i != by_user.end())
-      presence = *i->second;
+    auto presence = next != known.end() && next->user == member.user
+                      ? std::move(*next++)
+                      : frame::presence_row{.user = member.user};
     page.members.push_back({std::move(member), std::move(presence)});
   }
   return page;
@@ -69,6 +68,7 @@ void member_state::answer_page(const user_id& reader,
     next = members.back().user.value();
   }
   std::vector<user_id> users;
+  users.reserve(members.size());
   for (const auto& member : members)
     users.push_back(member.user);
   const auto shard = find_shard<frame::reply, user_call>(

@@ -40,6 +40,7 @@ public:
     for (auto& task : tasks_) {
       auto& slot = task.slots[shard.value()];
       slot = {.is_running = slot.is_running};
+      update_first_due(task);
     }
   }
 
@@ -50,7 +51,7 @@ public:
       return std::nullopt;
     std::optional<turn> next;
     for (std::size_t i = 0; i < tasks_.size(); ++i)
-      if (const auto [due, shard] = first_due(tasks_[i]);
+      if (const auto [due, shard] = tasks_[i].first_due;
           due <= now
           && (!next || tasks_[i].used_us < tasks_[next->task].used_us))
         next = turn{i, shard};
@@ -58,6 +59,7 @@ public:
       return std::nullopt;
     current_ = *next;
     slot_of(current_).is_running = true;
+    update_first_due(tasks_[current_.task]);
     current_.is_first = std::exchange(slot_of(current_).is_first, false);
     return current_;
   }
@@ -88,13 +90,14 @@ public:
       slot.rows = 0;
       slot.due -= slot.due % in_ms(limits::job_poll_rounding);
     }
+    update_first_due(tasks_[step.task]);
   }
 
   /// Returns when the next step is due, or INT64_MAX if none is scheduled.
   [[nodiscard]] mono_ms next_turn_at() const {
     mono_ms due = INT64_MAX;
     for (const auto& task : tasks_)
-      due = std::min(due, first_due(task).first);
+      due = std::min(due, task.first_due.first);
     return std::max(due, paid_at_us_ / 1000);
   }
 
@@ -118,18 +121,20 @@ private:
   struct task_slots {
     std::array<shard_slot, limits::shard_count> slots{};
     std::int64_t used_us = 0; // budget consumed, as virtual time
+    std::pair<mono_ms, shard_id> first_due{INT64_MAX, {}};
   };
 
   shard_slot& slot_of(turn step) {
     return tasks_[step.task].slots[step.shard.value()];
   }
 
-  std::pair<mono_ms, shard_id> first_due(const task_slots& task) const {
-    std::pair<mono_ms, shard_id> first{INT64_MAX, {}};
+  /// Call this after each change to the task's slots.
+  void update_first_due(task_slots& task) const {
+    task.first_due = {INT64_MAX, {}};
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
-      if (is_leading_[i] && !task.slots[i].is_running)
-        first = std::min(first, {task.slots[i].due, shard_id{i}});
-    return first;
+      if (const auto& slot = task.slots[i];
+          slot.due < task.first_due.first && !slot.is_running && is_leading_[i])
+        task.first_due = {slot.due, shard_id{i}};
   }
 
   std::vector<task_slots> tasks_;

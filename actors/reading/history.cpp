@@ -216,6 +216,7 @@ void history_reader::fill(frame::history_page& page,
                           bool newest) {
   if (newest)
     std::ranges::reverse(entries);
+  page.messages.reserve(entries.size());
   for (auto& entry : entries) {
     work_.rows += fill_change(store_, conv_, entry);
     if (auto* click = entry.as<click_entry>();

@@ -135,6 +135,8 @@ struct entry_scan {
     message_seq middle{
       end.value()
       - std::min<std::uint64_t>(limit, end.value() - begin.value())};
+    found.reserve(std::min<std::size_t>(end.value() - middle.value(),
+                                        limits::history_page_max + 1));
     read(middle, end, false);
     if (bytes > bytes_max) { // the scan may have stopped before the newest row
       found.clear();

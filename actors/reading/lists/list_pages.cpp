@@ -222,6 +222,7 @@ Page merge_pages(const read_list& request, std::vector<list_part>& parts) {
       if (stop.empty() || part.positions[i] <= stop)
         sorted.emplace(part.positions[i], &rows_in_page(*page)[i]);
   }
+  rows_in_page(filler.page).reserve(std::min(sorted.size(), filler.limit));
   std::string_view last;
   for (const auto& [position, row] : sorted) {
     if (!filler.add(std::move(*row))) {
