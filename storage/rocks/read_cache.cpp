@@ -194,6 +194,7 @@ struct batch_evictor final : rocksdb::WriteBatch::Handler {
   std::uint32_t cached_family;
 };
 
+/// Does not intercept file ingestion: `bulk_load` evicts the affected shard.
 class evicting_db final : public rocksdb::StackableDB {
 public:
   evicting_db(rocksdb::DB* db, std::uint32_t family, read_cache& cache)
@@ -201,7 +202,6 @@ public:
 
   using StackableDB::Delete;
   using StackableDB::DeleteRange;
-  using StackableDB::IngestExternalFile;
   using StackableDB::Put;
 
   rocksdb::Status Write(const rocksdb::WriteOptions& options,
@@ -232,14 +232,6 @@ public:
                               const rocksdb::Slice& begin,
                               const rocksdb::Slice& end) override {
     return DB::DeleteRange(options, family, begin, end);
-  }
-
-  rocksdb::Status IngestExternalFile(
-    rocksdb::ColumnFamilyHandle* family, const std::vector<std::string>& files,
-    const rocksdb::IngestExternalFileOptions& options) override {
-    read_cache::write_guard guard{cache_};
-    guard.evict_all();
-    return db_->IngestExternalFile(family, files, options);
   }
 
 private:
