@@ -130,7 +130,10 @@ export class People extends Emitter {
 
   /** Loads the first page of members, unless it is up to date. */
   loadMembers(conv) {
-    return this.#users.members.load(conv);
+    const page = this.#users.members.load(conv);
+    // Load the names of the members and of the messages' authors with one request.
+    if (!this.membersOf(conv)) this.#users.profiles.loader.waitFor(page);
+    return page;
   }
 
   /** Forces a reload of the member list, for groups whose membership changes are not pushed to this client. */

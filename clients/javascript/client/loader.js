@@ -9,6 +9,7 @@ export class Loader {
   #counts = new Map();
   #queue = new Set();
   #inFlight = new Set();
+  #awaited = new Set();
   #draining = null;
   #timer = null;
   #tries = 0;
@@ -78,6 +79,12 @@ export class Loader {
     for (const key of this.#counts.keys()) this.request(key);
   }
 
+  /** Delays the next batch until `promise` has settled, because its result will add more keys. */
+  waitFor(promise) {
+    const settled = Promise.allSettled([promise]).then(() => this.#awaited.delete(settled));
+    this.#awaited.add(settled);
+  }
+
   /** Starts loading now. Await the result to wait until the queue is empty or paused. */
   flush() {
     if (this.#canLoad) this.#draining ??= this.#drain();
@@ -89,7 +96,7 @@ export class Loader {
   }
 
   async #drain() {
-    while (this.#canLoad) await this.#loadBatch();
+    while (this.#canLoad) await (this.#awaited.size > 0 ? Promise.all(this.#awaited) : this.#loadBatch());
     this.#draining = null;
   }
 

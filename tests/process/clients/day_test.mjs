@@ -92,7 +92,7 @@ const STORY = {
 /// All the commands that user 0 sends in some parts of the story.
 const COSTS = {
   "writing to one person": ["msg.history", "conv.members", "typing", "msg.send"],
-  "an unknown author": [],
+  "an unknown author": ["notifications.get"],
   // The checkpoint has reported new receipts in the small and the direct conversation. `profile.get` is absent.
   "a second look": [
     "presence.watch",
@@ -120,10 +120,11 @@ async function createCompany(key, prefix) {
   for (const person of ACTORS) {
     const client = await Client.open(node, mint(node, `${prefix}-c${PEOPLE}-00${person}`));
     await until("all memberships", async () => (await client.ask("conv.list")).conversations.length === CONVERSATIONS);
-    if (person === 0)
-      await client.ask("msg.pin", { conv: SMALL.replace("@", `${prefix}-c${PEOPLE}`), seq: 1, on: true });
     await client.close();
   }
+  const service = await Client.open(node, { user: "day", token: key });
+  await service.ask("msg.pin", { conv: SMALL.replace("@", `${prefix}-c${PEOPLE}`), seq: 1, on: true });
+  await service.close();
 }
 
 /// Creates a headless web client whose long timers never fire, however slow the test is. Its `wait()`
@@ -198,11 +199,13 @@ async function perform(action, ...awaited) {
 }
 
 test("for each action, the generator sends the commands of the real web client", async t => {
+  const costs = {};
   const sent = () => tap.sessions.find(({ user }) => user === `${REAL}-000`)?.commands.map(({ op }) => op) ?? [];
   for (const [title, steps] of Object.entries(STORY)) {
     t.diagnostic(title);
     const before = sent().length;
     for (const step of steps) await perform(...step);
-    if (title in COSTS) assert.deepEqual(sent().slice(before), COSTS[title]);
+    if (title in COSTS) costs[title] = sent().slice(before);
   }
+  assert.deepEqual(costs, COSTS);
 });

@@ -140,6 +140,7 @@ void web_page::disconnect() {
   presence_.end_request();
   for (auto& each : chats_) {
     each.is_loading = each.is_filling = false;
+    each.has_members &= each.members.any();
     for (auto* mark : {&each.delivered, &each.read})
       mark->is_owed |= std::exchange(mark->in_flight, 0) > 0;
   }
@@ -630,7 +631,10 @@ void web_page::load_members(chat& shown) {
 }
 
 void web_page::load_people() {
-  if (const auto fields = names_.begin_request(firm_); !fields.empty())
+  const bool awaits_members
+    = current_ && current_->has_members && current_->members.none();
+  if (const auto fields = awaits_members ? "" : names_.begin_request(firm_);
+      !fields.empty())
     ask("profile.get", fields,
         [this](std::string_view) { names_.end_request(); });
   if (const auto fields = presence_.begin_request(firm_); !fields.empty())
