@@ -14,7 +14,7 @@ import { rest, until } from "../../tests/process/lib/wait.mjs";
 import { isSmokeTest, sized } from "../smoke.mjs";
 import { withAllCores, withNodes } from "./nodes.mjs";
 import { PushProbe } from "./push_probe.mjs";
-import { say, serialShareRow } from "./rows.mjs";
+import { printRows, say, serialShareRow } from "./rows.mjs";
 
 const P99_MAX_MS = 100;
 /// A run also fails if history reads, searches and reconnects are slower than this.
@@ -120,6 +120,7 @@ class Deployment {
     };
     const problem = findProblem(run);
     say(`${users} users: ${problem ?? "passed"}; ${run.pushes} pushes, delayed by up to ${pushDelay.toFixed(1)} s`);
+    if (problem && report && seconds > PROBE_S) printRows(sizingRows(run));
     return problem ? null : { ...report, rows: sizingRows(run) };
   }
 }

@@ -173,6 +173,15 @@ class Report(unittest.TestCase):
         for path, text in document_files(ROOT, run).items():
             self.assertEqual(path.read_text("utf-8"), text)
 
+    def test_the_rows_of_the_day_benchmark_reach_scaling_md(self):
+        run = Run.of_file(ROOT / "docs/internals/measured.json")
+        run.measured["day-compare-1"] = {"rows": [{"name": "CPU", "value": 5, "unit": "ms", "baseline": 10, "max": 6}]}
+        for nodes in (1, 3):
+            run.measured[f"day-{nodes}"]["rows"] = [{"name": "memory", "value": nodes, "unit": "MB"}]
+        text = document_files(ROOT, run)[ROOT / "docs/internals/scaling.md"]
+        self.assertIn("| CPU | 5 ms | the previous release: 10 ms | 0.50x | <= 6 ms | yes |", text)
+        self.assertIn("| memory | 1 MB | 3 MB |", text)
+
     def test_the_readme_and_its_chart_match_their_run(self):
         run = Run.of_file(ROOT / "docs/speed/run.json")
         for path, text in readme_files(ROOT, run).items():

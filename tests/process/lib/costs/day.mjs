@@ -21,7 +21,8 @@ export async function countDay(generator, { users, seconds, speed = 1 }) {
     "--seconds",
     seconds / speed + 1,
   );
-  await load.prints(/ [1-9]\d* messages acknowledged/);
+  await load.begun;
+  await rest(1000 / speed); // until the first users have finished typing
   const before = await Usage.of(generator.nodes);
   await rest((1000 * seconds) / speed);
   const usage = (await Usage.of(generator.nodes)).since(before);
