@@ -9,7 +9,7 @@ test("a user's minute in the `day` scenario stays within the limits", async t =>
   const node = await Node.start({ args: UNLIMITED });
   t.after(() => node.remove());
   // One simulated company has conversations of every size.
-  const { report, counts } = await countDay(await Generator.of([node]), { users: 300, seconds: 60, speed: 5 });
+  const { report, counts } = await countDay(await Generator.of([node]), { users: 300, seconds: 120, speed: 8 });
   t.diagnostic(JSON.stringify(counts));
   assert(report.delivered > 0 && counts["client commands"] > 0);
   for (const [name, max] of Object.entries(DAY_LIMITS))
