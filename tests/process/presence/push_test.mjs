@@ -177,12 +177,15 @@ test("a push has the beginning of the text, unless its user or the operator hide
 });
 
 test("a message to ten offline members takes at most four Raft log entries", async t => {
-  const names = Array.from({ length: 10 }, (_, i) => `ten${i}`);
-  const members = await Promise.all(names.map(async name => (await away(receiver.webhook(name))).user));
+  const members = Array.from({ length: 10 }, (_, i) => `ten${i}`);
+  for (const user of members) {
+    await node.register(user);
+    await call(node, mint(node, user).token, "POST", "commands", { op: "push.register", ...receiver.webhook(user) });
+  }
   const { conv } = await ann.ask("conv.create", { kind: "group", members });
   const before = await settledEntries(node);
   await ann.send(conv, "hi");
-  for (const name of names) await receiver.hears("the push", push => push.conv === conv, name);
+  for (const name of members) await receiver.hears("the push", push => push.conv === conv, name);
   const entries = (await settledEntries(node)) - before;
   t.diagnostic(`${entries} entries`);
   assert(entries <= 4);
