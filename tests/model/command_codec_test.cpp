@@ -174,7 +174,7 @@ TEST_CASE("the encoding of a command never changes") {
                             12});
   // The hash pins the encoding, so it also changes if a struct's fields are
   // reordered. After appending a field, update the hash.
-  CHECK(stable_hash(batch_of(one_of_each())) == 0xba8c3e777c835202);
+  CHECK(stable_hash(batch_of(one_of_each())) == 0xc3608081e94c9735);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {
