@@ -53,7 +53,7 @@ TEST_CASE_FIXTURE(
   auto conn = enter("alice", out);
   CHECK(told("g:1") == 0);
   say(conn, watch);
-  CHECK(out->take().at(0) == R"({"re":2,"ok":{}})");
+  CHECK(out->take().at(0) == R"({"re":2,"ok":{"profiles_unchanged_ms":1000}})");
   CHECK(told("g:2") == 0);
   REQUIRE(told("g:1") == 1);
   CHECK(batches[0]

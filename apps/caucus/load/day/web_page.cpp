@@ -149,6 +149,7 @@ void web_page::disconnect() {
 void web_page::close() {
   disconnect();
   cursor_.clear();
+  newest_id_ = 0;
   settings_expire_ = {};
   names_ = {};
   presence_ = {};
@@ -246,6 +247,7 @@ void web_page::note_newest(const chat& shown, std::string_view message) {
   const std::uint64_t id = leading_number(string_after(message, R"("id")"));
   if (id > newest_id_) {
     newest_id_ = id;
+    newest_seq_ = number_after(message, R"("seq")");
     newest_chat_ = &shown;
   }
 }
@@ -253,10 +255,10 @@ void web_page::note_newest(const chat& shown, std::string_view message) {
 /// Refetches the newest known message, as the real client does to detect server
 /// data loss.
 void web_page::verify_newest() {
-  if (!cursor_.empty() && newest_chat_ && newest_chat_->last > 0)
+  if (!cursor_.empty() && newest_chat_)
     ask("msg.history",
         fmt::format(R"({},"after":{},"limit":1,"entries":true)",
-                    conv_field_of(*newest_chat_), newest_chat_->last - 1));
+                    conv_field_of(*newest_chat_), newest_seq_ - 1));
 }
 
 void web_page::on_event(const frame_item& event) {
@@ -278,6 +280,7 @@ void web_page::on_event(const frame_item& event) {
     confirm(*shown);
     draw();
   } else if (name == "message.edited") {
+    note_newest(*shown, event.text);
     take_edit(*shown, number_after(event.text, R"("seq")"));
   } else if (name == "conv.added" && !shown->is_known) {
     load_row(*shown);

@@ -149,9 +149,10 @@ private:
   std::string sent_id_;
   std::minstd_rand random_;
   std::string cursor_;
-  // The conversation that contains the message with the highest id.
+  // The conversation that contains the message or edit with the highest id.
   const chat* newest_chat_ = nullptr;
   std::uint64_t newest_id_ = 0;
+  std::uint64_t newest_seq_ = 0;
   loop::clock::time_point sync_due_ = loop::clock::time_point::max();
   people_set partners_; // users who share a direct chat with this one
   known_names names_;
