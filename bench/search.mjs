@@ -7,6 +7,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Client } from "../tests/process/lib/client.mjs";
 import { Node, binary } from "../tests/process/lib/node.mjs";
+import { sentence, wordAt } from "../tests/process/lib/traffic/long_history.mjs";
 import { parallel, rest, until } from "../tests/process/lib/wait.mjs";
 import { sized } from "./smoke.mjs";
 
@@ -16,9 +17,6 @@ const args = ["--commands-per-second", "0", "--user-commands-per-second", "0"];
 const range = (length, make) => Array.from({ length }, (_, i) => make(i));
 const sum = numbers => numbers.reduce((a, b) => a + b, 0);
 
-const wordAt = rank => ((rank * 2654435761) % 36 ** 5).toString(36);
-/// Returns ten random words from a vocabulary of 22,000, with Zipf-distributed frequencies.
-const sentence = () => range(10, () => wordAt(Math.floor(Math.exp(10 * Math.random())))).join(" ");
 const searches = {
   common: "hello",
   letter: "h",
@@ -76,7 +74,7 @@ async function measureSends(node, count, window, sends) {
     parallel(
       range(total, i => groups[i % count].conv),
       window,
-      conv => client.send(conv, `${sentence()} hello`),
+      conv => client.send(conv, `${sentence(10)} hello`),
     );
   await send(count);
   await indexed(node);

@@ -5,7 +5,7 @@ bench="$root/build/release/caucus_bench"
 # shellcheck disable=SC2034 # build_preset reads `targets`
 case "${1:-}" in
   "" | --benchmark_*) targets=(caucus_bench) ;;
-  --sockets | --day) targets=(caucusd caucus) ;;
+  --sockets | --day | --maintenance | --operations) targets=(caucusd caucus) ;;
   --full | --choose | --readme)
     targets=(caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill)
     ;;
@@ -14,7 +14,7 @@ case "${1:-}" in
     exec python3 "$root/bench/report" compare "$2" "$3"
     ;;
   -h | --help)
-    echo "Usage: ./dev bench [--sockets | --full | --day | --choose | --readme | --compare A.json B.json]"
+    echo "Usage: ./dev bench [--sockets | --full | --day | --maintenance | --operations | --choose | --readme | --compare A.json B.json]"
     echo "With Google Benchmark's options, such as --benchmark_filter=REGEX, it prints that library's output."
     exit 0
     ;;
@@ -30,7 +30,9 @@ if [ "${1:-}" = --choose ]; then
   exit 0
 fi
 
-[ "${1:-}" != --day ] || exec "$root/scripts/bench/day.sh" "$root/build/release" "${@:2}"
+case "$1" in
+  --day | --maintenance | --operations) exec "$root/scripts/bench/${1#--}.sh" "$root/build/release" "${@:2}" ;;
+esac
 [ "${1:-}" != --readme ] || exec "$root/scripts/bench/readme.sh"
 
 # Runs one benchmark. If it fails, the others still run, and the report has partial results.
