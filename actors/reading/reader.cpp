@@ -342,7 +342,7 @@ private:
     const bool was_idle = pages_.empty();
     if (const auto dropped = pages_.push(query.user, std::move(job)))
       dropped->finish(errc::overloaded);
-    if (was_idle && has_mail(self_))
+    if (was_idle && has_queued_messages(self_))
       self_->send(self_, caf::flush_atom_v);
     else if (was_idle)
       next_turn();
@@ -361,7 +361,7 @@ private:
     while (const auto job = pages_.pop()) {
       const bool waits = !job->by.has_left() && mono_now(self_) < job->until;
       job->finish(waits ? errc::none : errc::overloaded);
-      if (waits && has_mail(self_))
+      if (waits && has_queued_messages(self_))
         break;
     }
     if (!pages_.empty())

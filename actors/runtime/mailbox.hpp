@@ -18,7 +18,7 @@ template <class Self>
 
 /// Whether messages wait behind the one that `self` is handling.
 template <class Self>
-[[nodiscard]] bool has_mail(Self* self) {
+[[nodiscard]] bool has_queued_messages(Self* self) {
   return !self->mailbox().empty();
 }
 

@@ -24,7 +24,7 @@ public:
     constexpr auto tick = in_ms(limits::deferral_tick);
     const std::lock_guard lock{mutex_};
     drained_at_ = std::min(std::max(drained_at_, now) + cost,
-                           now + burst + in_ms(limits::deferral_hold_time));
+                           now + burst + in_ms(limits::deferral_cooldown));
     if (drained_at_ - now <= burst)
       return std::nullopt;
     if (deadline_ <= now)

@@ -35,9 +35,9 @@ inline constexpr std::size_t relay_filter_slots = 64 * 1024;
 
 /// The size of the cache for profiles, conversations and memberships, which
 /// scales like the other caches. The least recently used rows are evicted.
-inline constexpr std::size_t read_cache_bytes = 32 * 1024 * 1024;
+inline constexpr std::size_t row_cache_bytes = 32 * 1024 * 1024;
 /// A larger row or list of rows is read from RocksDB each time.
-inline constexpr std::size_t read_cache_entry_bytes_max = 16 * 1024;
+inline constexpr std::size_t row_cache_entry_bytes_max = 16 * 1024;
 
 // -- the memory budget for client buffers -------------------------------------
 

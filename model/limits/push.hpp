@@ -37,7 +37,7 @@ inline constexpr std::chrono::milliseconds push_rest_max = 100s;
 inline constexpr auto push_page_pause = 50ms;
 /// A notification whose first attempt takes longer is queued on disk, so that a
 /// slow device does not delay the conversation's next notifications.
-inline constexpr auto push_first_try_wait = 2s;
+inline constexpr auto push_first_attempt_wait = 2s;
 /// The longest time that the push worker sleeps.
 inline constexpr auto push_recheck = 5s;
 /// How often notifications deferred by quiet hours or "Do not disturb" are

@@ -2,7 +2,7 @@
 // commands of the same batch have written.
 #pragma once
 
-#include "storage/apply/row_cache.hpp"
+#include "storage/apply/apply_cache.hpp"
 #include "storage/format/keys.hpp"
 
 #include <cstddef>
@@ -42,10 +42,10 @@ using key_ranges = std::map<std::string, std::string, std::less<>>;
 /// discard the batch (see `error` and `forget`). Not thread safe.
 class apply_view {
 public:
-  using cached_conversation = row_cache<conversation_row>::entry;
-  using cached_member = row_cache<member_row>::entry;
+  using cached_conversation = apply_cache<conversation_row>::entry;
+  using cached_member = apply_cache<member_row>::entry;
 
-  /// `cache_percent` scales the row caches.
+  /// `cache_percent` scales the apply caches.
   apply_view(row_reader reader, key_finder finder,
              std::size_t cache_percent = 100);
 
@@ -136,8 +136,8 @@ private:
   row_changes changes_{&pool_};
   /// Range deletions. They are written first, so they do not affect `changes_`.
   key_ranges erased_;
-  row_cache<conversation_row> conversations_;
-  row_cache<member_row> members_;
+  apply_cache<conversation_row> conversations_;
+  apply_cache<member_row> members_;
   std::unordered_map<shard_id, log_clock> clocks_;
   std::unordered_map<shard_id, feed_bounds> feeds_;
   std::string error_;

@@ -60,7 +60,7 @@ rocksdb::Status ingest_chunks(const rocks_handles& handles,
   // work without the MANIFEST, and expects no gaps in the WAL's numbers.
   how.allow_global_seqno = false;
   how.snapshot_consistency = false;
-  read_cache::write_guard guard{handles.hot_rows};
+  row_cache::write_guard guard{handles.cached_rows};
   guard.evict_range(prefix, prefix + '\xff');
   return handles.db->IngestExternalFile(handles.data, {path}, how);
 }

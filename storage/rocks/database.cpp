@@ -192,8 +192,8 @@ void open_stores(const database_options& options, rocksdb::Env* env,
   if (on_disk)
     check_synced(how, families, rocks_dir);
   refuse_if(open_rocks(how, rocks_dir, families, handles, options.read_only));
-  handles.hot_rows.set_capacity(limits::read_cache_bytes / 100
-                                * options.cache_percent);
+  handles.cached_rows.set_capacity(limits::row_cache_bytes / 100
+                                   * options.cache_percent);
 }
 
 /// Marks a new database with our schema version.

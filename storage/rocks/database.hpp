@@ -33,7 +33,7 @@ struct database_options {
   std::filesystem::path dir; // created if missing
   /// The block cache, shared by all reads. 0 selects RocksDB's default.
   std::size_t block_cache_bytes = limits::block_cache_mib << 20;
-  /// Scales the write buffers and the state machine's row caches, in percent of
+  /// Scales the write buffers and all caches of rows, in percent of
   /// their limits. Write buffers only shrink.
   std::size_t cache_percent = 100;
   /// The limit for open SST files. RocksDB opens a few dozen other files too.

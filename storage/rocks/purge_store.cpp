@@ -4,8 +4,8 @@
 
 #include "model/limits/jobs.hpp"
 #include "storage/rocks/file_rewrite.hpp"
-#include "storage/rocks/file_walk.hpp"
 #include "storage/rocks/manifest_file.hpp"
+#include "storage/rocks/purge_pass.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
 #include "storage/rocks/snapshot_store.hpp"
@@ -58,7 +58,7 @@ public:
       const raft_keys keys{started.task.shard};
       logs.values.add(keys.entry(log_index{0}), keys.stale_rows(sequence_));
     }
-    walk_.emplace(handles_, handles_.raft, std::move(logs), sequence_);
+    pass_.emplace(handles_, handles_.raft, std::move(logs), sequence_);
   }
 
   io_status step(progress& out) {
@@ -71,9 +71,9 @@ public:
           return flush();
         break;
       case phase::rewrite:
-        if (walk_->is_done())
+        if (pass_->is_done())
           return next_task_ < tasks_.size() ? begin_pass() : end_rewrite();
-        if (auto status = walk_->step(); !walk_->is_blocked())
+        if (auto status = pass_->step(); !pass_->is_blocked())
           return status;
         break;
       case phase::await_deletion:
@@ -108,10 +108,10 @@ private:
     return status_of(status);
   }
 
-  /// Starts a walk for as many shards as fit in memory, because shards share
+  /// Starts a pass for as many shards as fit in memory, because shards share
   /// files.
   io_status begin_pass() {
-    walk_.reset();
+    pass_.reset();
     stale_rows rows;
     while (next_task_ < tasks_.size()
            && rows.values.spans().size() < limits::stale_spans_max) {
@@ -122,12 +122,12 @@ private:
                  : stale_list{handles_, shard}.read(sequence_));
     }
     removes_keys_ = removes_keys_ || !rows.keys.spans().empty();
-    walk_.emplace(handles_, handles_.data, std::move(rows), sequence_);
+    pass_.emplace(handles_, handles_.data, std::move(rows), sequence_);
     return {};
   }
 
   io_status end_rewrite() {
-    walk_.reset();
+    pass_.reset();
     phase_ = phase::await_deletion;
     auto status = status_of(note_files(".sst"));
     if (!status.ok() || !removes_keys_)
@@ -186,8 +186,8 @@ private:
   std::vector<started_task> tasks_;
   std::uint64_t sequence_; // RocksDB's sequence number when the purge began
   phase phase_ = phase::flush;
-  std::optional<file_walk> walk_;
-  std::size_t next_task_ = 0; // the first task whose tables no walk has covered
+  std::optional<purge_pass> pass_;
+  std::size_t next_task_ = 0; // the first task whose tables no pass has covered
   bool removes_keys_ = false;
   std::set<std::string> old_files_;
 };

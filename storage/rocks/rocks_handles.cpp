@@ -186,7 +186,7 @@ rocksdb::Status open_rocks(const rocksdb::DBOptions& options,
   handles.raft = opened[1];
   handles.data = opened[2];
   handles.node = opened[3];
-  handles.db = evict_on_write(handles.db, handles.data, handles.hot_rows);
+  handles.db = evict_on_write(handles.db, handles.data, handles.cached_rows);
   return status;
 }
 
@@ -217,9 +217,10 @@ io_status read_value(const rocks_handles& handles,
                      rocksdb::ColumnFamilyHandle* family,
                      const std::string& key,
                      std::optional<std::string>& value) {
-  const bool is_hot = family == handles.data && read_cache::holds_row(key);
+  const bool is_cacheable
+    = family == handles.data && row_cache::caches_row(key);
   const auto cached
-    = is_hot ? handles.hot_rows.find(key) : read_cache::lookup{};
+    = is_cacheable ? handles.cached_rows.find(key) : row_cache::lookup{};
   if (cached.value) { // an empty value stands for a missing row
     ++handles.counts.cache_hits;
     value = cached.value->empty() ? std::nullopt : std::optional{*cached.value};
@@ -228,8 +229,8 @@ io_status read_value(const rocks_handles& handles,
   const auto status = handles.db->Get({}, family, key, &value.emplace());
   if (family == handles.data)
     handles.counts.add_read(1, value->size());
-  if (is_hot && (value->empty() ? status.IsNotFound() : status.ok()))
-    handles.hot_rows.store(key, *value, cached.version);
+  if (is_cacheable && (value->empty() ? status.IsNotFound() : status.ok()))
+    handles.cached_rows.store(key, *value, cached.version);
   if (!status.ok())
     value.reset();
   return status.IsNotFound() ? io_status{} : status_of(status);
@@ -282,10 +283,11 @@ std::size_t visit_cached_list(std::string_view rows, const std::string& prefix,
 
 /// Visits the rows of the list `prefix` from `begin` on. Caches the list if the
 /// caller has read all of it.
-io_status visit_hot_list(const rocks_handles& handles,
-                         const std::string& prefix, const std::string& begin,
-                         const row_visitor& visit) {
-  const auto cached = handles.hot_rows.find(prefix);
+io_status visit_cacheable_list(const rocks_handles& handles,
+                               const std::string& prefix,
+                               const std::string& begin,
+                               const row_visitor& visit) {
+  const auto cached = handles.cached_rows.find(prefix);
   if (cached.value) {
     handles.counts.cache_hits += std::max<std::size_t>(
       visit_cached_list(*cached.value, prefix, begin, visit), 1);
@@ -295,7 +297,7 @@ io_status visit_hot_list(const rocks_handles& handles,
   bool is_whole = begin == prefix;
   const auto collect = [&](std::string_view key, std::string_view value) {
     const bool continues = visit(key, value);
-    is_whole &= continues && rows.size() <= limits::read_cache_entry_bytes_max;
+    is_whole &= continues && rows.size() <= limits::row_cache_entry_bytes_max;
     if (is_whole) {
       byte_writer{rows}.bytes(rest_of(key, prefix));
       byte_writer{rows}.bytes(value);
@@ -305,7 +307,7 @@ io_status visit_hot_list(const rocks_handles& handles,
   auto status
     = visit_rows(handles, handles.data, begin, end_of(prefix), collect);
   if (is_whole && status.ok())
-    handles.hot_rows.store(prefix, rows, cached.version);
+    handles.cached_rows.store(prefix, rows, cached.version);
   return status;
 }
 
@@ -324,9 +326,9 @@ bool may_have_rows(const rocks_handles& handles,
 void scan_rows(const rocks_handles& handles, const std::string& begin,
                const std::string& end, const row_visitor& visit,
                const rocksdb::Snapshot* as_of) {
-  const std::string list{read_cache::find_list(begin)};
+  const std::string list{row_cache::find_list(begin)};
   const auto status = as_of == nullptr && !list.empty() && end == end_of(list)
-                        ? visit_hot_list(handles, list, begin, visit)
+                        ? visit_cacheable_list(handles, list, begin, visit)
                         : visit_rows(handles, handles.data, begin, end, visit,
                                      {.as_of = as_of});
   if (!status.ok())

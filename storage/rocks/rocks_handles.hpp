@@ -4,7 +4,7 @@
 
 #include "storage/format/keys.hpp"
 #include "storage/rocks/log_store.hpp"
-#include "storage/rocks/read_cache.hpp"
+#include "storage/rocks/row_cache.hpp"
 
 #include <array>
 #include <atomic>
@@ -36,7 +36,7 @@ namespace caucus::storage {
 struct row_counts {
   std::atomic<std::uint64_t> rows_read{0}; // includes lookup misses
   std::atomic<std::uint64_t> bytes_read{0};
-  /// Like `rows_read`, for the reads that `read_cache` has served instead.
+  /// Like `rows_read`, for the reads that `row_cache` has served instead.
   std::atomic<std::uint64_t> cache_hits{0};
   std::atomic<std::uint64_t> rows_written{0}; // includes deletions
   std::atomic<std::uint64_t> bytes_written{0};
@@ -66,7 +66,7 @@ struct rocks_handles {
   bool in_memory = false;
   mutable row_counts counts;
   /// Serves `read_value` and `scan_rows`. Writes through `db` invalidate it.
-  mutable read_cache hot_rows;
+  mutable row_cache cached_rows;
 };
 
 /// Options of the column families `raft`, `data` and `node`.

@@ -1,5 +1,5 @@
 // Reads the rows of the tables. Reads come from any thread. They use RocksDB
-// and the read_cache, never the caches of the state_writer.
+// and the row_cache, never the caches of the state_writer.
 #include "storage/rocks/state_store.hpp"
 
 #include "model/limits.hpp"

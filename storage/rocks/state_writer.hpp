@@ -35,12 +35,12 @@ struct applied_entry {
   return std::size_t{shard.value()} * 40'503 % 65'536 * appliers / 65'536;
 }
 
-/// Thread safe. Each applier has its own row caches and write batch, so calls
+/// Thread safe. Each applier has its own apply caches and write batch, so calls
 /// for different appliers run in parallel.
 class state_writer {
 public:
   /// `handles` and the shared `table` must outlive this object. `cache_percent`
-  /// scales the row caches.
+  /// scales the apply caches.
   state_writer(const rocks_handles& handles, shard_table& table,
                std::size_t cache_percent = 100, std::size_t appliers = 1);
   ~state_writer();

@@ -82,10 +82,10 @@ private:
         by_shard[shard_of(conv)].push_back(conv);
     auto budget = limits::search_catch_up_messages;
     for (const auto& [shard, convs] : by_shard) {
-      const auto found = index_.list_ranges(shard, convs, budget);
+      const auto found = index_.list_segments(shard, convs, budget);
       result_.is_complete &= found.is_complete;
-      result_.work.rows += convs.size() + found.ranges.size() / 4;
-      for (const auto& [conv, each] : found.ranges)
+      result_.work.rows += convs.size() + found.segments.size() / 4;
+      for (const auto& [conv, each] : found.segments)
         if (each.newest_ms >= asked_.wanted.filter().since_ms
             && position_of_message(conv, {each.oldest_ms}) > asked_.after)
           queue_.emplace(position_of_segment(conv, each),

@@ -106,7 +106,7 @@ bool node_index::step() {
   return false;
 }
 
-seq_range_list node_index::list_ranges(shard_id shard,
+segment_list node_index::list_segments(shard_id shard,
                                        std::span<const conv_id> convs,
                                        std::size_t& budget) {
   const locked_slot locked{*this, shard};
@@ -114,10 +114,10 @@ seq_range_list node_index::list_ranges(shard_id shard,
   std::size_t nothing = 0;
   const bool is_current
     = locked->index.catch_up(convs, locked.may_write() ? budget : nothing);
-  seq_range_list found;
+  segment_list found;
   for (const auto& conv : convs)
     for (const auto& each : locked.file().segments_of(conv))
-      found.ranges.emplace_back(conv, each);
+      found.segments.emplace_back(conv, each);
   found.is_complete = is_current && locked.file().error().empty();
   return found;
 }

@@ -30,8 +30,8 @@ struct index_options {
     = [](shard_id, const std::string&) {};
 };
 
-struct seq_range_list {
-  std::vector<std::pair<conv_id, segment_info>> ranges{};
+struct segment_list {
+  std::vector<std::pair<conv_id, segment_info>> segments{};
   bool is_complete = false;
 };
 
@@ -58,7 +58,7 @@ public:
 
   /// Indexes the new messages of these conversations, as far as `budget` allows
   /// (see `shard_index`), and returns their segments.
-  [[nodiscard]] seq_range_list list_ranges(shard_id shard,
+  [[nodiscard]] segment_list list_segments(shard_id shard,
                                            std::span<const conv_id> convs,
                                            std::size_t& budget);
   /// See `index_file::find`.

@@ -81,7 +81,7 @@ private:
     message_seq read{}; // the user's read position at the last attempt
     std::vector<failed_push> failures{};
     /// Set while the job has no `push` row. Receives false if a row is needed.
-    std::optional<task_source<bool>> first_try{};
+    std::optional<task_source<bool>> first_attempt{};
   };
 
   using job_ptr = std::shared_ptr<tracked_job>;
@@ -203,14 +203,14 @@ private:
   // -----------------
 
   task<offer_results> take_offers(offer_pushes page) {
-    std::vector<task_source<bool>> first_tries(page.offers.size());
+    std::vector<task_source<bool>> first_attempts(page.offers.size());
     std::vector<task<offer_result>> parts;
     for (std::size_t i = 0; i < page.offers.size(); ++i)
-      parts.push_back(take_offer(std::move(page.offers[i]), first_tries[i]));
-    delay(self_, limits::push_first_try_wait)
-      .then([first_tries](const caf::expected<void>&) {
-        for (const auto& first_try : first_tries)
-          first_try.succeed(false);
+      parts.push_back(take_offer(std::move(page.offers[i]), first_attempts[i]));
+    delay(self_, limits::push_first_attempt_wait)
+      .then([first_attempts](const caf::expected<void>&) {
+        for (const auto& first_attempt : first_attempts)
+          first_attempt.succeed(false);
       });
     offer_results results;
     for (auto& part : parts) {
@@ -223,7 +223,8 @@ private:
 
   /// Sends the notification now if possible. Queues the notification on disk
   /// unless all devices accept it in time.
-  task<offer_result> take_offer(push_offer offer, task_source<bool> first_try) {
+  task<offer_result> take_offer(push_offer offer,
+                                task_source<bool> first_attempt) {
     auto& notice = offer.notice;
     const job_key key{shard_of(notice.user), notice.user, notice.conv};
     if (!led_.contains(key.shard))
@@ -245,15 +246,15 @@ private:
     job->row = {queue.seq, queue.now_ms, 1}; // as `queue` would store it
     job->pushed = pushed;
     job->read = offer.read;
-    job->first_try = first_try;
+    job->first_attempt = first_attempt;
     job->begin(mono_now(self_));
     job->cover(notice.cause);
     if (!shows_text(key.user))
       notice.text.clear();
     result.has_notification = has_clearing_device(key.user);
     send_all(key, job, notice);
-    const bool is_sent = AWAIT(first_try.get_task());
-    job->first_try.reset();
+    const bool is_sent = AWAIT(first_attempt.get_task());
+    job->first_attempt.reset();
     result.outcome = offer_outcome::sent;
     if (!is_sent)
       result.outcome = AWAIT(store_job(key, job, queue));
@@ -712,13 +713,13 @@ private:
     const auto step = job->next([this] { return is_crowded(); });
     for (const auto& [device, why] : job->take_given_up())
       give_up(key, *job, device, why);
-    if (const auto first_try = job->first_try;
-        first_try && step != push_job::step::wait) {
+    if (const auto first_attempt = job->first_attempt;
+        first_attempt && step != push_job::step::wait) {
       if (step == push_job::step::finish && job->failures.empty()) {
         erase_job(key);
-        return first_try->succeed(true);
+        return first_attempt->succeed(true);
       }
-      first_try->succeed(false); // proposes the row that `finish` deletes
+      first_attempt->succeed(false); // proposes the row that `finish` deletes
     }
     if (step == push_job::step::retry)
       schedule_check(key.shard, job->due());

@@ -30,7 +30,7 @@ struct sizing {
 
   // -- always derived ---------------------------------------------------------
 
-  /// Scales the database's write buffers and row caches (see
+  /// Scales the database's write buffers and caches of rows (see
   /// `storage::database_options`).
   std::size_t cache_percent = 0;
   /// RocksDB's concurrent flushes and compactions.

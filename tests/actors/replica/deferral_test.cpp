@@ -78,7 +78,7 @@ TEST_CASE("deadlines follow the wall clock, until the node is quiet again") {
     CHECK(clock.defer(7, 10'400).has_value() == (i >= limits::deferral_burst));
   CHECK(clock.defer(50, 0).value_or(0) == 107); // despite a clock jump
   CHECK(clock.defer(107, 10'500).value_or(0) == 607);
-  CHECK_FALSE(clock.defer(1000 + in_ms(limits::deferral_hold_time), 0));
+  CHECK_FALSE(clock.defer(1000 + in_ms(limits::deferral_cooldown), 0));
 }
 
 TEST_CASE("receipts are not deferred while a client awaits each one") {

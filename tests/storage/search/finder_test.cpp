@@ -329,7 +329,7 @@ TEST_CASE_FIXTURE(rig, "single messages are merged into a few segments") {
   for (std::size_t i = 0; i < page_size; ++i) {
     say("tea");
     std::size_t budget = 100;
-    REQUIRE(index->list_ranges(shard_of(club), convs, budget).ranges.size()
+    REQUIRE(index->list_segments(shard_of(club), convs, budget).segments.size()
             <= 5);
   }
   CHECK(find("tea").size() == page_size);

@@ -209,7 +209,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "a notification is sent only once") {
   settle();
   SUBCASE("a fast push service") {}
   SUBCASE("a slow push service does not hold up the conversation") {
-    advance(limits::push_first_try_wait);
+    advance(limits::push_first_attempt_wait);
     CHECK_FALSE(disk.db->state().unpushed_of(tea));
   }
   answer(200);

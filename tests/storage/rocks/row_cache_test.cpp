@@ -1,12 +1,12 @@
 // Tests that the row cache saves reads, and never returns an outdated row.
-#include "storage/rocks/read_cache.hpp"
 #include "storage/rocks/rocks_handles.hpp"
+#include "storage/rocks/row_cache.hpp"
 #include "tests/storage/store_fixture.hpp"
 
-namespace read_cache_test {
+namespace row_cache_test {
 
 using namespace caucus;
-using storage::read_cache;
+using storage::row_cache;
 
 namespace {
 
@@ -37,7 +37,7 @@ struct with_cache {
   }
   bool has(const std::string& row) { return cache.find(row).value != nullptr; }
 
-  read_cache cache;
+  row_cache cache;
   const storage::data_keys keys{shard_id{3}};
   const std::string key = keys.user(ann);
 };
@@ -82,7 +82,7 @@ TEST_CASE_FIXTURE(with_user, "a cached list follows changes, and has pages") {
 TEST_CASE_FIXTURE(with_cache, "a read that overlaps a write is not cached") {
   const auto miss = cache.find(key);
   {
-    read_cache::write_guard guard{cache};
+    row_cache::write_guard guard{cache};
     guard.evict_row(key);
     fill(key);
     CHECK(!has(key));
@@ -95,7 +95,7 @@ TEST_CASE_FIXTURE(with_cache, "a read that overlaps a write is not cached") {
 
 TEST_CASE_FIXTURE(with_cache, "only ranges with cached tables evict rows") {
   fill(key);
-  read_cache::write_guard guard{cache};
+  row_cache::write_guard guard{cache};
   const auto messages = keys.message(conv_id{"g:1"});
   guard.evict_range(messages, storage::end_of(messages));
   CHECK(has(key));
@@ -111,4 +111,4 @@ TEST_CASE_FIXTURE(with_cache, "the least recently used row is evicted") {
   CHECK(has(keys.user(cat)));
 }
 
-} // namespace read_cache_test
+} // namespace row_cache_test

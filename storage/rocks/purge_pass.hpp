@@ -19,12 +19,12 @@ namespace caucus::storage {
 /// A file with stale values is rewritten within its level. A file that may have
 /// stale keys is merged into the next level, because RocksDB drops a tombstone
 /// only when no deeper file covers its key.
-class file_walk {
+class purge_pass {
 public:
   /// The rows must have become stale by RocksDB's sequence number `sequence`.
   /// All writes up to there must be flushed, and no snapshot may be older.
-  file_walk(const rocks_handles& handles, rocksdb::ColumnFamilyHandle* family,
-            stale_rows rows, std::uint64_t sequence);
+  purge_pass(const rocks_handles& handles, rocksdb::ColumnFamilyHandle* family,
+             stale_rows rows, std::uint64_t sequence);
 
   /// Runs at most one compaction. Fails if the disk lacks space for it.
   io_status step();

@@ -1,14 +1,14 @@
 // Tests the cache of decoded rows.
-#include "storage/apply/row_cache.hpp"
+#include "storage/apply/apply_cache.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 #include <vector>
 
-namespace row_cache_test {
+namespace apply_cache_test {
 
-using cache = caucus::storage::row_cache<int>;
+using cache = caucus::storage::apply_cache<int>;
 
 TEST_CASE("trim removes the least recently used row first") {
   cache rows{2};
@@ -50,4 +50,4 @@ TEST_CASE("a cleared cache is empty") {
   rows.flush([](const std::string&, int) { FAIL("a forgotten row"); });
 }
 
-} // namespace row_cache_test
+} // namespace apply_cache_test

@@ -18,7 +18,7 @@ namespace caucus::storage {
 /// commands change it. Pointers to entries stay valid until `erase`, `trim` or
 /// `clear`. For one thread only.
 template <class Row>
-class row_cache {
+class apply_cache {
 public:
   struct entry {
     std::string key;
@@ -28,7 +28,7 @@ public:
   };
 
   /// `rows_max` is how many rows `trim` keeps.
-  explicit row_cache(std::size_t rows_max) : rows_max_(rows_max) {}
+  explicit apply_cache(std::size_t rows_max) : rows_max_(rows_max) {}
 
   /// Null if the row is not cached. It may still exist on disk.
   entry* find(std::string_view key) {

@@ -1,5 +1,5 @@
 // Chooses the SST files that a purge rewrites, and their output levels.
-#include "storage/rocks/file_walk.hpp"
+#include "storage/rocks/purge_pass.hpp"
 
 #include "model/limits/jobs.hpp"
 #include "storage/rocks/file_rewrite.hpp"
@@ -60,14 +60,14 @@ bool are_all_in(sst_files level, sst_files files) {
 
 } // namespace
 
-file_walk::file_walk(const rocks_handles& handles,
-                     rocksdb::ColumnFamilyHandle* family, stale_rows rows,
-                     std::uint64_t sequence)
+purge_pass::purge_pass(const rocks_handles& handles,
+                       rocksdb::ColumnFamilyHandle* family, stale_rows rows,
+                       std::uint64_t sequence)
   : handles_(handles), family_(family), rows_(std::move(rows)),
     sequence_(sequence), last_level_(static_cast<std::size_t>(
                            handles.db->NumberLevels(family) - 1)) {}
 
-io_status file_walk::step() {
+io_status purge_pass::step() {
   is_blocked_ = false;
   file_tree tree;
   handles_.db->GetColumnFamilyMetaData(family_, &tree);
@@ -76,7 +76,7 @@ io_status file_walk::step() {
 
 /// Leaves at most one small file in level 0. Otherwise the flushes of purges
 /// would trigger a compaction that rewrites the whole next level.
-io_status file_walk::visit_level_0(const file_tree& tree) {
+io_status purge_pass::visit_level_0(const file_tree& tree) {
   file_group files = tree.levels[0].files; // newest first
   // Skip files that are newer than the flush. Merging an ingested file within
   // level 0 could order old rows before those of a memtable (RocksDB 7.8).
@@ -97,7 +97,7 @@ io_status file_walk::visit_level_0(const file_tree& tree) {
   return {};
 }
 
-io_status file_walk::visit_deeper_level(const file_tree& tree) {
+io_status purge_pass::visit_deeper_level(const file_tree& tree) {
   auto next_level = std::min(level_ + 1, last_level_);
   while (next_level < last_level_ && tree.levels[next_level].files.empty())
     ++next_level;
@@ -123,7 +123,7 @@ io_status file_walk::visit_deeper_level(const file_tree& tree) {
   return {};
 }
 
-bool file_walk::may_have_stale_keys(file_group files) const {
+bool purge_pass::may_have_stale_keys(file_group files) const {
   return std::ranges::any_of(files, [this](const sst_file& file) {
     // In the last level, RocksDB sets a row's sequence number to 0 when it
     // drops the row's tombstones and older versions.
@@ -133,14 +133,14 @@ bool file_walk::may_have_stale_keys(file_group files) const {
   });
 }
 
-bool file_walk::has_stale_values(file_group files) const {
+bool purge_pass::has_stale_values(file_group files) const {
   return std::ranges::any_of(files, [this](const sst_file& file) {
     return needs_rewrite(handles_, family_, file, rows_.values);
   });
 }
 
-io_status file_walk::rewrite(const file_tree& tree, file_group files,
-                             std::size_t output_level) {
+io_status purge_pass::rewrite(const file_tree& tree, file_group files,
+                              std::size_t output_level) {
   auto bytes = total_file_bytes(files);
   if (output_level != level_)
     bytes += overlapping_bytes(handles_, family_,
@@ -162,7 +162,7 @@ io_status file_walk::rewrite(const file_tree& tree, file_group files,
   return is_blocked_ ? io_status{} : status_of(status);
 }
 
-void file_walk::advance_past(file_group files) {
+void purge_pass::advance_past(file_group files) {
   if (level_ == 0)
     ++level_;
   else

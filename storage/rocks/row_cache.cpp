@@ -1,5 +1,5 @@
 // Caches hot rows, and intercepts RocksDB's writes to invalidate them.
-#include "storage/rocks/read_cache.hpp"
+#include "storage/rocks/row_cache.hpp"
 
 #include "model/limits/memory.hpp"
 #include "storage/format/keys.hpp"
@@ -55,11 +55,11 @@ std::size_t cache_shard_of(std::string_view key) {
 
 // -- reading ------------------------------------------------------------------
 
-bool read_cache::holds_row(std::string_view key) {
+bool row_cache::caches_row(std::string_view key) {
   return cache_unit_of(key) == cache_unit::row;
 }
 
-std::string_view read_cache::find_list(std::string_view key) {
+std::string_view row_cache::find_list(std::string_view key) {
   const auto unit = cache_unit_of(key);
   if (unit == cache_unit::whole_table)
     return table_prefix_of(key);
@@ -69,7 +69,7 @@ std::string_view read_cache::find_list(std::string_view key) {
   return key.substr(0, end == key.npos ? 0 : end + 1);
 }
 
-read_cache::lookup read_cache::find(std::string_view key) {
+row_cache::lookup row_cache::find(std::string_view key) {
   auto& shard = shards_[cache_shard_of(key)];
   const std::lock_guard lock{shard.mutex};
   const auto found = shard.by_key.find(key);
@@ -79,9 +79,9 @@ read_cache::lookup read_cache::find(std::string_view key) {
   return {found->second->value};
 }
 
-void read_cache::store(std::string_view key, std::string value,
-                       std::uint64_t version) {
-  if (value.size() > limits::read_cache_entry_bytes_max)
+void row_cache::store(std::string_view key, std::string value,
+                      std::uint64_t version) {
+  if (value.size() > limits::row_cache_entry_bytes_max)
     return;
   entry fresh{std::string{key},
               std::make_shared<const std::string>(std::move(value))};
@@ -97,12 +97,12 @@ void read_cache::store(std::string_view key, std::string value,
     shard.erase(shard.order.back().key);
 }
 
-std::size_t read_cache::entry::bytes() const {
+std::size_t row_cache::entry::bytes() const {
   constexpr std::size_t overhead = 192; // list node, map node, control block
   return key.size() + value->capacity() + overhead;
 }
 
-void read_cache::shard_entries::erase(std::string_view key) {
+void row_cache::shard_entries::erase(std::string_view key) {
   if (const auto found = by_key.extract(key)) {
     bytes -= found.mapped()->bytes();
     order.erase(found.mapped());
@@ -111,14 +111,14 @@ void read_cache::shard_entries::erase(std::string_view key) {
 
 // -- invalidation -------------------------------------------------------------
 
-std::unique_lock<std::mutex> read_cache::write_guard::enter(std::size_t shard) {
+std::unique_lock<std::mutex> row_cache::write_guard::enter(std::size_t shard) {
   std::unique_lock lock{cache_.shards_[shard].mutex};
   if (!std::exchange(has_entered_[shard], true))
     ++cache_.shards_[shard].writers;
   return lock;
 }
 
-read_cache::write_guard::~write_guard() {
+row_cache::write_guard::~write_guard() {
   for (std::size_t i = 0; i < has_entered_.size(); ++i)
     if (has_entered_[i]) {
       auto& shard = cache_.shards_[i];
@@ -128,8 +128,8 @@ read_cache::write_guard::~write_guard() {
     }
 }
 
-void read_cache::write_guard::evict_row(std::string_view key) {
-  const auto cached = holds_row(key) ? key : find_list(key);
+void row_cache::write_guard::evict_row(std::string_view key) {
+  const auto cached = caches_row(key) ? key : find_list(key);
   if (cached.empty())
     return;
   const auto shard = cache_shard_of(key);
@@ -137,8 +137,8 @@ void read_cache::write_guard::evict_row(std::string_view key) {
   cache_.shards_[shard].erase(cached);
 }
 
-void read_cache::write_guard::evict_range(std::string_view begin,
-                                          std::string_view end) {
+void row_cache::write_guard::evict_range(std::string_view begin,
+                                         std::string_view end) {
   const auto unit = cache_unit_of(begin);
   if (table_prefix_of(begin) == table_prefix_of(end)
       && (unit == cache_unit::nothing || unit == cache_unit::whole_table))
@@ -147,12 +147,11 @@ void read_cache::write_guard::evict_range(std::string_view begin,
     evict_shards(cache_shard_of(begin), cache_shard_of(end));
 }
 
-void read_cache::write_guard::evict_all() {
+void row_cache::write_guard::evict_all() {
   evict_shards(0, has_entered_.size() - 1);
 }
 
-void read_cache::write_guard::evict_shards(std::size_t first,
-                                           std::size_t last) {
+void row_cache::write_guard::evict_shards(std::size_t first, std::size_t last) {
   for (auto i = first; i <= last; ++i) {
     const auto lock = enter(i);
     auto& shard = cache_.shards_[i];
@@ -167,7 +166,7 @@ namespace {
 /// Evicts the rows of a write batch. RocksDB reports an error for operations
 /// that have no handler here.
 struct batch_evictor final : rocksdb::WriteBatch::Handler {
-  batch_evictor(read_cache& cache, std::uint32_t family)
+  batch_evictor(row_cache& cache, std::uint32_t family)
     : guard(cache), cached_family(family) {}
 
   rocksdb::Status PutCF(std::uint32_t family, const rocksdb::Slice& key,
@@ -190,14 +189,14 @@ struct batch_evictor final : rocksdb::WriteBatch::Handler {
     return {};
   }
 
-  read_cache::write_guard guard;
+  row_cache::write_guard guard;
   std::uint32_t cached_family;
 };
 
 /// Does not intercept file ingestion: `bulk_load` evicts the affected shard.
 class evicting_db final : public rocksdb::StackableDB {
 public:
-  evicting_db(rocksdb::DB* db, std::uint32_t family, read_cache& cache)
+  evicting_db(rocksdb::DB* db, std::uint32_t family, row_cache& cache)
     : StackableDB(db), family_(family), cache_(cache) {}
 
   using StackableDB::Delete;
@@ -236,14 +235,14 @@ public:
 
 private:
   std::uint32_t family_;
-  read_cache& cache_;
+  row_cache& cache_;
 };
 
 } // namespace
 
 rocksdb::DB* evict_on_write(rocksdb::DB* db,
                             rocksdb::ColumnFamilyHandle* family,
-                            read_cache& cache) {
+                            row_cache& cache) {
   return new evicting_db{db, family->GetID(), cache};
 }
 

@@ -24,10 +24,10 @@ namespace caucus::storage {
 /// A hit returns exactly what RocksDB would return at that moment: a write
 /// evicts its entries before it starts, and the result of a read that overlaps
 /// such a write is not stored. Thread safe, with one lock per shard.
-class read_cache {
+class row_cache {
 public:
   /// Whether the row with this key has its own cache entry.
-  [[nodiscard]] static bool holds_row(std::string_view key);
+  [[nodiscard]] static bool caches_row(std::string_view key);
   /// Returns the key prefix of the cached list that contains `key`, or an empty
   /// string if lists of this table are not cached.
   [[nodiscard]] static std::string_view find_list(std::string_view key);
@@ -49,7 +49,7 @@ public:
   /// before the write starts until the write has finished.
   class write_guard {
   public:
-    explicit write_guard(read_cache& cache) : cache_(cache) {}
+    explicit write_guard(row_cache& cache) : cache_(cache) {}
     write_guard(const write_guard&) = delete;
     write_guard& operator=(const write_guard&) = delete;
     ~write_guard();
@@ -62,7 +62,7 @@ public:
     void evict_shards(std::size_t first, std::size_t last);
     std::unique_lock<std::mutex> enter(std::size_t shard);
 
-    read_cache& cache_;
+    row_cache& cache_;
     std::array<bool, limits::raft_group_count> has_entered_{};
   };
 
@@ -93,6 +93,6 @@ private:
 /// `cache`. The wrapper owns `db`, and the caller owns the wrapper.
 [[nodiscard]] rocksdb::DB* evict_on_write(rocksdb::DB* db,
                                           rocksdb::ColumnFamilyHandle* family,
-                                          read_cache& cache);
+                                          row_cache& cache);
 
 } // namespace caucus::storage
