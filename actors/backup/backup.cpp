@@ -338,7 +338,7 @@ private:
   }
 
   /// Returns nullopt if the next backup will build on another node's concurrent
-  /// backup, or if the cluster version has no log holds.
+  /// backup, or until an upgrade from 1.0 is finished.
   std::optional<log_hold>
   make_hold(backups::repository& target, const std::string& url,
             const backups::written_backup& backup) const {

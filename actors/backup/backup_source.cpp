@@ -1,5 +1,5 @@
-// Holds one read snapshot for each node that is running a backup, and the
-// Raft log entries that the next backups need.
+// Keeps one read snapshot for each node that is running a backup, and the Raft
+// log entries that the next backups need.
 #include "actors/backup/backup_source.hpp"
 
 #include "actors/backup/log_holds.hpp"
@@ -163,7 +163,9 @@ private:
       services_->status.held_log[i] = holds_.first_held(shard_id{i}).value();
   }
 
-  /// The purger repeats its notice until the log is truncated.
+  /// Requests early backups before a log truncation. For a purge, then copies
+  /// the held entries to memory and truncates the log. The purger repeats
+  /// `notice` until the log is truncated.
   void prepare(const truncation_notice& notice) {
     const auto shard = notice.shard;
     if (!notice.is_purge) {

@@ -1,4 +1,4 @@
-// Tracks the Raft log entries that incremental backups still need.
+// Tracks log holds, and bounds the memory for held entries that were purged.
 #include "actors/backup/log_holds.hpp"
 
 #include <algorithm>

@@ -11,7 +11,8 @@
 
 namespace caucus {
 
-/// One node's log holds. A purge must remove Raft log entries from the disk
+/// One node's log holds. Like a replication slot in PostgreSQL, a `log_hold`
+/// prevents log truncation. A purge must remove Raft log entries from the disk
 /// even if they are held, so this class also keeps such entries in memory.
 ///
 /// Correctness never depends on a hold: if an entry is missing, the shard gets
@@ -36,7 +37,7 @@ public:
   [[nodiscard]] log_index first_held(shard_id shard) const;
 
   /// Copies the shard's held entries up to `through` into memory. At the memory
-  /// limit, the oldest hold gives up its shards first.
+  /// limit, shards are released from the oldest hold first.
   void save(shard_id shard, log_index through, const log_reader& read_log);
 
   /// Returns a page of the saved entries `from` to `to`. The page is empty if

@@ -1,5 +1,4 @@
-// Decides when a client connection sends each of its internal requests (calls)
-// to the router.
+// Decides when a client connection sends each of its internal requests (calls).
 #pragma once
 
 #include "actors/connection/admission_queue.hpp"

@@ -78,8 +78,8 @@ public:
   /// paginated read.
   [[nodiscard]] cancel_token cancellation();
 
-  /// Returns the requests to send to the router now, in order. Report each
-  /// result with `answered` or `failed`.
+  /// Returns the requests to send now, in order. Report each result with
+  /// `answered` or `failed`.
   [[nodiscard]] std::vector<ticket> take_due();
   [[nodiscard]] const caf::message& message_to_send(ticket id);
   void answered(ticket id, const frame::reply& reply);

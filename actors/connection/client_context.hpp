@@ -105,8 +105,8 @@ struct client_context {
   /// conversation with them, and a new conversation can reach the client before
   /// it appears in the user's stored conversation list.
   std::vector<conv_id> recent{};
-  /// Accompanies the user's group messages, so that each recipient need not
-  /// look the author up. Absent if the user has no display name, and from a
+  /// Accompanies the user's group messages, so that recipients need no
+  /// `profile.get`. Absent if the user has no display name. Also absent from a
   /// profile change until the next token check.
   std::optional<frame::author_profile> author{};
   user_role role = user_role::member;

@@ -23,6 +23,7 @@ using user_quotas = net::quota_table<user_id>;
           rate::per_second(limits.user_commands_per_second)};
 }
 
+/// Sends every request to the router, which tests replace with a fake actor.
 task<frame::reply> route_via_router(caf::scheduled_actor* self,
                                     node_services& services,
                                     const caf::message& request);

@@ -13,7 +13,7 @@ namespace caucus {
 /// would limit such a client to one receipt per limits::deferral_tick.
 class receipt_pace {
 public:
-  /// Counts a new receipt, and returns whether it can wait.
+  /// Counts a new receipt, and returns whether it may be deferred.
   [[nodiscard]] bool begin(mono_ms now) {
     if (in_flight_++ == 0)
       streak_ = now < streak_ends_ ? streak_ + 1 : 0;

@@ -90,7 +90,7 @@ struct read_sync {
   frame::since_list since;
   cancel_token by{};
   /// The Raft log positions from the client's `sync_cursor`, if any. If set,
-  /// the router omits unresponsive shards instead of failing the request.
+  /// `scatter_gather` omits unresponsive shards instead of failing the request.
   std::vector<log_index> positions{};
   bool only_times = false; // return `times` instead of `rows`
   // With `only_times`: applies the `important` filter of `conv.list`.

@@ -8,7 +8,9 @@
 
 namespace caucus {
 
-/// A notification that is due according to the conversation's shard.
+/// A notification that is due according to the conversation's shard. It is only
+/// an offer: the recipient's shard stores the devices, blocks and activity, and
+/// decides whether to send the notification.
 struct push_offer {
   static constexpr version_number added_in = 4;
 

@@ -332,8 +332,8 @@ private:
                  return to.deliver(caf::make_error(why));
                auto found = read(*state_, query);
                // Check for stale data again: the replica may have been removed
-               // mid-read. For history, which followers also serve, the router
-               // actor checks this.
+               // mid-read. For history, which followers also serve,
+               // `read_local_history` checks this.
                if (!std::is_same_v<Query, read_history> && is_outdated(query))
                  return to.deliver(caf::make_error(errc::unavailable));
                to.deliver(std::move(found));

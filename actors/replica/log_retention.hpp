@@ -108,8 +108,8 @@ public:
     return at + 1 - first;
   }
 
-  /// Returns the entry that backups should have passed by now, so that the log
-  /// stays well within its limits.
+  /// Returns the entry that the latest backup should include. Otherwise a
+  /// backup starts early, so that the log stays well within its limits.
   [[nodiscard]] log_index backup_target(log_index snapshot) const {
     const auto first = first_within(
       snapshot.value(), bounds_.backup_entries / 4, bounds_.backup_bytes / 4);

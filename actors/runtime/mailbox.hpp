@@ -16,7 +16,7 @@ template <class Self>
   return self->current_mailbox_element()->payload;
 }
 
-/// Whether messages wait behind the one that `self` is handling.
+/// Whether the mailbox has messages besides the current message.
 template <class Self>
 [[nodiscard]] bool has_queued_messages(Self* self) {
   return !self->mailbox().empty();

@@ -98,7 +98,8 @@ public:
   void external_enqueue(auto* worker, caf::resumable* job) {
     push(d(worker->parent()), job, false);
   }
-  /// Another thread gets here if it destroys an actor that ran on `worker`.
+  /// A thread other than `worker` calls this function when it destroys an actor
+  /// that ran on `worker`.
   void internal_enqueue(auto* worker, caf::resumable* job) {
     push(d(worker->parent()), job, worker == this_worker_);
   }

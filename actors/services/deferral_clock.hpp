@@ -1,4 +1,4 @@
-// Decides when a node submits the Raft commands that can wait.
+// Decides when a node submits its deferred Raft commands.
 #pragma once
 
 #include "model/limits/deferral.hpp"
@@ -16,8 +16,8 @@ namespace caucus {
 /// Clock skew only costs syncs. Thread safe.
 class deferral_clock {
 public:
-  /// Counts a command that can wait, and returns its deadline. Returns nothing
-  /// if the node is so quiet that waiting would save few syncs.
+  /// Counts a command with `propose::can_wait`, and returns its deadline.
+  /// Returns nothing if the node is so quiet that waiting would save few syncs.
   [[nodiscard]] std::optional<mono_ms> defer(mono_ms now, unix_ms wall) {
     constexpr auto cost = in_ms(limits::deferral_quiet_interval);
     constexpr auto burst = cost * limits::deferral_burst;

@@ -17,7 +17,7 @@ class presence_directory {
 public:
   using writer_id = std::uint64_t;
 
-  /// A shard must serve only while all its online users are listed.
+  /// Set `is_serving` only while all online users of the shard are listed.
   void set_serving(shard_id id, bool is_serving) {
     auto& shard = shards_.at(id.value());
     const std::lock_guard lock{shard.mutex};

@@ -1,4 +1,4 @@
-// Summarises a conversation for one member, including the unread count.
+// Derives a member's unread count from message ordinals.
 #include "actors/services/summaries.hpp"
 
 #include "model/conversations/conv_rules.hpp"

@@ -27,8 +27,9 @@ inline constexpr std::chrono::days backup_full_interval{6};
 /// Maximum log segments recorded inline in a shard's backup index. At this
 /// limit, they move to a separate list.
 inline constexpr std::size_t backup_inline_segments_max = 64;
-/// Maximum lists of log segments per shard or, before cluster version 4,
-/// maximum segments. At the limit, the shard gets a full backup.
+/// Maximum lists of log segments per shard. Before cluster version 4,
+/// `backup_segments_max` limits the segments instead. At either limit, the
+/// shard gets a full backup.
 inline constexpr std::size_t backup_segment_lists_max = 1024;
 inline constexpr std::size_t backup_segments_max = 256;
 /// Maximum new uploads recorded inline in a shard's backup index. Above this
@@ -59,10 +60,11 @@ inline constexpr std::size_t backup_log_memory_bytes = 128 * 1024 * 1024;
 inline constexpr std::size_t backup_holds_max = 64;
 /// How often a node looks for backup destinations that are no longer used.
 inline constexpr std::chrono::minutes backup_hold_poll{1};
-/// How long a purge lets an early backup upload the Raft log. The entries then
-/// move to memory, and no purge waits again until a backup has succeeded.
+/// How long a purge waits for an early backup to upload the Raft log. The
+/// entries then move to memory, and no purge waits again until a backup has
+/// succeeded.
 inline constexpr std::chrono::seconds backup_before_purge_time{3};
-/// How often a backup starts one shard, if purges keep revoking its snapshots.
+/// Maximum attempts to back up one shard, if purges keep revoking the snapshot.
 /// The backup then fails, and the next backup reuses the uploaded objects.
 inline constexpr unsigned backup_shard_attempts = 16;
 
@@ -72,7 +74,8 @@ inline constexpr std::chrono::seconds backup_answer_time{15};
 /// How long a backup waits for every shard to have a leader. After that, the
 /// backup is marked incomplete.
 inline constexpr std::chrono::seconds backup_leader_wait{5};
-/// The first pause while a backup waits for a shard's new leader. It doubles.
+/// The first pause while a backup waits for a shard's new leader. Each further
+/// pause is twice as long.
 inline constexpr std::chrono::milliseconds backup_leader_pause{100};
 /// A node releases a backup snapshot that has not been read for this long.
 /// The backup takes a new snapshot if it continues.

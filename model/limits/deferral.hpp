@@ -16,7 +16,7 @@ inline constexpr auto deferral_tick = 500ms;
 /// `deferral_quiet_interval`, after a burst of `deferral_burst`.
 inline constexpr auto deferral_quiet_interval = 250ms;
 inline constexpr int deferral_burst = 64;
-/// A node stops deferring at most this long after the last such command.
+/// A node stops deferring at most this long after the last deferred command.
 inline constexpr auto deferral_cooldown = 3s;
 /// A client is assumed to await each receipt if, this many times in a row, it
 /// sends the next receipt within `awaited_receipt_gap` of the response. Its

@@ -49,7 +49,8 @@ inline constexpr std::chrono::seconds purge_follower_wait{30};
 inline constexpr std::size_t purge_step_probes = 256;
 /// A purge merges RocksDB's level 0 into one file. Beyond this total size, or
 /// this much new data, the purge compacts level 0 into the next level instead.
-/// The second limit lets a busy period pay for that, not a later quiet period.
+/// With the second limit, that compaction directly follows heavy writes, and
+/// later purges stay cheap.
 inline constexpr std::uint64_t purge_level_0_bytes = 16 * 1024 * 1024;
 inline constexpr std::uint64_t purge_level_0_new_bytes = 4 * 1024 * 1024;
 /// RocksDB replaces its MANIFEST beyond a size that is set at startup: this

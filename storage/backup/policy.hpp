@@ -24,9 +24,9 @@ struct policy {
   [[nodiscard]] std::vector<kept_backup>
   choose_kept(const std::vector<kept_backup>& all) const;
 
-  /// The longest time between two full backups of a shard. A short retention
-  /// shortens it, so that deleted text leaves the backups sooner. 0 means that
-  /// a full backup follows each purge.
+  /// The longest time between two full backups of a shard. A low `keep_daily`
+  /// shortens this time, so that deleted text leaves the backups sooner. 0
+  /// means that a full backup follows each purge.
   [[nodiscard]] unix_ms full_interval_ms() const;
 
   /// Whether the full backup that was scheduled for `due` should be taken. Also

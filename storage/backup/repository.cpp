@@ -21,7 +21,8 @@ namespace {
 
 constexpr std::string_view cluster_prefix = "cluster-";
 /// A compressed object is sealed as if its path had this suffix. A marker in
-/// the content would be ambiguous, because an uploaded file has any content.
+/// the content would be ambiguous, because an uploaded file can contain any
+/// bytes.
 constexpr const char* compressed_suffix = ".zst";
 
 void throw_if_failed(const files::result& step) {

@@ -13,8 +13,8 @@ int shard_number_at(const rocksdb::Slice& key) {
   return last_small_of(key.ToStringView().substr(0, 2));
 }
 
-/// Ends a file only before an absent shard. RocksDB ingests a snapshot's file
-/// into the last level only if no file there spans its keys.
+/// Ends a file only where the keys skip a shard. RocksDB ingests a snapshot's
+/// file into the last level only if no file there spans its keys.
 struct shard_gap_partitioner final : rocksdb::SstPartitioner {
   const char* Name() const override { return "caucus.shard_gaps"; }
 

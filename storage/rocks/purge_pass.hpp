@@ -21,8 +21,9 @@ namespace caucus::storage {
 /// only when no deeper file covers its key.
 class purge_pass {
 public:
-  /// The rows must have become stale by RocksDB's sequence number `sequence`.
-  /// All writes up to there must be flushed, and no snapshot may be older.
+  /// The rows must have been deleted or overwritten at or before RocksDB's
+  /// sequence number `sequence`. All writes up to `sequence` must be flushed,
+  /// and no snapshot may be older.
   purge_pass(const rocks_handles& handles, rocksdb::ColumnFamilyHandle* family,
              stale_rows rows, std::uint64_t sequence);
 

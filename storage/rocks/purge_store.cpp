@@ -108,8 +108,8 @@ private:
     return status_of(status);
   }
 
-  /// Starts a pass for as many shards as fit in memory, because shards share
-  /// files.
+  /// Starts a pass for as many shards as `limits::stale_spans_max` allows, so
+  /// that a file with several shards is not rewritten for each shard.
   io_status begin_pass() {
     pass_.reset();
     stale_rows rows;

@@ -1,4 +1,4 @@
-// Caches hot rows, and intercepts RocksDB's writes to invalidate them.
+// Chooses the cached tables, and intercepts RocksDB's writes to evict rows.
 #include "storage/rocks/row_cache.hpp"
 
 #include "model/limits/memory.hpp"

@@ -1,4 +1,5 @@
-// Caches the rows that nearly every client command reads.
+// Caches the encoded rows that nearly every client command reads. The state
+// machine also has an `apply_cache` of decoded rows.
 #pragma once
 
 #include "model/limits.hpp"

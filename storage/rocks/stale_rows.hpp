@@ -36,7 +36,7 @@ struct stale_rows {
   span_set keys;   // both keys and values may contain deleted text
   span_set values; // only the old values may contain deleted text
 
-  /// For a shard whose exact rows are unknown.
+  /// Covers all keys of a shard. Use this if its stale rows are unknown.
   [[nodiscard]] static stale_rows whole_shard(shard_id shard);
 
   void add(const stale_rows& other);

@@ -9,8 +9,9 @@ namespace caucus::search {
 /// A short-lived object for one call. The caller commits the transaction.
 ///
 /// `budget` limits the work, and is measured in short messages. The functions
-/// subtract their work, and return false if work remains at 0. A segment is
-/// always completed, even beyond the budget. A budget of 0 permits no write.
+/// subtract their work, and return false if the budget runs out first. A
+/// segment is always completed, even beyond the budget. A budget of 0 permits
+/// no write.
 class conversation_index {
 public:
   conversation_index(storage::state_store& store, index_file& file,

@@ -57,7 +57,7 @@ public:
   // -- called on the query thread ---------------------------------------------
 
   /// Indexes the new messages of these conversations, as far as `budget` allows
-  /// (see `shard_index`), and returns their segments.
+  /// (see `conversation_index`), and returns their segments.
   [[nodiscard]] segment_list list_segments(shard_id shard,
                                            std::span<const conv_id> convs,
                                            std::size_t& budget);

@@ -17,7 +17,8 @@ task<std::size_t> member_pushes::notify(conv_id conv) {
   const auto news = deps_.state->unpushed_of(conv);
   if (!news)
     co_return std::size_t{0};
-  // The pages overlap, because each waits for push services and for a commit.
+  // Pages of members run concurrently, because each page waits for push
+  // services and for a commit.
   std::vector<task<std::size_t>> pages;
   for (user_id after;;) {
     if (!leads_(shard_of(conv)))

@@ -1,4 +1,4 @@
-// The part of a push notification's work that the conversation's leader does.
+// Starts push notifications on the leader of the conversation's shard.
 #pragma once
 
 #include "actors/delivery/push/pusher.hpp"
@@ -25,7 +25,7 @@ public:
   /// if the lookup fails.
   task<std::string> read_name(user_id user);
 
-  /// Commits a command that can wait.
+  /// Commits a Raft command that may be deferred (see `commit_deferred`).
   task<apply_result> commit(shard_id shard, const command& change);
 
 private:

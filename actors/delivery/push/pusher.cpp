@@ -199,8 +199,7 @@ private:
     return deps_.settings.cluster_version() >= version_1_0;
   }
 
-  // -- first attempts, which write nothing to the user's shard
-  // -----------------
+  // -- first attempts, from memory --------------------------------------------
 
   task<offer_results> take_offers(offer_pushes page) {
     std::vector<task_source<bool>> first_attempts(page.offers.size());
@@ -222,7 +221,7 @@ private:
   }
 
   /// Sends the notification now if possible. Queues the notification on disk
-  /// unless all devices accept it in time.
+  /// unless all push services accept it within `push_first_attempt_wait`.
   task<offer_result> take_offer(push_offer offer,
                                 task_source<bool> first_attempt) {
     auto& notice = offer.notice;

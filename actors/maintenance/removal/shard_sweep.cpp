@@ -1,6 +1,6 @@
 // Finds the data that deleted accounts have left in a shard. Every conversation
 // is checked, because imports and services can post on behalf of non-members.
-// The table `authors` limits which of its entries are read.
+// The table `authors` lets the scan skip entries without such data.
 #include "actors/maintenance/removal/shard_sweep.hpp"
 
 #include "model/limits/removals.hpp"

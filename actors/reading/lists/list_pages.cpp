@@ -128,7 +128,8 @@ struct page_filler {
     return budget.take(net::encode_reply(0, std::move(alone)).size());
   }
 
-  /// A page of profiles always fits, so profiles need no trial encoding.
+  /// A page of profiles always fits, so profiles are not encoded to measure
+  /// their size.
   bool take_bytes(const frame::profile&) {
     constexpr std::size_t escaped_character_bytes = 6;
     constexpr std::size_t other_fields_bytes = 512;

@@ -1,4 +1,4 @@
-// Sends a client's request straight to the actor that serves it.
+// Chooses between the local replica, the shard's leader and the router.
 #include "actors/shard/routing/client_routes.hpp"
 
 #include "actors/reading/scatter_gather.hpp"
@@ -73,8 +73,9 @@ std::optional<task<frame::reply>> route_directly(caf::scheduled_actor* self,
 task<frame::reply> route_request(caf::scheduled_actor* self,
                                  node_services& services,
                                  const caf::message& request) {
-  // A request that has ended at once, for example without a leader, had no
-  // effect. The router repeats the attempt and responds asynchronously.
+  // A request that completed synchronously, for example because the shard has
+  // no leader, had no effect. The router repeats the attempt and responds
+  // asynchronously.
   if (auto direct = route_directly(self, services, request);
       direct && !direct->is_done())
     return std::move(*direct);

@@ -1,4 +1,4 @@
-// The client side of one TLS connection, without any I/O.
+// Runs OpenSSL on memory buffers.
 #include "apps/caucus/load/tls_codec.hpp"
 
 #include <boost/asio/ssl/context.hpp>

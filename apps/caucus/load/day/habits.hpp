@@ -17,8 +17,8 @@ inline constexpr std::size_t company_size = 300;
 /// With `--push-url`, only one user in ten is online. The conversations stay
 /// the same, so most recipients of a message get a push notification.
 inline constexpr std::size_t users_per_online_user = 10;
-/// Close colleagues are online at the same time. With five in a row, every kind
-/// of conversation has both online and offline recipients.
+/// Close colleagues are online at the same time. With five consecutive users
+/// online, every kind of conversation has both online and offline recipients.
 inline constexpr std::size_t online_together = 5;
 static_assert(company_size % (online_together * users_per_online_user) == 0);
 

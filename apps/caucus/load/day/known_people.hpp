@@ -20,7 +20,8 @@ class known_names {
 public:
   void want(const people_set& people);
   void mark_unverified(const people_set& people) { fresh_ &= ~people; }
-  /// Takes a name from a `message` event. Returns false if it was not needed.
+  /// Caches the author's name from a `message` event. Returns false if the
+  /// cached name was already up to date.
   [[nodiscard]] bool take_author(std::size_t person);
 
   /// The fields for the next `profile.get`. Empty if nothing is needed, or a
