@@ -31,11 +31,9 @@ using router_actor = caf::typed_actor<
   // Reads one page of a list from all shards. Fails with errc::unavailable if
   // any has no leader.
   caf::result<frame::reply>(read_list),
-  // These four query every relevant shard and merge the responses.
+  // These two query every relevant shard and merge the responses.
   caf::result<std::vector<frame::presence_row>>(presence_query),
   caf::result<std::vector<frame::conv_summary>>(read_summaries),
-  caf::result<sync_rows>(read_sync),
-  caf::result<std::vector<user_id>>(read_members),
   // Routed to a disk reader on the node that leads the conversation's shard.
   caf::result<conv_snapshot>(read_conversation),
   // Returns a frame::event_page with events from all shards.

@@ -89,8 +89,6 @@ public:
           self_, gather_presence(self_, services_.get(), query.users));
       },
       [this](const read_summaries& query) { return scatter(query); },
-      [this](const read_sync& query) { return scatter(query); },
-      [this](const read_members& query) { return scatter(query); },
       [this](const read_conversation& query) {
         return forward_to_leader<conv_snapshot>(query, shard_of(query.conv),
                                                 reader_here());

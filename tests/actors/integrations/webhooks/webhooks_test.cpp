@@ -50,8 +50,6 @@ public:
       test::no_lists,
       [](const presence_query&) { return std::vector<frame::presence_row>{}; },
       [](const read_summaries&) { return std::vector<frame::conv_summary>{}; },
-      [](const read_sync&) { return sync_rows{}; },
-      test::no_read_members,
       test::no_conversation,
       [this](const list_events& query) { return events(query.request); },
       test::no_webhooks,
