@@ -15,6 +15,7 @@
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
 #include <rocksdb/metadata.h>
+#include <rocksdb/version.h>
 #include <rocksdb/write_batch.h>
 
 #include <mutex>
@@ -30,6 +31,18 @@ purge_mark read_purge_mark(const rocks_handles& handles, shard_id shard) {
   if (!read_row(handles, handles.node, purge_mark_key(shard), mark).ok())
     return {.dropped = true};
   return mark.value_or(purge_mark{});
+}
+
+/// Startup can leave an old WAL behind, which RocksDB finds only by scanning
+/// its directory. Enabling file deletions starts such a scan.
+void scan_for_obsolete_files(rocksdb::DB& db) {
+  if (!db.DisableFileDeletions().ok())
+    return;
+#if ROCKSDB_MAJOR < 9 // RocksDB 8.9 requires the argument, and 9.0 removes it
+  db.EnableFileDeletions(/*force=*/false).PermitUncheckedError();
+#else
+  db.EnableFileDeletions().PermitUncheckedError();
+#endif
 }
 
 } // namespace
@@ -148,10 +161,8 @@ private:
     std::erase_if(old_files_, [this](const std::string& name) {
       return db_.GetEnv()->FileExists(db_.GetName() + '/' + name).IsNotFound();
     });
-    // Startup can leave an old WAL behind, which RocksDB finds only by scanning
-    // its directory. Enabling file deletions starts such a scan.
-    if (!old_files_.empty() && db_.DisableFileDeletions().ok())
-      db_.EnableFileDeletions().PermitUncheckedError();
+    if (!old_files_.empty())
+      scan_for_obsolete_files(db_);
     return !old_files_.empty();
   }
 
