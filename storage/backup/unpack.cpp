@@ -49,6 +49,16 @@ void unpack_tables(repository& from, shard_id shard, const shard_index& index,
   replay_segments(from, shard, index.log, db);
 }
 
+/// A backup lists a deleted file until the shard's next full backup. A restored
+/// node would never remove such a file, because no row refers to it.
+bool is_deleted_upload(storage::state_store& tables, const stored_file& file) {
+  const file_id id{file.name.substr(file.name.rfind('-') + 1)};
+  if (!valid_file_id(id.value()))
+    return false;
+  const auto row = tables.file(id);
+  return !row || row->is_released();
+}
+
 /// Restores one uploaded file. Returns an error message if it is corrupt.
 std::string unpack_file(repository& from, shard_id shard,
                         const stored_file& file, const std::string& uploads) {
@@ -91,6 +101,9 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
       auto stored = from.load<file_list>(shard, index.files);
       stored.insert(stored.end(), index.new_files.begin(),
                     index.new_files.end());
+      std::erase_if(stored, [&db](const stored_file& file) {
+        return is_deleted_upload(db.state(), file);
+      });
       for (const auto& file : stored)
         if (const auto line = unpack_file(from, shard, file, uploads);
             !line.empty())

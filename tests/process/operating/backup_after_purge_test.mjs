@@ -4,14 +4,14 @@ import { randomBytes } from "node:crypto";
 import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { succeeds } from "../files/album.mjs";
+import { Album, objectsIn, succeeds } from "../files/album.mjs";
 import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { preload } from "../lib/faults/preload.mjs";
 import { makeKey } from "../lib/feed.mjs";
 import { wordsIn } from "../lib/files.mjs";
-import { tempDir } from "../lib/node.mjs";
+import { Node, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
 const conv = "a:history";
@@ -92,4 +92,22 @@ test("a purge finishes while a backup hangs, and the backup then continues", asy
   rmSync(frozen);
   await checkIncrementalBackup(words);
   assert.deepEqual(await node.counters("backup_failures"), [0]);
+});
+
+test("a restore omits the files that were deleted after the last full backup", async t => {
+  const place = tempDir();
+  const [dir, data] = [join(place, "backups"), join(place, "restored")];
+  const node = await Node.start();
+  t.after(() => node.remove().finally(() => rmSync(place, { recursive: true })));
+  const album = await Album.begin(node);
+  await album.add(node);
+  await album.add(node);
+  const [deleted, kept] = album.files;
+  await succeeds(adminAt(node, "backup", "--dir", dir));
+  await album.ask(node, "msg.delete", { conv: album.conv, seq: deleted.seq });
+  await succeeds(adminAt(node, "purge"));
+  await succeeds(adminAt(node, "backup", "--dir", dir));
+  await succeeds(caucus("admin", "restore", "--from", dir, "--data", data));
+  const restoredIds = objectsIn(join(data, "files")).map(name => name.split("-")[1]);
+  assert.deepEqual(restoredIds, [kept.id]);
 });
