@@ -1,5 +1,5 @@
 // Finds the concurrent users per core under production conditions: TLS, offline users with push devices, edits, a
-// long history and backups. Short probes choose a size, and one long run confirms it.
+// long history and backups. Short probes choose a user count, and one long run confirms it.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
@@ -166,7 +166,7 @@ function sizingRows({ report, usage, total, pushes, pushDelay, linkBytes, diskBy
     .concat(serialShareRow(usage));
 }
 
-/// Returns the size for the long run: the largest that passed a probe, or else the next one to try.
+/// Returns the user count for the long run: the largest count that passed a probe, or else the next count to try.
 async function search(deployment, first, probes) {
   let [users, passed, failed] = [first, 0, Infinity];
   for (let i = 0; i < probes && users > (1 + PRECISION) * passed; ++i) {

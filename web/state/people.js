@@ -191,7 +191,7 @@ export class People extends Emitter {
     const needsWatch = user => user !== this.me && !this.#isFriend(user);
     if (isNew) this.#users.profiles.invalidateGroup(conv, unchangedMs, needsWatch);
     this.#users.presence.invalidate([...(this.membersOf(conv)?.keys() ?? [])].filter(needsWatch));
-    // A list that was complete before the group became large must not be taken as complete any more.
+    // A member list that was complete before the group became large may now lack members.
     if (isNew && !this.hasMoreMembers(conv)) this.refreshLargeGroup(conv);
   }
 }

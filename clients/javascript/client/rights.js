@@ -93,7 +93,7 @@ export class Rights {
     try {
       conversation = await this.#client.known(conv);
       const rights = memberPage && (await memberPage)?.rights;
-      // A user who may not send may be timed out, and only `conv.info` reports until when.
+      // A user without the `send` permission may be timed out. Only `conv.info` reports when the timeout ends.
       if (rights?.includes("send")) info = { rights, read_only: conversation.readOnly, history: conversation.history };
       while (watch.isStale || !info) {
         watch.isStale = false;

@@ -1,7 +1,7 @@
 // Measures the resources that nodes use during a period, from /metrics and /proc.
 import { readFileSync, readdirSync } from "node:fs";
 
-/// Threads of which a larger machine has more.
+/// Thread pools that grow with the machine.
 const POOLED_THREADS = /^(io-|caf\.worker|reader|applier|hasher|rocksdb)/;
 /// Actors that exist once per shard, conversation, user or peer.
 const NUMEROUS_ACTORS = ["shard", "replica", "conversation", "presence", "link"];
