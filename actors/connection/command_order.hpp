@@ -44,8 +44,7 @@ public:
 
   /// Makes the newly added command wait for earlier commands, and block later
   /// ones, for all conversations and users. Use this if the command's target is
-  /// only known once it runs. Earlier receipts may be deferred, so the command
-  /// does not wait for them.
+  /// only known once it runs.
   void make_barrier(ticket id) { barriers_.insert(id); }
 
   /// Returns a command that has not started yet.
@@ -116,9 +115,8 @@ private:
       return false;
     return id > *barriers_.begin()
            || std::any_of(
-             entries_.begin(), entries_.find(id), [](const auto& earlier) {
-               return earlier.second.has_subject() && !earlier.second.is_mark();
-             });
+             entries_.begin(), entries_.find(id),
+             [](const auto& earlier) { return earlier.second.has_subject(); });
   }
 
   static bool may_start(overlaps overlap, const subject_queue& queue) {

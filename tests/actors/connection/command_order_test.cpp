@@ -94,12 +94,14 @@ TEST_CASE_FIXTURE(
   CHECK(started() == "d");
 }
 
-TEST_CASE_FIXTURE(fixture, "a barrier does not wait for a receipt") {
-  add('a', overlaps::with_later_commands);
+TEST_CASE_FIXTURE(fixture, "a barrier waits for an earlier receipt") {
+  const auto receipt = add('a', overlaps::with_later_commands);
   const auto barrier = order.add("ann", overlaps::never, 'b');
   order.make_barrier(barrier);
   order.release(barrier);
-  CHECK(started() == "ab");
+  CHECK(started() == "a");
+  order.finish(receipt);
+  CHECK(started() == "b");
 }
 
 } // namespace command_order_test
