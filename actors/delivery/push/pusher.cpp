@@ -714,7 +714,10 @@ private:
       give_up(key, *job, device, why);
     if (const auto first_attempt = job->first_attempt;
         first_attempt && step != push_job::step::wait) {
-      if (step == push_job::step::finish && job->failures.empty()) {
+      // Scans skip the row of a busy job, so a row that was queued during the
+      // attempt needs `finish`, which schedules another scan.
+      if (step == push_job::step::finish && job->failures.empty()
+          && !deps_.state->queued_push(key.user, key.conv)) {
         erase_job(key);
         return first_attempt->succeed(true);
       }

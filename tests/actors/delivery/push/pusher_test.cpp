@@ -223,6 +223,19 @@ TEST_CASE_FIXTURE(pusher_fixture, "a notification is sent only once") {
   CHECK(waiting() == 0);
 }
 
+TEST_CASE_FIXTURE(pusher_fixture, "a notification that is queued during a "
+                                  "first attempt is processed afterwards") {
+  say();
+  advance(limits::push_delay);
+  run_at(shard_of(bob), queue_push{bob, tea, message_seq{1}, 1});
+  advance(limits::push_delay); // the scan skips the busy job
+  answer(200);
+  advance(limits::push_recheck);
+  CHECK(waiting() == 0);
+  CHECK(stats->sent == 1);
+  CHECK(sender->requests.empty());
+}
+
 TEST_CASE_FIXTURE(pusher_fixture, "reading a message clears its notification") {
   push_device device{"phone", push_kind::webhook, "https://phone", "s", ""};
   device.clears = true;
