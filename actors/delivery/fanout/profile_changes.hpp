@@ -13,7 +13,7 @@ namespace caucus {
 
 /// Lets a client that opens a group keep its cached profiles. Groups share a
 /// fixed number of slots by hash, so a change may be reported for an unaffected
-/// group, but is never missed.
+/// group. A change is missed only if its event does not reach this node.
 class profile_changes {
 public:
   /// Any profile may have changed before `now`.

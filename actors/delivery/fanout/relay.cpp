@@ -291,6 +291,8 @@ private:
   /// go through the router actor, so they cannot overtake these reports. Each
   /// connection also revalidates its token.
   void on_announce(const announce_sessions& announcement) {
+    // The old leader may have committed a profile change without publishing it.
+    profile_changes_ = profile_changes{mono_now(self_)};
     const auto long_ago
       = mono_now(self_) - in_ms(limits::presence_repeat_age_max);
     for (const auto id : by_shard_.at(announcement.shard.value())) {

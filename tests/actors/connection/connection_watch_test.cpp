@@ -139,7 +139,7 @@ TEST_CASE_FIXTURE(watching_groups,
 }
 
 TEST_CASE_FIXTURE(watching_groups, "a watch reports the time since the group's "
-                                   "last profile change or the last resync") {
+                                   "last profile change, resync or failover") {
   auto conn = enter("alice", out);
   const auto rename_in = [&](const char* conv) {
     fan_out change;
@@ -162,6 +162,8 @@ TEST_CASE_FIXTURE(watching_groups, "a watch reports the time since the group's "
   rename_in("g:2");
   CHECK(has(watch_later(), ":200}"));
   tell(relay, resync_clients{});
+  CHECK(has(watch_later(), ":100}"));
+  tell(relay, announce_sessions{shard_of(user_id{"bob"}), log_term{2}});
   CHECK(has(watch_later(), ":100}"));
 }
 
