@@ -82,7 +82,8 @@ function argumentOf(contract, { name: key, schema, isRequired, description }) {
 /// Returns the array field of a paginated response that can be iterated automatically, or false.
 function rowsOf(contract, { command, options }) {
   const fields = contract.fieldsOf(command.answer);
-  const lists = fields.filter(({ schema }) => contract.resolve(schema).type === "array");
+  // A later release may add optional fields to a page, which must not change the signature of its method.
+  const lists = fields.filter(({ schema, isRequired }) => isRequired && contract.resolve(schema).type === "array");
   return (
     options.some(({ name }) => name === "after") &&
     fields.some(({ name }) => name === "next") &&
