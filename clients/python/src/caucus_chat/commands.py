@@ -20,13 +20,12 @@ PAGE_OPS = {
 class Commands(Sender):
     """The generated methods shared by `CaucusClient` and `CaucusServer`."""
 
-    async def sync(
+    def sync(
         self,
         since: dict[str, int] | None = None,
         *,
-        after: str | None = None,
         cursor: str | None = None,
-    ) -> types.SyncPage:
+    ) -> AsyncIterator[types.SyncRow]:
         """Returns the conversations that changed since the client last synced.
 
         Results are sorted bytewise by `conv`, and each conversation appears at most once.
@@ -36,16 +35,16 @@ class Commands(Sender):
         Fails with `cursor_expired`: The cursor predates a restore from backup or a server
         upgrade. Discard all cached state, and sync again without a cursor.
 
+        Paginates automatically, and yields each item.
+
         `since`: Maps each conversation to the seq up to which the client has all messages
         and events, or to 0 if the client has none.
-        `after`: The pagination cursor: the `next` value from the previous page.
         `cursor`: The `cursor` from the previous `sync`, to get only what has changed since
         then."""
-        return cast(types.SyncPage, await self._persist("sync", **{
+        return self._rows("sync", "conversations", **{
             **given(since=since),
-            **given(after=after),
             **given(cursor=cursor),
-        }))
+        })
 
     async def notifications(
         self,
@@ -761,27 +760,22 @@ class Commands(Sender):
             **given(important=important),
         })
 
-    async def members(
+    def members(
         self,
         conv: str,
         *,
-        after: str | None = None,
-        limit: int | None = None,
         users: Iterable[str] | None = None,
-    ) -> types.MemberPage:
+    ) -> AsyncIterator[types.Member]:
         """Lists a conversation's members.
 
+        Paginates automatically, and yields each item.
+
         `conv`: A conversation id. Clients must treat it as opaque.
-        `after`: The pagination cursor: the `next` value from the previous page.
-        `limit`: The maximum number of results per page. 0 selects the default. Values above
-        100 are treated as 100.
         `users`: Returns only members with these user ids."""
-        return cast(types.MemberPage, await self._persist("conv.members", **{
+        return self._rows("conv.members", "members", **{
             "conv": conv,
-            **given(after=after),
-            **given(limit=limit),
             **given(users=None if users is None else checked_list(users, "users")),
-        }))
+        })
 
     async def mute(
         self,
