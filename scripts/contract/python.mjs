@@ -82,8 +82,8 @@ function argumentOf(contract, { name: key, schema, isRequired, description }) {
 /// Returns the array field of a paginated response that can be iterated automatically, or false.
 function rowsOf(contract, { command, options }) {
   const fields = contract.fieldsOf(command.answer);
-  // A later release may add optional fields to a page, which must not change the signature of its method.
-  const lists = fields.filter(({ schema, isRequired }) => isRequired && contract.resolve(schema).type === "array");
+  // `rights` describes the caller, so an iterator over the rows may omit it.
+  const lists = fields.filter(({ name, schema }) => name !== "rights" && contract.resolve(schema).type === "array");
   return (
     options.some(({ name }) => name === "after") &&
     fields.some(({ name }) => name === "next") &&

@@ -166,7 +166,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             self._typists.note(event)
         elif event["ev"] == "message":
             self._preconditions.note(event)
-            self._typists.end(event["conv"], event["from"])
+            self._typists.end(event["conv"], event.get("from", ""))
         return cast(Event, event)
 
     # -- commands --------------------------------------------------------------
