@@ -45,7 +45,8 @@ async function uploadedAfter(work, ...options) {
 
 async function askForEach(history, items, command) {
   const client = await Client.open(node, history.service);
-  return parallel(items, 20, item => command(client, item)).finally(() => client.terminate());
+  const inFlight = 4; // a connection's limit for history requests
+  return parallel(items, inFlight, item => command(client, item)).finally(() => client.terminate());
 }
 
 /// Returns `count` evenly spaced items.
