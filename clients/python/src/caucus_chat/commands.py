@@ -20,12 +20,13 @@ PAGE_OPS = {
 class Commands(Sender):
     """The generated methods shared by `CaucusClient` and `CaucusServer`."""
 
-    def sync(
+    async def sync(
         self,
         since: dict[str, int] | None = None,
         *,
+        after: str | None = None,
         cursor: str | None = None,
-    ) -> AsyncIterator[types.SyncRow]:
+    ) -> types.SyncPage:
         """Returns the conversations that changed since the client last synced.
 
         Results are sorted bytewise by `conv`, and each conversation appears at most once.
@@ -35,16 +36,16 @@ class Commands(Sender):
         Fails with `cursor_expired`: The cursor predates a restore from backup or a server
         upgrade. Discard all cached state, and sync again without a cursor.
 
-        Paginates automatically, and yields each item.
-
         `since`: Maps each conversation to the seq up to which the client has all messages
         and events, or to 0 if the client has none.
+        `after`: The pagination cursor: the `next` value from the previous page.
         `cursor`: The `cursor` from the previous `sync`, to get only what has changed since
         then."""
-        return self._rows("sync", "conversations", **{
+        return cast(types.SyncPage, await self._persist("sync", **{
             **given(since=since),
+            **given(after=after),
             **given(cursor=cursor),
-        })
+        }))
 
     async def notifications(
         self,
