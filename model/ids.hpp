@@ -130,6 +130,13 @@ inline constexpr shard_id control_shard{limits::shard_count};
 /// The shard that owns a user's account, conversation list and credentials.
 [[nodiscard]] shard_id shard_of(const user_id& user) noexcept;
 
+/// Assigns a shard to one of `workers` threads. Uses Fibonacci hashing, because
+/// the shards on one node may be consecutive or evenly spaced.
+[[nodiscard]] constexpr std::size_t worker_of(shard_id shard,
+                                              std::size_t workers) noexcept {
+  return std::size_t{shard.value()} * 40'503 % 65'536 * workers / 65'536;
+}
+
 [[nodiscard]] constexpr message_seq next_seq(message_seq seq) noexcept {
   return message_seq{seq.value() + 1};
 }

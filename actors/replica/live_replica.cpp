@@ -253,7 +253,7 @@ void live_replica::announce(bool applied_all) {
 template <class Message>
 void live_replica::notify_outbox_workers(const Message& message) {
   self_->send(services_->actors.outbox_worker, message);
-  self_->send(services_->actors.pusher, message);
+  self_->send(services_->actors.pusher_for(shard_), message);
 }
 
 void live_replica::announce_if_ready() {
@@ -422,7 +422,7 @@ void live_replica::apply(std::vector<log_entry> entries) {
     tables_.send(entry);
   services_->status.reads.showing(shard_, tables_.sent());
   const auto& appliers = services_->actors.appliers;
-  self_->send(appliers[storage::applier_of(shard_, appliers.size())],
+  self_->send(appliers[worker_of(shard_, appliers.size())],
               apply_job{replica_actor{self_}, {shard_, std::move(entries)}});
 }
 

@@ -31,9 +31,9 @@ struct actor_handles {
   broker_actor broker; // null: the node has no cluster port
   sequencer_actor sequencer;
   log_writer_actor log_writer;
-  std::vector<applier_actor> appliers; // indexed by `storage::applier_of`
+  std::vector<applier_actor> appliers; // indexed by `worker_of`
   outbox_worker_actor outbox_worker;
-  pusher_actor pusher;
+  std::vector<pusher_actor> pushers; // indexed by `worker_of`
   webhooks_actor webhooks;
   checker_actor checker;
   previewer_actor previewer;
@@ -83,6 +83,13 @@ struct actor_registry : actor_handles, actor_scoped {
     return query.kind == conv_kind::group && !query.adder.value().empty()
              ? readers.front()
              : reader();
+  }
+
+  /// Returns null if there are no pushers, as in most tests.
+  [[nodiscard]] pusher_actor pusher_for(shard_id shard) const {
+    if (pushers.empty())
+      return {};
+    return pushers[worker_of(shard, pushers.size())];
   }
 
   /// Whether a node is currently reachable. Always true for this node.

@@ -29,6 +29,7 @@ failure_monitor::~failure_monitor() {
 }
 
 void failure_monitor::record(const service_failure& failure, mono_ms now) {
+  const std::lock_guard lock{mutex_};
   const auto& [service, raw_cause, evidence, user] = failure;
   const auto cause = printable_cause(raw_cause);
   const bool is_harmless = evidence == failure_evidence::none;
@@ -56,16 +57,19 @@ void failure_monitor::record(const service_failure& failure, mono_ms now) {
 }
 
 void failure_monitor::clear(const std::string& service) {
+  const std::lock_guard lock{mutex_};
   if (const auto removed = streaks_.extract(service))
     problems_.clear(subject_of(removed.key()));
 }
 
 void failure_monitor::clear_all() {
+  const std::lock_guard lock{mutex_};
   while (!streaks_.empty())
     clear(streaks_.begin()->first);
 }
 
 void failure_monitor::expire(mono_ms now) {
+  const std::lock_guard lock{mutex_};
   for (auto next = streaks_.begin(); next != streaks_.end();) {
     const auto& [service, known] = *next++;
     if (now - known.last_at >= in_ms(limits::failure_lifetime))
@@ -74,6 +78,7 @@ void failure_monitor::expire(mono_ms now) {
 }
 
 bool failure_monitor::has_warnings() const {
+  const std::lock_guard lock{mutex_};
   return std::ranges::any_of(
     streaks_, [](const auto& entry) { return entry.second.is_warning; });
 }

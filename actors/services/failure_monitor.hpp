@@ -6,6 +6,7 @@
 #include "model/limits/outbound.hpp"
 
 #include <map>
+#include <mutex>
 #include <string>
 
 namespace caucus {
@@ -31,7 +32,7 @@ struct service_failure {
 /// Logs when an external service starts to fail, or the cause changes. Repeated
 /// failures raise a warning in `caucus admin status` until `clear` is called or
 /// the monitor is destroyed. Each actor that calls external services owns a
-/// monitor.
+/// monitor, except that a node's pushers share one. Thread safe.
 class failure_monitor {
 public:
   /// The service's name is appended to `event` and to `label`.
@@ -76,6 +77,7 @@ private:
   /// Distinguishes this monitor's warnings from those of other monitors,
   /// because an actor may end after its replacement has started.
   std::uint64_t id_;
+  mutable std::recursive_mutex mutex_;    // guards `streaks_`
   std::map<std::string, streak> streaks_; // by service
 };
 

@@ -140,7 +140,7 @@ task<frame::reply> user_commands::on(caller call,
 }
 
 task<frame::reply> user_commands::on(caller call, frame::push_test request) {
-  return ask(self_, services_->actors.pusher,
+  return ask(self_, services_->actors.pusher_for(shard_of(call.user)),
              user_call{call.user, {}, std::move(request)});
 }
 

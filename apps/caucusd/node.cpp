@@ -284,7 +284,7 @@ void node::start_all(found_on_disk found) {
   start_disk(found.horizon_ms);
   start_backups();
   start_search();
-  start_pusher();
+  start_pushers();
   start_webhooks();
   start_shards(std::move(found.logs));
   start_jobs();
@@ -367,20 +367,23 @@ void node::start_search() {
                         &services_->status.reads, index_.get()));
 }
 
-void node::start_pusher() {
+void node::start_pushers() {
   const auto is_private_allowed
     = [this] { return services_->settings.get().push_private; };
-  auto sender = outbound::with_fcm_tokens(
-    [this] { return fcm_account_.get(); },
-    start_filtered_sender({is_private_allowed, options_.proxy}, options_,
-                          *services_),
-    now_ms);
-  services_->actors.pusher = keep(spawn_pusher(
-    *system_,
-    {services_->actors, services_->settings, services_->status.problems,
-     services_->events, services_->now, &db_->state(), std::move(sender),
-     [this] { return push_maker_.get(); }, push_stats_, tokens_, random_seed(),
-     options_.sizes.push_scale}));
+  const auto failures
+    = make_push_monitor(services_->status.problems, services_->events);
+  for (std::size_t i = 0; i < options_.sizes.pusher_threads; ++i) {
+    auto sender = outbound::with_fcm_tokens(
+      [this] { return fcm_account_.get(); },
+      start_filtered_sender({is_private_allowed, options_.proxy}, options_,
+                            *services_),
+      now_ms);
+    services_->actors.pushers.push_back(keep(
+      spawn_pusher(*system_, {services_->actors, services_->settings, failures,
+                              services_->now, &db_->state(), std::move(sender),
+                              [this] { return push_maker_.get(); }, push_stats_,
+                              tokens_, random_seed(), i})));
+  }
 }
 
 /// Webhooks have their own HTTP client, so slow endpoints do not delay push

@@ -132,7 +132,7 @@ private:
   void start_disk(unix_ms horizon_ms);
   void start_backups();
   void start_search();
-  void start_pusher();
+  void start_pushers();
   void start_webhooks();
   void start_shards(std::vector<shard_log> logs);
   void start_jobs();

@@ -10,7 +10,7 @@ namespace caucus::limits {
 /// of the factor needs two cores and this much memory.
 inline constexpr std::uint64_t memory_bytes_per_scale = 512 * 1024 * 1024;
 inline constexpr std::size_t machine_scale_max = 16;
-/// For push requests and `files_reserve`, each unit also needs this many file
+/// For pushers and `files_reserve`, each unit also needs this many file
 /// descriptors.
 inline constexpr std::size_t files_per_scale = 4096;
 /// The block cache grows by the memory beyond `full_caches_memory_bytes`,

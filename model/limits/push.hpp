@@ -1,5 +1,5 @@
-// Limits for push notifications. `pusher_deps::scale` multiplies the limits on
-// a node's total jobs and requests.
+// Limits for push notifications. The limits on total jobs and requests apply to
+// each of a node's pushers.
 #pragma once
 
 #include "support/version_marks.hpp"
@@ -58,7 +58,7 @@ inline constexpr std::size_t push_text_bytes_max = 300;
 /// The batch size for reading pending pushes and for queueing pushes to
 /// members.
 inline constexpr std::size_t push_page = 64;
-/// Maximum pushes in progress or awaiting retry per node. More stay on disk.
+/// Maximum pushes in progress or awaiting retry per pusher. More stay on disk.
 inline constexpr std::size_t push_jobs_max = 4096;
 /// Maximum pushes awaiting retry, so that a failing push service cannot block
 /// the others. Above this limit, failed pushes are not retried.

@@ -118,8 +118,11 @@ request to_fcm(const fcm_account& account, const push_device& device,
 std::string apns_maker::token(unix_ms now) {
   constexpr unix_ms renewal_ms = 40 * 60 * 1000;
   const std::lock_guard lock{mutex_};
-  // Also renew the token if the clock has moved backwards.
-  if (token_.empty() || now < made_ms_ || now - made_ms_ >= renewal_ms) {
+  // Also renew the token if the clock has moved backwards. Concurrent callers
+  // pass times that are slightly out of order, which must not cause a renewal.
+  constexpr unix_ms tolerance_ms = 10'000;
+  if (token_.empty() || now + tolerance_ms < made_ms_
+      || now - made_ms_ >= renewal_ms) {
     token_ = make_jwt(account_.key,
                       json{{"alg", "ES256"}, {"kid", account_.key_id}}.dump(),
                       json{{"iss", account_.team}, {"iat", now / 1000}}.dump());

@@ -17,7 +17,7 @@ use_node
 install_npm_packages "$root/tests/process"
 TSAN_OPTIONS="ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1"
 CAUCUSD="$root/build/tsan/caucusd"
-export TSAN_OPTIONS CAUCUSD CAUCUS_TEST_APPLIERS=4 # a small machine would have only one applier
+export TSAN_OPTIONS CAUCUSD TEST_CORES=8 # for several appliers and pushers
 (cd "$root/tests/process" && timeout --foreground 600 "${fixed[@]}" node \
   --test-reporter=spec cluster/cluster_test.mjs) \
   || fail "a test failed or took more than 10 minutes, or the thread sanitizer found a race; see above"

@@ -46,7 +46,7 @@ struct database_options {
   /// For reading backups. The directory must exist, and the database's files
   /// are not modified.
   bool read_only = false;
-  /// The number of threads that apply Raft log entries (see `applier_of`).
+  /// The number of threads that apply Raft log entries (see `worker_of`).
   std::size_t appliers = 1;
 };
 

@@ -191,9 +191,9 @@ state_writer::~state_writer() = default;
 io_status state_writer::apply(std::span<const apply_request> requests,
                               std::vector<std::vector<applied_entry>>& out) {
   const auto applier
-    = requests.empty() ? 0 : applier_of(requests[0].shard, appliers_.size());
+    = requests.empty() ? 0 : worker_of(requests[0].shard, appliers_.size());
   for (const auto& request : requests)
-    if (applier_of(request.shard, appliers_.size()) != applier)
+    if (worker_of(request.shard, appliers_.size()) != applier)
       return {"a batch contains the shards of several appliers"};
   // The lock prevents a snapshot install between reading a shard's state and
   // writing it back.

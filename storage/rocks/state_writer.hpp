@@ -28,13 +28,6 @@ struct applied_entry {
   std::vector<apply_result> results{}; // one per command of the batch
 };
 
-/// Assigns a shard to one of `appliers` threads. Uses Fibonacci hashing,
-/// because the shards on one node may be consecutive or evenly spaced.
-[[nodiscard]] inline std::size_t applier_of(shard_id shard,
-                                            std::size_t appliers) {
-  return std::size_t{shard.value()} * 40'503 % 65'536 * appliers / 65'536;
-}
-
 /// Thread safe. Each applier has its own apply caches and write batch, so calls
 /// for different appliers run in parallel.
 class state_writer {
@@ -50,7 +43,7 @@ public:
   /// neither. Skips entries that were applied before; their results are empty.
   /// Returns one item per entry, in order. Fails if a payload cannot be
   /// decoded: the node must stop, or its tables would differ from other
-  /// replicas'. All shards must have the same `applier_of`.
+  /// replicas'. All shards must have the same `worker_of`.
   io_status apply(std::span<const apply_request> requests,
                   std::vector<std::vector<applied_entry>>& out);
 

@@ -139,8 +139,8 @@ task<delivery_report> explain_delivery(caf::scheduled_actor* self,
     co_return error_with(errc::unavailable);
   report.leader = node_of(leader->self);
   report.replicas = survey.find_group(shard_of(query.conv)).voters;
-  report.page
-    = AWAIT(ask_at_node(self, actors, report.leader, actors.pusher, query));
+  const auto pusher = actors.pusher_for(shard_of(query.conv));
+  report.page = AWAIT(ask_at_node(self, actors, report.leader, pusher, query));
   std::map<node_id, std::vector<user_id>> by_leader;
   for (const auto& member : report.page.members)
     if (const auto* own = survey.find_leader(shard_of(member.user)))
@@ -149,7 +149,7 @@ task<delivery_report> explain_delivery(caf::scheduled_actor* self,
   std::vector<task<recipient_list>> requests;
   for (const auto& [node, users] : by_leader)
     requests.push_back(
-      ask_at_node(self, actors, node, actors.pusher,
+      ask_at_node(self, actors, node, pusher,
                   read_recipients{query.conv, query.seq, author, users}));
   for (auto& request : requests) {
     const auto found = AWAIT_RESULT(std::move(request));

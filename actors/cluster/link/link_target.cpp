@@ -34,6 +34,11 @@ shard_id shard_of_first(const std::vector<user_id>& users) {
   return users.empty() ? shard_id{} : shard_of(users.front());
 }
 
+/// The first recipient's pusher passes on the offers for other pushers.
+shard_id shard_of_first(const std::vector<push_offer>& offers) {
+  return offers.empty() ? shard_id{} : shard_of(offers.front().notice.user);
+}
+
 template <class T>
 const T& as(const caf::message& message) {
   return message.get_as<T>(0);
@@ -42,6 +47,7 @@ const T& as(const caf::message& message) {
 /// Dispatches messages that are addressed to neither a shard nor a replica.
 link_target to_actor_of_node(const actor_registry& actors,
                              const caf::message& message) {
+  const auto pusher = [&](shard_id id) { return to(actors.pusher_for(id)); };
   switch (message.type_at(0)) {
     case caf::type_id_v<read_list>:
       return to(actors.reader_for(as<read_list>(message)));
@@ -62,8 +68,11 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<read_frozen>: return to(actors.backup_source);
     case caf::type_id_v<back_up_early>: return to(actors.backup);
     case caf::type_id_v<offer_pushes>:
+      return pusher(shard_of_first(as<offer_pushes>(message).offers));
     case caf::type_id_v<read_receipts>:
-    case caf::type_id_v<read_recipients>: return to(actors.pusher);
+      return pusher(shard_of(as<read_receipts>(message).conv));
+    case caf::type_id_v<read_recipients>:
+      return pusher(shard_of(as<read_recipients>(message).conv));
     case caf::type_id_v<count_expired>:
     case caf::type_id_v<read_jobs>: return to(actors.maintenance);
     case caf::type_id_v<fan_out>:

@@ -126,6 +126,11 @@ task<offer_results> member_pushes::offer(std::vector<push_offer> offers) {
       deps_.actors, part.first, [this] { return pusher_actor{self_}; });
     requests.push_back(ask(self_, pusher, std::move(part.second)));
   }
+  co_return AWAIT(merge_offer_results(std::move(requests)));
+}
+
+task<offer_results>
+merge_offer_results(std::vector<task<offer_results>> requests) {
   offer_results all;
   for (auto& request : requests) {
     const auto part = AWAIT_RESULT(std::move(request));

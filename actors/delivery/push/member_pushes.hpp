@@ -8,6 +8,10 @@
 
 namespace caucus {
 
+/// Waits for all requests, and omits the users of the failed requests.
+task<offer_results>
+merge_offer_results(std::vector<task<offer_results>> requests);
+
 /// Finds the members to notify about a conversation's new messages, and passes
 /// the notifications to the members' shards. Runs in the pusher actor.
 class member_pushes : actor_scoped {

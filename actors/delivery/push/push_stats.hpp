@@ -20,7 +20,7 @@ struct dead_push {
   std::string why{};
 };
 
-/// Written by the pusher actor; readable from any thread.
+/// The totals of a node's pushers. Thread safe.
 class push_stats {
 public:
   std::atomic<std::uint64_t> sent{0};   // accepted by a push service

@@ -19,7 +19,7 @@ namespace caucus {
 
 namespace {
 
-/// Processes two tables in the shards that this node leads (decision 0111):
+/// Processes two tables in its share of the led shards (decision 0111):
 /// - `unpushed` lists conversations with new messages. For each, the pusher
 ///   offers notifications to the pushers that lead the members' shards.
 /// - `push` lists what to check for a user: one conversation, or all. A
@@ -54,7 +54,7 @@ public:
         return load_recipients(*deps_.state, query, deps_.now());
       },
       [this](const offer_pushes& page) {
-        return respond_with(self_, take_offers(page));
+        return respond_with(self_, split_offers(page));
       },
       [this](const user_call& call) {
         return respond_with(
@@ -201,6 +201,25 @@ private:
 
   // -- first attempts, from memory --------------------------------------------
 
+  /// Passes each offer to the pusher of the recipient's shard.
+  task<offer_results> split_offers(offer_pushes page) {
+    const auto& pushers = deps_.actors.pushers;
+    offer_pushes own;
+    std::map<std::size_t, offer_pushes> others;
+    for (auto& one : page.offers) {
+      const auto owner = worker_of(shard_of(one.notice.user), pushers.size());
+      auto& part = owner == deps_.index ? own : others[owner];
+      part.offers.push_back(std::move(one));
+    }
+    std::vector<task<offer_results>> requests;
+    for (auto& part : others)
+      requests.push_back(
+        ask(self_, pushers[part.first], std::move(part.second)));
+    if (!own.offers.empty())
+      requests.push_back(take_offers(std::move(own)));
+    return merge_offer_results(std::move(requests));
+  }
+
   task<offer_results> take_offers(offer_pushes page) {
     std::vector<task_source<bool>> first_attempts(page.offers.size());
     std::vector<task<offer_result>> parts;
@@ -277,8 +296,8 @@ private:
                                  const push_offer& offer) const {
     auto& store = *deps_.state;
     return !jobs_.contains(key) && has_room(key.user)
-           && requests_.size() < limits::push_backlog_max * deps_.scale
-           && jobs_.size() < limits::push_jobs_max * deps_.scale
+           && requests_.size() < limits::push_backlog_max
+           && jobs_.size() < limits::push_jobs_max
            && jobs_of(key.shard, key.user).all < limits::push_user_jobs_max
            && paused_until(user, deps_.now()) == 0
            && !store.blocks(key.user, offer.author)
@@ -351,9 +370,8 @@ private:
       schedule_check(key.shard, now + in_ms(limits::push_delay));
       return true;
     }
-    if (requests_.size() >= limits::push_backlog_max * deps_.scale
-        || (at == jobs_.end()
-            && jobs_.size() >= limits::push_jobs_max * deps_.scale))
+    if (requests_.size() >= limits::push_backlog_max
+        || (at == jobs_.end() && jobs_.size() >= limits::push_jobs_max))
       return false;
     if (at == jobs_.end()) {
       at = jobs_.emplace(key, std::make_shared<tracked_job>()).first;
@@ -520,8 +538,7 @@ private:
       if (devices.empty())
         co_return error_with(errc::bad_request, "you have no such push device");
     }
-    if (!has_room(user)
-        || requests_.size() >= limits::push_backlog_max * deps_.scale)
+    if (!has_room(user) || requests_.size() >= limits::push_backlog_max)
       co_return error_with(errc::overloaded);
     std::vector<task<>> results;
     for (const auto& device : devices)
@@ -570,7 +587,7 @@ private:
   void send_waiting() {
     for (auto user = waiting_users_.begin();
          user != waiting_users_.end()
-         && in_flight_ < limits::push_requests_max * deps_.scale;) {
+         && in_flight_ < limits::push_requests_max;) {
       auto& own = by_user_.at(*user);
       send_share(own);
       const bool has_more = !own.waiting.empty();
@@ -581,8 +598,7 @@ private:
 
   void send_share(user_requests& own) {
     while (!own.waiting.empty()
-           && limits::push_request_share.allows(own.in_flight,
-                                                in_flight_ / deps_.scale)) {
+           && limits::push_request_share.allows(own.in_flight, in_flight_)) {
       const auto number = own.waiting.front();
       own.waiting.pop_front();
       if (const auto& row = requests_.at(number);
@@ -671,7 +687,7 @@ private:
   void report_outcome(const request_row& row, push_outcome outcome,
                       const outbound::answer& response) {
     if (outcome == push_outcome::sent) {
-      failures_.clear(push_service_of(row.device));
+      deps_.failures->clear(push_service_of(row.device));
       if (row.test)
         row.test->succeed();
       return;
@@ -683,16 +699,16 @@ private:
       row.test->fail(test_error(row.device.device, failure.for_user()));
     if (outcome == push_outcome::gone) // expired subscriptions are normal
       return;
-    failures_.expire(mono_now(self_));
-    failures_.record(failure.for_operator(deps_.settings.get().push_private),
-                     mono_now(self_));
+    deps_.failures->expire(mono_now(self_));
+    deps_.failures->record(
+      failure.for_operator(deps_.settings.get().push_private), mono_now(self_));
     expire_warnings();
   }
 
   void expire_warnings() {
     const auto now = mono_now(self_);
-    failures_.expire(now);
-    if (failures_.has_warnings())
+    deps_.failures->expire(now);
+    if (deps_.failures->has_warnings())
       timer_.arm(self_, now + in_ms(limits::failure_recheck));
   }
 
@@ -775,7 +791,7 @@ private:
   }
 
   [[nodiscard]] bool is_crowded() const {
-    const auto max = limits::push_waiting_max * deps_.scale;
+    const auto max = limits::push_waiting_max;
     if (jobs_.size() <= max) // fast path
       return false;
     const auto waiting = std::ranges::count_if(
@@ -786,7 +802,7 @@ private:
   /// Whether the user may queue more HTTP requests. A job makes one per device.
   [[nodiscard]] bool has_room(const user_id& user) const {
     const auto own = by_user_.find(user);
-    return requests_.size() < limits::push_jobs_max * deps_.scale
+    return requests_.size() < limits::push_jobs_max
            && (own == by_user_.end()
                || own->second.size() < limits::push_user_requests_max);
   }
@@ -804,24 +820,21 @@ private:
   }
 
   void count_jobs() {
-    deps_.stats->waiting.store(jobs_.size(), std::memory_order_relaxed);
+    // A negative difference wraps around, which subtracts from the total.
+    deps_.stats->waiting += jobs_.size() - counted_jobs_;
+    counted_jobs_ = jobs_.size();
   }
 
   pusher_actor::pointer self_;
   pusher_deps deps_;
   member_pushes members_{
     self_, deps_, [this](shard_id shard) { return led_.contains(shard); }};
-  failure_monitor failures_{
-    deps_.problems,
-    deps_.events,
-    {"push_failed service=", "the push service ",
-     "check the settings push-contact, push-fcm and push-apns, and the node's "
-     "clock and internet access"}};
   std::minstd_rand rng_;
   std::map<shard_id, led_shard> led_;
   tick_timer timer_;
   std::set<conv_id> unpushed_; // conversations in progress or in cooldown
   std::map<job_key, job_ptr> jobs_;
+  std::size_t counted_jobs_ = 0; // included in `push_stats::waiting`
   std::map<std::uint64_t, request_row> requests_; // by request number
   std::uint64_t last_request_ = 0;
   std::map<user_id, user_requests> by_user_; // idle users are erased
@@ -830,6 +843,16 @@ private:
 };
 
 } // namespace
+
+std::shared_ptr<failure_monitor> make_push_monitor(node_problems& problems,
+                                                   event_log& events) {
+  return std::make_shared<failure_monitor>(
+    problems, events,
+    failure_monitor::wording{
+      "push_failed service=", "the push service ",
+      "check the settings push-contact, push-fcm and push-apns, and the "
+      "node's clock and internet access"});
+}
 
 pusher_actor spawn_pusher(caf::actor_system& system, pusher_deps deps) {
   return spawn_blocking<pusher_actor::stateful_impl<pusher_state>>(

@@ -14,8 +14,7 @@ namespace caucus {
 struct pusher_deps {
   const actor_registry& actors;
   const live_settings& settings;
-  node_problems& problems;
-  event_log& events;
+  std::shared_ptr<failure_monitor> failures;
   wall_clock now;
   storage::state_store* state = nullptr;
   std::shared_ptr<outbound::sender> sender;
@@ -24,9 +23,12 @@ struct pusher_deps {
   std::shared_ptr<push_stats> stats;
   std::shared_ptr<const auth::token_authority> tokens;
   std::uint32_t seed = 0; // for retry jitter
-  /// Multiplies the limits on the node's total jobs and requests.
-  std::size_t scale = 1;
+  std::size_t index = 0;  // in `actors.pushers`
 };
+
+/// Creates the failure monitor that a node's pushers share.
+std::shared_ptr<failure_monitor> make_push_monitor(node_problems& problems,
+                                                   event_log& events);
 
 pusher_actor spawn_pusher(caf::actor_system& system, pusher_deps deps);
 

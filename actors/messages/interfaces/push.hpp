@@ -12,15 +12,16 @@
 
 namespace caucus {
 
-/// PUSHER: one per node, on a dedicated thread. Sends push notifications to
-/// inactive users who have missed messages, for the shards that this node
-/// leads.
+/// PUSHER: one or more per node, each on a dedicated thread. Sends push
+/// notifications to inactive users who have missed messages. `worker_of`
+/// divides the shards that this node leads between the pushers.
 using pusher_actor = caf::typed_actor<
   // A shard may have new messages to notify about, or queued notifications.
   caf::result<void>(outbox_ready),
   // This node gained or lost leadership of a shard.
   caf::result<void>(leadership),
-  // Notifications for users whose shards this node leads.
+  // Notifications for users whose shards this node leads. Any pusher accepts
+  // this request and the next two.
   caf::result<offer_results>(offer_pushes),
   // These two return a message's delivery status in the shards that this node
   // leads, for `caucus admin explain`.

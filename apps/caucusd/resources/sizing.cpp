@@ -69,9 +69,10 @@ sizing choose_sizing(sizing given, const resources& allowed) {
   given.background_jobs = std::max<std::size_t>(2, scale);
   given.snapshot_bytes_per_second = limits::snapshot_bytes_per_second * scale;
   // The sockets for push requests come out of the reserved descriptors.
-  given.push_scale = std::clamp<std::size_t>(
+  given.pusher_threads = std::clamp<std::size_t>(
     allowed.files / limits::files_per_scale, 1, scale);
-  given.files = share_files(allowed, limits::files_reserve * given.push_scale);
+  given.files
+    = share_files(allowed, limits::files_reserve * given.pusher_threads);
   return given;
 }
 
@@ -86,7 +87,7 @@ std::string describe_sizing(const sizing& sizes, const resources& allowed) {
     {"applier_threads", sizes.applier_threads},
     {"cache_percent", sizes.cache_percent},
     {"background_jobs", sizes.background_jobs},
-    {"push_requests", limits::push_requests_max * sizes.push_scale},
+    {"pusher_threads", sizes.pusher_threads},
     {"snapshot_mib_per_second", sizes.snapshot_bytes_per_second >> 20},
     {"connections_max", sizes.files.connections},
     {"store_files", sizes.files.store}};

@@ -35,8 +35,8 @@ struct sizing {
   std::size_t cache_percent = 0;
   /// RocksDB's concurrent flushes and compactions.
   std::size_t background_jobs = 0;
-  /// Multiplies the node's limits for push notifications.
-  std::size_t push_scale = 0;
+  /// Each pusher also has a thread for its HTTP client.
+  std::size_t pusher_threads = 0;
   std::size_t snapshot_bytes_per_second = 0;
   file_shares files{};
 };

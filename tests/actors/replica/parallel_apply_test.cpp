@@ -23,7 +23,7 @@ void apply_groups(database& db, std::size_t applier) {
   test::applier run{db};
   for (int i = 0; i < 300; ++i) {
     const conv_id group{"g:" + std::to_string(i)};
-    if (applier_of(shard_of(group), thread_count) != applier)
+    if (worker_of(shard_of(group), thread_count) != applier)
       continue;
     run(group, create_conversation{group, conv_kind::group, ann, "", {ann}, 1});
     CHECK(run(group, append_message{group, ann, "1", "text", {}, id}).error
@@ -67,7 +67,7 @@ TEST_CASE("shards are divided evenly between appliers") {
   for (std::size_t count = 1; count <= limits::appliers_max; ++count) {
     std::vector<std::size_t> shards(count);
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
-      ++shards.at(applier_of(shard_id{i}, count));
+      ++shards.at(worker_of(shard_id{i}, count));
     CHECK(std::ranges::max(shards) <= limits::shard_count / count + 2);
   }
 }

@@ -97,11 +97,11 @@ TEST_CASE("thread counts scale with the cores, password hashing and caches "
 }
 
 TEST_CASE("background work scales with the scarcest resource") {
-  // Flushes and compactions, the factor for pushes, and MiB/s for snapshots.
+  // Flushes and compactions, pushers, and MiB/s for snapshots.
   using work = std::array<std::size_t, 3>;
   const auto work_of = [](const resources& allowed) {
     const auto got = choose_sizing({}, allowed);
-    return work{got.background_jobs, got.push_scale,
+    return work{got.background_jobs, got.pusher_threads,
                 got.snapshot_bytes_per_second / mib};
   };
   CHECK(work_of({1, 64 * mib, 256}) == work{2, 1, 32});
@@ -116,7 +116,7 @@ TEST_CASE("a large node reserves two sockets for each push request") {
   for (std::size_t files = 1024; files < 2'000'000; files += files / 3) {
     const auto got = choose_sizing({}, {32, 65536 * mib, files});
     CHECK(got.files.connections + got.files.store + got.files.search
-            + 2 * caucus::limits::push_requests_max * got.push_scale
+            + 2 * caucus::limits::push_requests_max * got.pusher_threads
           <= files);
   }
 }

@@ -158,7 +158,7 @@ let code = 0;
 try {
   const problem = Network.problem();
   if (problem) say(`no network faults, because ${problem}`);
-  process.env.CAUCUS_TEST_APPLIERS ??= "4"; // a small machine would have only one
+  process.env.TEST_CORES ??= "8"; // for several appliers and pushers
   await cluster.found({ hasNetwork: !problem });
   say(`${cluster.nodes.length} nodes in ${zones.length} zones are ready`);
   const { markers, spares } = await markShards();

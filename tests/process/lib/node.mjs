@@ -88,7 +88,6 @@ function environment() {
   const env = { ...process.env };
   for (const name of Object.keys(env)) if (name.startsWith("CAUCUS_")) delete env[name];
   env.CAUCUS_TEST_ASSERTIONS = "abort";
-  if (process.env.CAUCUS_TEST_APPLIERS) env.CAUCUS_APPLIER_THREADS = process.env.CAUCUS_TEST_APPLIERS;
   const asan = env.ASAN_OPTIONS ? `${env.ASAN_OPTIONS}:` : "";
   // Disable AddressSanitizer's check of the library load order, because tests preload a library ahead
   // of the sanitizer runtime.
@@ -183,6 +182,7 @@ export class Node {
     ];
     const env = environment();
     if (!this.realHashes) env.LD_PRELOAD = preload("cheap_hashes");
+    if (env.TEST_CORES) env.LD_PRELOAD = `${env.LD_PRELOAD ?? ""} ${preload("many_cores")}`;
     const child = spawn(line[0], line.slice(1), { stdio: ["ignore", "pipe", "pipe"], env });
     this.#child = child;
     this.#gone = once(child, "close");

@@ -29,6 +29,7 @@ test("each thread is named after its work", async t => {
     "controller",
     "maintenance",
     "metrics",
+    "pusher",
     "http-sender",
   ];
   // A new thread needs a moment to name itself.

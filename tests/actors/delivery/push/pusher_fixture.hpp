@@ -53,23 +53,30 @@ struct pusher_fixture : replica_node {
     kill(services->actors.relays.front());
   }
 
-  void start(std::size_t scale = 1) {
+  void start() { pusher = start_pusher(0, 1, sender); }
+
+  /// Starts one of `count` pushers as the leader of its shards.
+  pusher_actor start_pusher(std::size_t index, std::size_t count,
+                            const std::shared_ptr<fake_sender>& http) {
     const auto maker = std::make_shared<const outbound::request_maker>(
       outbound::accounts{"secret", "", {}, {}});
-    pusher = keep(spawn_pusher(
-      system(), {services->actors, services->settings,
-                 services->status.problems, services->events, services->now,
-                 &disk.db->state(), sender, [maker] { return maker; }, stats,
-                 std::make_shared<auth::token_authority>(std::string(32, 'k')),
-                 1U, scale}));
+    pusher_actor started = keep(spawn_pusher(
+      system(),
+      {services->actors, services->settings,
+       make_push_monitor(services->status.problems, services->events),
+       services->now, &disk.db->state(), http, [maker] { return maker; }, stats,
+       std::make_shared<auth::token_authority>(std::string(32, 'k')), 1U,
+       index}));
     for (const auto& [shard, replica] : *replicas) {
       services->actors.leaders.learn(
         {shard, log_term{1}, services->actors.node, true});
       const leadership message{shard, true, true, log_term{1}};
       tell(outbox_worker, message);
-      tell(pusher, message);
+      if (worker_of(shard, count) == index)
+        tell(started, message);
     }
     run();
+    return started;
   }
 
   apply_result run_at(shard_id shard, command command) {
@@ -140,7 +147,10 @@ struct pusher_fixture : replica_node {
 
   /// Creates a group of Ann and `count` new users.
   conv_id make_hub(std::size_t count, int devices) {
-    auto many = make_people(count, devices);
+    return make_hub_of(make_people(count, devices));
+  }
+
+  conv_id make_hub_of(std::vector<user_id> many) {
     many.push_back(ann);
     std::sort(many.begin(), many.end());
     int number = 43; // the id must sort after `tea`

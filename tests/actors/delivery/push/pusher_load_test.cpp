@@ -35,12 +35,38 @@ TEST_CASE_FIXTURE(pusher_fixture,
 }
 
 TEST_CASE_FIXTURE(pusher_fixture,
-                  "a large machine has more requests in flight") {
+                  "two pushers divide the recipients by shard") {
+  user_id other = bob;
+  for (int i = 0; worker_of(shard_of(other), 2) == worker_of(shard_of(bob), 2);
+       ++i)
+    other = user_id{"u" + std::to_string(i)};
+  if (!replicas->contains(shard_of(other)))
+    add(shard_of(other));
   kill(pusher);
-  start(2);
-  say(make_hub(limits::push_requests_max, 4));
+  const auto second_sender = std::make_shared<fake_sender>();
+  pusher = start_pusher(0, 2, sender);
+  auto second = start_pusher(1, 2, second_sender);
+  services->actors.pushers.push_back(pusher);
+  services->actors.pushers.push_back(second);
+  run_at(shard_of(other), create_user{other, "", "", 1});
+  run_at(shard_of(other),
+         caucus::register_device{
+           other, {"phone", push_kind::webhook, "https://x", "s", ""}});
+  say(make_hub_of({bob, other}));
   settle();
-  CHECK(sender->requests.size() == 2 * limits::push_requests_max);
+  CHECK(sender->requests.size() == 1);
+  CHECK(second_sender->requests.size() == 1);
+  CHECK(stats->waiting.load() == 2);
+  answer(200);
+  CHECK(stats->waiting.load() == 1);
+  sender = second_sender;
+  answer(200);
+  settle();
+  CHECK(stats->sent.load() == 2);
+  CHECK(stats->waiting.load() == 0);
+  CHECK(waiting() == 0);
+  services->actors.pushers.clear();
+  kill(second);
 }
 
 TEST_CASE_FIXTURE(pusher_fixture, "pushes wait on disk behind a backlog") {

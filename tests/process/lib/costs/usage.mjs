@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync } from "node:fs";
 
 /// Thread pools that grow with the machine.
-const POOLED_THREADS = /^(io-|caf\.worker|reader|applier|hasher|rocksdb)/;
+const POOLED_THREADS = /^(io-|caf\.worker|reader|applier|pusher|http-sender|hasher|rocksdb)/;
 /// Actors that exist once per shard, conversation, user or peer.
 const NUMEROUS_ACTORS = ["shard", "replica", "conversation", "presence", "link"];
 
