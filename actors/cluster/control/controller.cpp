@@ -308,6 +308,10 @@ private:
     };
     if (leader_ != replica_id{})
       add(node_of(leader_));
+    // A node outside the control group has only the leader's announcement.
+    if (const auto node = deps_.services->actors.leaders.server(control_shard);
+        node && found.empty())
+      add(*node);
     if (found.empty())
       for (const auto node : cluster::nodes_of(map_, control_shard))
         add(node);

@@ -275,6 +275,24 @@ TEST_CASE_FIXTURE(
   CHECK(error_of(ask<join_answer>(controller, again)) == errc::unavailable);
 }
 
+TEST_CASE_FIXTURE(outer_node,
+                  "a node outside the control group forwards to its leader") {
+  tell(controller, heard(cluster, 5));
+  link(node_id{1});
+  const auto leader = std::make_shared<caucus::test::record>();
+  leader->answer
+    = [](const caf::message&) { return caf::make_message(admin_answer{}); };
+  services->actors.links.put(node_id{2}, caucus::test::as_actor<link_actor>(
+                                           spawn<caucus::test::recorder>(
+                                             std::string{"leader"}, leader)));
+  services->actors.leaders.learn(
+    {control_shard, log_term{1}, node_id{2}, true});
+  for (int i = 0; i < 3; ++i)
+    CHECK(ask<admin_answer>(controller, admin_call{}));
+  CHECK(leader->all<admin_call>().size() == 3);
+  CHECK(got->all<admin_call>().empty());
+}
+
 TEST_CASE_FIXTURE(outer_node, "every node reports to the leading controller") {
   tell(controller, heard(cluster, 5));
   link(node_id{1});
