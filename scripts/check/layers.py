@@ -98,7 +98,7 @@ LIBRARIES = {
     "curl": ({"support", "storage/files", "net/outbound", CLI}, {".cpp"}),
     "libxml": ({"net/outbound"}, {".cpp"}),
     "hiredis": ({REDIS, CLI}, {".cpp"}),
-    "openssl": ({"auth", "storage/files", "net", "net/outbound", "actors"}, NOT_IN_HEADERS),
+    "openssl": ({"auth", "storage/files", "net", "net/outbound", "actors", CLI}, NOT_IN_HEADERS),
     "raft.h": ({"cluster/raft"}, {".c", ".h"}),
 }
 
