@@ -2,13 +2,13 @@
 // option and one without. scripts/bench/retention.sh runs it.
 //
 // Usage: node retention.mjs RESULTS SECONDS
-import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Client } from "../tests/process/lib/client.mjs";
 import { Node } from "../tests/process/lib/node.mjs";
 import { rest } from "../tests/process/lib/wait.mjs";
+import { directoryBytes, megabytes } from "./node_usage.mjs";
 
 const [results, seconds] = process.argv.slice(2);
 const [groupCount, sendsPerGroup, periodS] = [8, 25, 20];
@@ -24,8 +24,6 @@ const args = [
   "0",
 ];
 
-const megabytesOf = ({ data }) => Math.round(parseInt(spawnSync("du", ["-sb", data]).stdout, 10) / 1e5) / 10;
-
 /// Returns the largest size of the data directory in each period.
 async function measure(node) {
   const client = await Client.open(node, ...(await node.accounts("writer")));
@@ -40,7 +38,7 @@ async function measure(node) {
     ]);
     client.events.length = 0;
     const period = Math.floor(second / periodS);
-    sizes[period] = Math.max(sizes[period] ?? 0, megabytesOf(node));
+    sizes[period] = Math.max(sizes[period] ?? 0, megabytes(directoryBytes(node.data)));
   }
   return sizes;
 }
