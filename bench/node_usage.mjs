@@ -33,3 +33,18 @@ export const atRest = node =>
 
 /// Runs `caucus admin` without a time limit, and rejects if it fails.
 export const admin = (...args) => promisify(execFile)(join(dirname(binary), "caucus"), ["admin", ...args]);
+
+/// Like `admin`, but returns the command's highest resident memory in bytes, up to its last 20 ms.
+export async function adminPeakMemory(...args) {
+  const command = admin(...args);
+  let peak = 0;
+  const timer = setInterval(() => {
+    try {
+      peak = peakMemory(command.child);
+    } catch {
+      // The command has just exited.
+    }
+  }, 20);
+  await command.finally(() => clearInterval(timer));
+  return peak;
+}

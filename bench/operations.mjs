@@ -13,7 +13,16 @@ import { LongHistory, sentence } from "../tests/process/lib/traffic/long_history
 import { Traffic } from "../tests/process/lib/traffic/traffic.mjs";
 import { parallel, until } from "../tests/process/lib/wait.mjs";
 import { UNLIMITED } from "./generator.mjs";
-import { SLOW, admin, bytesWritten, directoryBytes, isIndexed, megabytes, peakMemory } from "./node_usage.mjs";
+import {
+  SLOW,
+  admin,
+  adminPeakMemory,
+  bytesWritten,
+  directoryBytes,
+  isIndexed,
+  megabytes,
+  peakMemory,
+} from "./node_usage.mjs";
 import { sized } from "./smoke.mjs";
 
 const [results, messages] = process.argv.slice(2);
@@ -123,8 +132,10 @@ try {
   });
   await step("restore it to a new node", async () => {
     const data = join(tempDir(), "restored");
-    await admin("restore", "--from", backups, "--data", data);
+    const memory = await adminPeakMemory("restore", "--from", backups, "--data", data);
+    assert(memory < MEMORY_LIMIT, "the restore exceeded the memory limit");
     await (await launch(restored, { data })).ready(SLOW.ms);
+    return { "the command's peak memory, MB": megabytes(memory) };
   });
   await step("read every message from the restored node", () => history.verify(restored.nodes[0]));
   await restored.nodes.pop().remove();

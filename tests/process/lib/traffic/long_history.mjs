@@ -68,7 +68,10 @@ class BatchConnection {
   }
 }
 
-const BURST = 10; // consecutive messages to one conversation
+// A group gets its messages in at least ROUNDS_MIN bursts, so that it is spread over many files. Longer
+// bursts cost less CPU per message.
+const ROUNDS_MIN = 10;
+const BURST_MAX = 64; // the commands that fit into one frame
 const AUTHORS = 50;
 
 /// Groups that each have one author. The node must run without rate limits.
@@ -94,20 +97,27 @@ export class LongHistory {
     return [...new Set(this.groups.map(({ author }) => author))];
   }
 
-  /// Sends messages to the groups in turn, until it has sent `total` since `create`.
+  /// Sends messages to the groups in turn, until it has sent `total` since `create`. Prints its progress.
   async growTo(node, total) {
-    const rounds = Math.ceil((total / this.groups.length - this.#messagesPerGroup) / BURST);
+    const target = Math.ceil(total / this.groups.length);
+    const burst = Math.min(BURST_MAX, Math.ceil((target - this.#messagesPerGroup) / ROUNDS_MIN));
+    while (this.#messagesPerGroup < target) {
+      await this.#sendToEachGroup(node, Math.min(burst, target - this.#messagesPerGroup));
+      console.log(`  sent ${this.#messagesPerGroup * this.groups.length} of ${total} messages`);
+    }
+  }
+
+  async #sendToEachGroup(node, count) {
     await this.#forEachAuthor(node, async (connection, groups) => {
-      for (let round = 0; round < rounds; ++round)
-        for (const group of groups) {
-          const texts = range(BURST, () => sentence());
-          const results = await connection.ask(
-            texts.map(text => ({ op: "msg.send", conv: group.conv, cid: randomUUID(), body: { text } })),
-          );
-          for (const [i, { seq }] of results.entries()) group.checksum += hashOf(`${seq} ${texts[i]}`);
-        }
+      for (const group of groups) {
+        const texts = range(count, () => sentence());
+        const results = await connection.ask(
+          texts.map(text => ({ op: "msg.send", conv: group.conv, cid: randomUUID(), body: { text } })),
+        );
+        for (const [i, { seq }] of results.entries()) group.checksum += hashOf(`${seq} ${texts[i]}`);
+      }
     });
-    this.#messagesPerGroup += rounds * BURST;
+    this.#messagesPerGroup += count;
   }
 
   /// Reads every group in full. Fails unless its author's messages are exactly those that `growTo` sent.
