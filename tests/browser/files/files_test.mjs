@@ -29,8 +29,8 @@ async function hold(page, url, isHeld = () => true) {
 withClub("files", ["--max-file", "2MB"], club => {
   const benOverHttp = () => new CaucusServer({ url: club.base, key: club.sessions.ben.token });
 
-  async function openGroup(owner = "ann", member = "ben") {
-    const conv = await club.group(owner, "Hiking", [member], true);
+  async function openGroup({ owner = "ann", member = "ben", title = "Hiking" } = {}) {
+    const conv = await club.group(owner, title, [member], true);
     const ann = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`);
     await ann.page.locator("#composer").waitFor();
     return { conv, ann, page: ann.page };
@@ -49,7 +49,7 @@ withClub("files", ["--max-file", "2MB"], club => {
   }
 
   it("a former member deletes a file under Your files", async () => {
-    const { conv, ann, page } = await openGroup("ben", "ann");
+    const { conv, ann, page } = await openGroup({ owner: "ben", member: "ann" });
     await page.locator("input[type=file][multiple]").first().setInputFiles(pdf("route.pdf", 2000));
     await ann.write("");
     await page.locator(".tick.sent").waitFor();
@@ -269,7 +269,8 @@ withClub("files", ["--max-file", "2MB"], club => {
   });
 
   it("users and groups get an avatar, which others see", async () => {
-    const { conv, ann, page } = await openGroup();
+    // Public groups are listed by title, and the other tests' groups fill a whole page.
+    const { conv, ann, page } = await openGroup({ title: "Alps" });
     await club.say("ann", conv, "hello");
     const ben = await club.visit("ben", `#/c/${encodeURIComponent(conv)}`);
     const faces = [".chat-face", ".side", ".row"].map(place => ben.page.locator(`${place} ${LOADED}`));
