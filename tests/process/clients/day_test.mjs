@@ -55,7 +55,7 @@ const STORY = {
   "an unknown author": [
     ["5 connect", "5 mark.delivered"],
     [`5 open ${LARGE}`, "5 msg.history"],
-    ["5 send welcome", "5 msg.send"],
+    ["5 send welcome", "5 msg.send", "0 notifications.get"],
   ],
   "a large group": [
     [`0 open ${LARGE}`, "0 presence.watch"],
