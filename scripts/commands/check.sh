@@ -13,18 +13,18 @@ if [ $# -gt 0 ]; then
   exit 0
 fi
 
-failed=()
+check_names=() # by process id
 
-# Runs one check. Records a failure and continues. Usage: check NAME COMMAND...
+# Starts one check in the background, because most checks use only one core. Prints the check's
+# output when it ends. Usage: check NAME COMMAND...
 check() {
-  local name="$1"
-  shift
-  if "$@"; then
-    echo "ok: $name"
-  else
-    echo "FAILED: $name"
-    failed+=("$name")
-  fi
+  (
+    verdict=ok
+    output=$("${@:2}" 2>&1) || verdict=FAILED
+    printf '%s\n' ${output:+"$output"} "$verdict: $1"
+    [ "$verdict" = ok ]
+  ) &
+  check_names[$!]="$1"
 }
 
 check_format() {
@@ -32,9 +32,13 @@ check_format() {
     echo "format: skipped, because clang-format 14 is not installed"
     return 0
   fi
+  # Starting clang-format costs more than formatting a file, so compare whole batches first.
   # shellcheck disable=SC2016 # the inner shell expands this
-  cxx_files | xargs -0 -r -n 1 -P "$(nproc)" sh -c \
-    'clang-format-14 "$1" | cmp -s - "$1" || { echo "$1: not formatted; run ./dev fmt"; exit 1; }' sh
+  cxx_files | xargs -0 -r -n 50 -P "$(nproc)" bash -c '
+    is_formatted() { clang-format-14 "$@" | cmp -s - <(cat "$@"); }
+    is_formatted "$@" && exit
+    for file; do is_formatted "$file" || echo "$file: not formatted; run ./dev fmt"; done
+    exit 1' bash
 }
 
 # Fails if a tracked file leaks local details: a configured package registry host, or the path of
@@ -72,5 +76,9 @@ check "Python formatting" ruff format --check
 check "Python lint" ruff check
 check "no local paths or registry hosts" check_machine_names
 check "shell scripts" check_shell
+failed=()
+for pid in "${!check_names[@]}"; do
+  wait "$pid" || failed+=("${check_names[pid]}")
+done
 [ "${#failed[@]}" = 0 ] || fail "checks failed: ${failed[*]}"
 say "all checks passed"
