@@ -13,7 +13,8 @@ flock 9 # tests run in parallel
 want="$(python3 -VV | cat - pyproject.toml README.md src/*/*.py "$requirements" | sha256sum)"
 if [ "$(cat "$environment/.installed" 2>/dev/null)" != "$want" ]; then
   python3 -m venv --clear "$environment" >&2
-  "$environment/bin/pip" install --quiet --disable-pip-version-check --no-compile . -r "$requirements" >&2
+  # Let pip compile the bytecode. With PYTHONDONTWRITEBYTECODE, every test process would otherwise compile it again.
+  "$environment/bin/pip" install --quiet --disable-pip-version-check . -r "$requirements" >&2
   printf '%s' "$want" >"$environment/.installed"
 fi
 echo "$environment/bin/python"
