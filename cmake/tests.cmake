@@ -131,6 +131,8 @@ set_source_files_properties(
 caucus_tests(actors caucus_test_main_caf OpenSSL::SSL)
 caucus_tests(redis caucus_test_main)
 caucus_tests(node caucus_test_main_caf nlohmann_json::nlohmann_json)
+# Start the slowest tests first. A new build directory has no recorded timings.
+set_tests_properties(actors storage PROPERTIES COST 100)
 foreach(name model cluster storage search backup)
   target_precompile_headers(${name}_test REUSE_FROM caucus_model)
 endforeach()
