@@ -140,9 +140,6 @@ private:
       "a connection must register with its own user's presence actor");
     logic_.up(session.session, services_->now(), session.is_active,
               session.again);
-    had_connection_ = true;
-    if (std::exchange(is_repeat_held_, false))
-      logic_.flush(services_->now());
     update_away_timer();
     publish();
   }
@@ -205,11 +202,7 @@ private:
 
   void repeat_status() {
     ++handled_;
-    // The previous leader may have announced `offline` without storing it, so
-    // an inherited status is repeated only after a connection confirms it.
-    is_repeat_held_
-      = !had_connection_ && logic_.shown().status != presence_status::offline;
-    if (is_repeat_held_)
+    if (logic_.hold_repeat())
       return;
     if (logic_.flush(services_->now()))
       save();
@@ -377,8 +370,6 @@ private:
   caf::disposable save_timer_;
   std::uint32_t refresh_cost_ = 0; // the estimated rate-limit cost of `refresh`
   std::uint64_t handled_ = 0;      // messages received from the shard
-  bool had_connection_ = false;    // since this actor started
-  bool is_repeat_held_ = false;    // until the first connection
 };
 
 } // namespace

@@ -55,6 +55,8 @@ public:
     // have changed it since this client's `hello`.
     if (!is_repeat && chosen_ != presence_status::online)
       announced_own_.reset();
+    if (std::exchange(is_repeat_held_, false))
+      flush(now);
   }
 
   void down(session_id session, unix_ms now) {
@@ -266,6 +268,14 @@ public:
     return !std::exchange(is_postponed_, true);
   }
 
+  /// Returns true if the caller must skip `flush`, which then runs on the first
+  /// connection. The previous leader may have announced `offline` without
+  /// storing it, so a connection must confirm an inherited status.
+  bool hold_repeat() {
+    is_repeat_held_ = !had_session_ && visible();
+    return is_repeat_held_;
+  }
+
   /// Returns true if a postponed change must now be stored. Otherwise marks the
   /// status for another announcement, because events may have been lost.
   bool flush(unix_ms now) {
@@ -317,6 +327,7 @@ private:
   bool saved_active_ = false;
   bool is_announcing_ = false;
   bool is_postponed_ = false;
+  bool is_repeat_held_ = false;
   bool is_expired_ = false;
   int choices_ = 0; // `choose_status` commands in flight
   int saves_ = 0;   // `set_last_seen` commands in flight

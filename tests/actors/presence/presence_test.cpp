@@ -1,3 +1,5 @@
+// Tests which presence changes are published and stored.
+#include "actors/presence/presence.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
 
 #include <doctest/doctest.h>
@@ -190,6 +192,26 @@ TEST_CASE_FIXTURE(with_friends,
     advance(limits::away_delay);
     CHECK(is_stored_active() == is_active);
     CHECK(heard_by("bob", "ann").back() == (is_active ? "online" : "away"));
+  }
+}
+
+TEST_CASE_FIXTURE(with_friends,
+                  "a new leader repeats a status only for a connected user") {
+  const frame::presence_row inherited{user_id{"ann"}, presence_status::online};
+  const auto presence
+    = keep(spawn_presence(system(), services, inherited, shard, log_term{1}));
+  tell(presence, caf::flush_atom_v);
+  run();
+  CHECK(heard_by("bob", "ann").empty());
+  SUBCASE("a node reports the user's connection") {
+    tell(presence, session_up{inherited.user, session_id{1}, {}, true});
+    run();
+    CHECK(heard_by("bob", "ann") == list{"online"});
+  }
+  SUBCASE("the grace period ends") {
+    tell(presence, caf::tick_atom_v);
+    run();
+    CHECK(heard_by("bob", "ann") == list{"offline"});
   }
 }
 
