@@ -249,16 +249,14 @@ private:
         if (services_.now() - newest->began_ms() < in_ms(deps_.rules.interval))
           note_problem({});
       }
-      auto claimed = read_claim(target);
+      const auto claimed = read_claim(target);
       const auto now = services_.now();
       const bool is_early
         = newest && leading_number(newest->name()) <= needed_after_;
-      // A claim outlives its backup, and must not postpone an early backup
-      // then.
-      if (is_early && claimed.at_ms <= newest->began_ms())
-        claimed = {};
-      const auto due = deps_.rules.find_due_time(
-        is_early ? std::nullopt : newest, claimed, node(), now);
+      const auto due
+        = is_early
+            ? deps_.rules.find_early_due_time(*newest, claimed, node(), now)
+            : deps_.rules.find_due_time(newest, claimed, node(), now);
       if (due > now)
         return due - now;
       if (run(deps_.target).is_complete) {

@@ -91,6 +91,15 @@ unix_ms policy::find_due_time(const std::optional<manifest>& newest,
   return due;
 }
 
+unix_ms policy::find_early_due_time(const manifest& newest,
+                                    const claim& claimed, node_id self,
+                                    unix_ms now) const {
+  // The claim file remains after its backup has finished.
+  if (claimed.at_ms <= newest.began_ms())
+    return 0;
+  return find_due_time(std::nullopt, claimed, self, now);
+}
+
 unix_ms policy::retry_ms(unsigned failures) const {
   return std::min(in_ms(interval), in_ms(limits::backup_retry)
                                      << std::min(failures - 1, 20U));

@@ -50,6 +50,12 @@ struct policy {
                                       const claim& claimed, node_id self,
                                       unix_ms now) const;
 
+  /// Like `find_due_time`, for a backup that is needed ahead of the schedule.
+  /// Only a backup in progress on another node delays an early backup.
+  [[nodiscard]] unix_ms find_early_due_time(const manifest& newest,
+                                            const claim& claimed, node_id self,
+                                            unix_ms now) const;
+
   /// The backoff after this many consecutive failed or incomplete backups.
   [[nodiscard]] unix_ms retry_ms(unsigned failures) const;
 };

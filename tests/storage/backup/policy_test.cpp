@@ -93,4 +93,16 @@ TEST_CASE("other nodes take over backups only if the last writer stays down") {
   CHECK(due() == 0);
 }
 
+TEST_CASE("an early backup waits only for another node's backup in progress") {
+  constexpr node_id self{0};
+  constexpr node_id other{1};
+  const manifest newest{.kept = {{"", hour}}, .writer = self};
+  const auto due = [&](claim claimed) {
+    return policy{}.find_early_due_time(newest, claimed, self, hour + 2);
+  };
+  CHECK(due({other, hour - 1}) == 0); // the claim of an older backup
+  CHECK(due({self, hour + 1}) == 0);
+  CHECK(due({other, hour + 1}) == hour + 1 + minute);
+}
+
 } // namespace caucus::backups::policy_test
