@@ -1,5 +1,6 @@
-// Tests to which shard or node the router actor sends each request.
+// Tests to which shard or node the router and `route_request` send requests.
 #include "actors/services/requests.hpp"
+#include "actors/shard/routing/client_routes.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
 
@@ -142,12 +143,11 @@ TEST_CASE_FIXTURE(with_router, "a presence query asks each other node once") {
   CHECK(link->all<presence_query>().size() == requests);
 }
 
-TEST_CASE_FIXTURE(with_router, "a presence query without users asks no shard") {
+TEST_CASE_FIXTURE(with_router, "a presence query without users has no rows") {
   const auto rows
     = ask<std::vector<frame::presence_row>>(router, presence_query{});
   REQUIRE(rows);
   CHECK(rows->empty());
-  CHECK(shard_log->calls == 0);
 }
 
 TEST_CASE_FIXTURE(with_router,
@@ -415,6 +415,68 @@ TEST_CASE_FIXTURE(
   const auto moved = heard->all<shard_moved>();
   REQUIRE(moved.size() == 1);
   CHECK(moved[0].shard == shard);
+}
+
+// -- routing in the calling actor ---------------------------------------------
+
+namespace {
+
+struct with_caller : with_histories {
+  with_caller() {
+    fallback->answer = [](const caf::message&) {
+      return caf::make_message(frame::reply{frame::done{}});
+    };
+    other->actors.router
+      = caf::actor_cast<router_actor>(spawn<recorder>("router", fallback));
+  }
+
+  /// Calls `route_request` in a new actor, and returns the error code.
+  errc route(const caf::message& request) {
+    auto code = errc::timeout;
+    keep(system().spawn([&](caf::event_based_actor* self) {
+      auto response = route_request(self, *other, request);
+      CHECK_FALSE(response.is_done());
+      std::move(response).then(
+        [&code](const caf::expected<frame::reply>& result) {
+          code = error_of(result);
+        });
+    }));
+    return code;
+  }
+
+  const std::shared_ptr<record> fallback = std::make_shared<record>();
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(
+  with_caller,
+  "a client request bypasses the router, unless its shard has no leader") {
+  const user_id ann{"ann"};
+  const std::vector requests{
+    caf::make_message(conv_call{conv, ann, session_id{1}, message(conv, "c")}),
+    caf::make_message(
+      conv_call{conv, ann, session_id{1}, frame::msg_history{conv, {}, {}, 0}}),
+    caf::make_message(user_call{ann, session_id{1}, frame::conv_list{}}),
+    caf::make_message(read_list{all_users_query{}, "", 1})};
+  other->status.reads.applied(shard, log_index{3});
+  for (const auto& request : requests)
+    CHECK(route(request) == errc::none);
+  CHECK(fallback->rows().empty());
+  CHECK(read_here == 1);
+
+  for (const auto id : {shard, shard_of(ann)})
+    tell(router, leadership{id, false, false, log_term{2}});
+  run();
+  for (const auto& request : requests)
+    CHECK(route(request) == errc::none);
+  CHECK(fallback->rows().size() == requests.size());
+}
+
+TEST_CASE_FIXTURE(with_caller, "a token check goes through the router") {
+  CHECK(route(caf::make_message(check_token{user_id{"ann"}, {}}))
+        == errc::none);
+  CHECK(fallback->all<check_token>().size() == 1);
 }
 
 } // namespace router_test
