@@ -298,7 +298,10 @@ struct meaning {
   }
 
   json operator()(const frame::presence_watch& request) const {
-    return watch(request);
+    auto result = watch(request);
+    if (!request.replaces.value().empty())
+      result["replaces"] = request.replaces.value();
+    return result;
   }
   json operator()(const frame::presence_unwatch& request) const {
     return watch(request);

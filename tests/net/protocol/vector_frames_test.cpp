@@ -175,6 +175,8 @@ frame::conv_summary summary(const json& from) {
     result.mentioned_by.push_back({user(mention, "from"), seq(mention)});
   if (from.contains("role"))
     result.role = role(from);
+  if (from.contains("has_pins"))
+    result.conv.pins = {result.conv.head};
   if (from.contains("last"))
     result.last = entry(from["last"]);
   return result;
@@ -263,6 +265,17 @@ user_row user_of(const json& from) {
   return result;
 }
 
+right_set rights_of(const json& from) {
+  right_set result{};
+  for (const auto& name : from.at("rights"))
+    result = result | find_right(name.get<std::string>()).value();
+  return result;
+}
+
+frame::author_profile author_of(const json& from) {
+  return {text(from, "name"), file_id{text(from, "avatar")}};
+}
+
 frame::event event_of(const json& from) {
   const auto ev = text(from, "ev");
   const auto ms = [&](const char* name) {
@@ -276,12 +289,8 @@ frame::event event_of(const json& from) {
   if (ev == "msg.appended")
     return frame::appended_event{conv(from), seq(from), number(from, "offset"),
                                  text(from, "text")};
-  if (ev == "rights.changed") {
-    frame::rights_event event;
-    for (const auto& name : from.at("rights"))
-      event.rights = event.rights | find_right(name.get<std::string>()).value();
-    return event;
-  }
+  if (ev == "rights.changed")
+    return frame::rights_event{.rights = rights_of(from)};
   if (ev == "block")
     return frame::block_event{user(from, "user"), from.at("on")};
   if (ev == "conv.preferences")
@@ -324,6 +333,8 @@ frame::member_page member_page(const json& from) {
     result.members.push_back(
       {{user(row, "user"), role(row), seq(row, "delivered"), seq(row, "read")},
        presence(row)});
+  if (from.contains("rights"))
+    result.rights = rights_of(from);
   return result;
 }
 
@@ -486,6 +497,8 @@ std::optional<frame::reply> directory_reply(const std::string& op,
                 text(card, "description"), file_id{text(card, "picture")}},
       text(from, "code")};
   }
+  if (from.contains("profiles_unchanged_ms"))
+    return frame::presence_list{{}, from.value("profiles_unchanged_ms", 0U)};
   if (op == "mention.list")
     return frame::mention_page{{}, text(from, "next")};
   if (op != "group.list")
@@ -583,7 +596,11 @@ TEST_CASE("events are encoded as the test vectors say") {
     if (vector.contains("body"))
       get<frame::entry_event>(event).entry.as<message_entry>()->body
         = vector["body"];
-    check(vector, encode_event(event));
+    if (const auto& value = vector["value"]; value.contains("author"))
+      check(vector, encode_event(conv(value), entry(value),
+                                 author_of(value["author"])));
+    else
+      check(vector, encode_event(event));
   }
 }
 

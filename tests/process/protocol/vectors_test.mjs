@@ -106,6 +106,7 @@ describe("the examples in tests/vectors", () => {
       "decided",
       "chosen",
       "remaining",
+      "author",
     ]);
     const ofInvites = ["code", "conv", "title", "expires", "max_uses"];
     const optionalIn = {
@@ -116,6 +117,9 @@ describe("the examples in tests/vectors", () => {
       "user.remove": ["removal"],
       "account.remove": ["removal"],
       "hook.create": ["path"],
+      "conv.info": ["has_pins"],
+      "conv.members": ["rights"],
+      "presence.watch": ["profiles_unchanged_ms"],
       "conv.bans": ["removed", "muted_until"],
       "link.preview": ["card", "code", "description", "picture"],
       sync: ["partial"],
