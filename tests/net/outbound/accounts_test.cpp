@@ -142,6 +142,8 @@ TEST_CASE("APNs requests share one token for a while") {
   CHECK(maker.make(phone, message, 1'000'000).headers[0] == first.headers[0]);
   const auto later = maker.make(phone, message, 3'000'000);
   CHECK(later.headers[0] != first.headers[0]);
+  // Concurrent pushers pass times that are slightly out of order.
+  CHECK(maker.make(phone, message, 2'999'000).headers[0] == later.headers[0]);
   // The clock was set back: Apple refuses a token from the future.
   CHECK(maker.make(phone, message, 2'000'000).headers[0] != later.headers[0]);
 }

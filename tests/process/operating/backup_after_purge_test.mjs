@@ -51,6 +51,7 @@ async function startWithBackup(t, size, isScheduled) {
   client.terminate();
   for (const one of cluster.nodes) await backUp(one); // also waits for each node's first scheduled backup
   const history = largeObjects();
+  assert(history.length > 0, "the backup has no large object to compare");
 
   async function checkIncrementalBackup(words) {
     await backUp(node);

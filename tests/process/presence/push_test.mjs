@@ -176,7 +176,7 @@ test("a push has the beginning of the text, unless its user or the operator hide
   assert.equal((await receiver.hears("no text", ({ seq }) => seq === 3, "text")).text, undefined);
 });
 
-test("a message to ten offline members takes at most four Raft log entries", async t => {
+test("a message to ten offline members takes at most four Raft log entries", async () => {
   const members = Array.from({ length: 10 }, (_, i) => `ten${i}`);
   for (const user of members) {
     await node.register(user);
@@ -187,8 +187,7 @@ test("a message to ten offline members takes at most four Raft log entries", asy
   await ann.send(conv, "hi");
   for (const name of members) await receiver.hears("the push", push => push.conv === conv, name);
   const entries = (await settledEntries(node)) - before;
-  t.diagnostic(`${entries} entries`);
-  assert(entries <= 4);
+  assert(entries > 0 && entries <= 4, `${entries} entries`);
 });
 
 test("a test notification reaches the device of a user who is active and busy", async () => {

@@ -141,6 +141,19 @@ struct purged_node : test::folder {
     db.reset();
     db = open_good();
   }
+  /// Restarts from the files that `kill -9` would leave.
+  void crash() {
+    const auto live = dir.path() / "db";
+    const auto saved = dir.path() / "crashed";
+    REQUIRE(db->log().sync().ok());
+    REQUIRE(db->handles().db->PauseBackgroundWork().ok());
+    std::filesystem::copy(live, saved);
+    REQUIRE(db->handles().db->ContinueBackgroundWork().ok());
+    db.reset();
+    std::filesystem::remove_all(live);
+    std::filesystem::rename(saved, live);
+    db = open_good();
+  }
   void flush() {
     REQUIRE(db->handles().db->Flush({}, db->handles().data).ok());
   }
@@ -415,6 +428,11 @@ TEST_CASE_FIXTURE(purged_node, "purging recent changes rewrites no history") {
     send(recent);
     commit(delete_message{group, ann, seq, id});
     restart();
+  }
+  SUBCASE("an edit before a crash") {
+    send(recent);
+    commit(edit_message{group, ann, seq, "{}", id, "edit"});
+    crash();
   }
   SUBCASE("the reaction to a deleted message") {
     send("{}");

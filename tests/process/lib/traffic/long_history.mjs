@@ -97,7 +97,7 @@ export class LongHistory {
     return [...new Set(this.groups.map(({ author }) => author))];
   }
 
-  /// Sends messages to the groups in turn, until it has sent `total` since `create`. Prints its progress.
+  /// Sends messages to the groups round-robin, until the groups hold `total` messages. Prints the progress.
   async growTo(node, total) {
     const target = Math.ceil(total / this.groups.length);
     const burst = Math.min(BURST_MAX, Math.ceil((target - this.#messagesPerGroup) / ROUNDS_MIN));
