@@ -34,7 +34,7 @@ export const atRest = node =>
 /// Runs `caucus admin` without a time limit, and rejects if it fails.
 export const admin = (...args) => promisify(execFile)(join(dirname(binary), "caucus"), ["admin", ...args]);
 
-/// Like `admin`, but returns the command's highest resident memory in bytes, up to its last 20 ms.
+/// Like `admin`, but returns the command's peak resident memory in bytes. May miss a peak in the last 20 ms.
 export async function adminPeakMemory(...args) {
   const command = admin(...args);
   let peak = 0;

@@ -308,7 +308,7 @@ private:
     };
     if (leader_ != replica_id{})
       add(node_of(leader_));
-    // A node outside the control group has only the leader's announcement.
+    // Outside the control group, `leader_` is unset: use the announced leader.
     if (const auto node = deps_.services->actors.leaders.server(control_shard);
         node && found.empty())
       add(*node);

@@ -34,7 +34,8 @@ shard_id shard_of_first(const std::vector<user_id>& users) {
   return users.empty() ? shard_id{} : shard_of(users.front());
 }
 
-/// The first recipient's pusher passes on the offers for other pushers.
+/// The first recipient's pusher receives the batch, and forwards the offers
+/// that belong to other pushers.
 shard_id shard_of_first(const std::vector<push_offer>& offers) {
   return offers.empty() ? shard_id{} : shard_of(offers.front().notice.user);
 }

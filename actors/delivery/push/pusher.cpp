@@ -19,7 +19,7 @@ namespace caucus {
 
 namespace {
 
-/// Processes two tables in its share of the led shards (decision 0111):
+/// Processes two tables in this pusher's shards (decision 0111):
 /// - `unpushed` lists conversations with new messages. For each, the pusher
 ///   offers notifications to the pushers that lead the members' shards.
 /// - `push` lists what to check for a user: one conversation, or all. A
