@@ -281,4 +281,19 @@ io_status purge_store::step(std::atomic<bool>& stop, progress& out) {
   return stop ? io_status{"this node is shutting down"} : run_->step(out);
 }
 
+io_status purge_store::merge_stale_list(shard_id shard,
+                                        std::size_t records_max) {
+  // With the lock held, no record is numbered but not yet written.
+  std::unique_lock lock{table_.mutex()};
+  const auto sequence = handles_.db->GetLatestSequenceNumber();
+  const auto drops = table_.drops(shard);
+  lock.unlock();
+  rocksdb::WriteBatch batch;
+  stale_list{handles_, shard}.merge(batch, sequence, records_max);
+  lock.lock();
+  if (batch.Count() == 0 || drops != table_.drops(shard))
+    return {};
+  return status_of(handles_.db->Write({}, &batch));
+}
+
 } // namespace caucus::storage

@@ -77,6 +77,10 @@ public:
   /// Whether the purge only waits for RocksDB to delete the replaced files.
   [[nodiscard]] bool awaits_deletion() const;
 
+  /// Bounds a shard's `stale_list`, which also grows while no purge is due.
+  /// Never call this between the steps of a purge.
+  io_status merge_stale_list(shard_id shard, std::size_t records_max);
+
 private:
   class run;
 

@@ -94,4 +94,18 @@ void stale_list::trim(rocksdb::WriteBatch& batch,
                     keys_.stale_rows(sequence));
 }
 
+void stale_list::merge(rocksdb::WriteBatch& batch, std::uint64_t sequence,
+                       std::size_t records_max) const {
+  std::size_t count = 0;
+  const auto status = visit_rows(
+    handles_, handles_.raft, keys_.stale_rows(0), keys_.stale_rows(sequence),
+    [&](std::string_view, std::string_view) { return ++count <= records_max; },
+    {.fill_cache = false});
+  if (!status.ok() || count <= records_max)
+    return;
+  trim(batch, sequence);
+  batch.Put(handles_.raft, keys_.stale_rows(0),
+            encode_stale_rows(read(sequence)));
+}
+
 } // namespace caucus::storage

@@ -36,6 +36,10 @@ public:
   [[nodiscard]] stale_rows read(std::uint64_t sequence) const;
   /// Deletes the records that `read` returns.
   void trim(rocksdb::WriteBatch& batch, std::uint64_t sequence) const;
+  /// Replaces these records with one record of bounded size, if there are more
+  /// than `records_max`.
+  void merge(rocksdb::WriteBatch& batch, std::uint64_t sequence,
+             std::size_t records_max) const;
 
 private:
   const rocks_handles& handles_;

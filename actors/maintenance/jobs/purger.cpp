@@ -35,6 +35,7 @@ private:
   /// shards stops growing. Shards share database files, so purging them
   /// together is much cheaper.
   pause prepare() {
+    merge_next_list();
     const auto tasks = store_->tasks();
     const auto before = std::exchange(ready_, {}).size();
     for (const auto& task : tasks)
@@ -56,6 +57,16 @@ private:
       self_->send(services_->actors.maintenance, purge_problem{});
     }
     return tasks.empty() ? limits::job_poll : limits::purge_poll;
+  }
+
+  /// Checks one shard's list of stale rows per minute, round-robin. A failed
+  /// merge leaves the list unchanged until the next round.
+  void merge_next_list() {
+    const auto minute = mono_now(self_) / in_ms(std::chrono::minutes{1});
+    if (std::exchange(merge_minute_, minute) != minute)
+      (void)store_->merge_stale_list(
+        shard_id{static_cast<std::uint16_t>(minute % limits::shard_count)},
+        limits::stale_spans_max);
   }
 
   pause take_step() {
@@ -104,6 +115,7 @@ private:
   storage::purge_store* store_;
   search::node_index* index_;
   std::vector<storage::purge_task> ready_;
+  std::int64_t merge_minute_ = 0;
   bool is_running_ = false;
   bool was_pinned_ = false;
 };

@@ -507,6 +507,33 @@ TEST_CASE_FIXTURE(purged_node, "a deletion during a purge stays on the list") {
   CHECK_FALSE(has(harmless));
 }
 
+TEST_CASE_FIXTURE(purged_node, "merging a long list loses no stale row") {
+  const auto records_after_merge = [this](std::size_t records_max) {
+    REQUIRE(db->purges().merge_stale_list(shard, records_max).ok());
+    const raft_keys keys{shard};
+    int count = 0;
+    const auto status = visit_rows(
+      db->handles(), db->handles().raft, keys.stale_rows(0),
+      keys.stale_rows(UINT64_MAX),
+      [&](std::string_view, std::string_view) { return ++count > 0; });
+    REQUIRE(status.ok());
+    return count;
+  };
+  compact();
+  commit(delete_message{group, ann, message_seq{2}, id});
+  commit(set_draft{group, ann, "a draft", 1});
+  CHECK(records_after_merge(10) > 1);
+  CHECK(records_after_merge(1) == 1);
+  delete_secret();
+  CHECK(records_after_merge(1) == 1);
+  restart();
+  CHECK(listed().keys.spans().empty()); // not the whole shard
+  purge();
+  CHECK_FALSE(has(secret));
+  CHECK_FALSE(has(harmless));
+  CHECK(records_after_merge(1) == 0);
+}
+
 TEST_CASE_FIXTURE(purged_node, "a new replica has nothing to purge") {
   const test::folder other;
   offline_store{*other.open_good()}.copy_shard(*db, shard);
