@@ -462,7 +462,10 @@ TEST_CASE_FIXTURE(deep_node, "a former name leaves all keys and the MANIFEST") {
   CHECK_FALSE(has("former about"));
   CHECK(manifest_name() != manifest);
   restart();
-  CHECK(has(harmless));
+  // RocksDB 9 now compacts level 5, so `has` could miss the replaced files.
+  const auto kept = db->state().messages(group, {}, message_seq{99}, 99, false);
+  REQUIRE(kept.size() == 42);
+  CHECK(kept[1].as<message_entry>()->body == harmless);
 }
 
 TEST_CASE_FIXTURE(deep_node, "an old message's edit rewrites only its level") {
