@@ -196,7 +196,9 @@ private:
   bool request_backups(const truncation_notice& notice) {
     bool is_in_flight = false;
     for (const auto& hold : holds_.all()) {
-      if (hold.number == 0 || !hold.covers(notice.shard, notice.through))
+      // A hold begins with the last entry that its backup already contains.
+      if (hold.number == 0 || !hold.covers(notice.shard, notice.through)
+          || hold.from[notice.shard.value()] == notice.through)
         continue;
       if (asked_.insert(hold.writer).second) {
         if (const auto link = services_->actors.links.find(hold.writer))

@@ -16,7 +16,9 @@ std::size_t saved_size_of(const log_entry& entry) {
 
 void log_holds::put(const log_hold& hold) {
   std::erase_if(holds_, [&hold](const log_hold& old) {
-    return old.destination == hold.destination
+    // A node has only one `--backup-to`, so an earlier value is obsolete.
+    const bool are_scheduled = old.number != 0 && hold.number != 0;
+    return (old.destination == hold.destination || are_scheduled)
            && (old.writer == hold.writer
                || std::ranges::count(hold.replaces, old.writer) > 0);
   });

@@ -81,6 +81,22 @@ test("scheduled backups stay incremental after a purge and a crash of all nodes"
   await checkIncrementalBackup(words);
 });
 
+test("a purge starts only one early backup, also after --backup-to has changed", async t => {
+  const { node, place, editAndPurge } = await startWithBackup(t, 1, true);
+  const moved = join(place, "moved");
+  for (let i = 0; i < 3; ++i) await succeeds(adminAt(node, "backup")); // the old backups have higher numbers
+  await node.stop();
+  node.args = node.args.with(node.args.indexOf("--backup-to") + 1, moved);
+  await node.up();
+  await succeeds(adminAt(node, "backup"));
+  const backups = () => readdirSync(moved, { recursive: true }).filter(path => path.includes("backups/"));
+  const before = backups().length;
+  await editAndPurge();
+  await until("the early backup", () => backups().length > before);
+  await succeeds(adminAt(node, "backup")); // runs after all early backups
+  assert.equal(backups().length, before + 2);
+});
+
 test("a purge finishes while a backup hangs, and the backup then continues", async t => {
   const { node, place, editAndPurge, checkIncrementalBackup } = await startWithBackup(t, 1, true);
   const frozen = join(place, "frozen");
