@@ -34,6 +34,10 @@ struct log_bounds {
 /// for a lagging follower while it makes progress, for at most `keep_time`,
 /// and for the next backup.
 ///
+/// A new replica must not replay a long log, because installing a snapshot is
+/// several times cheaper. The first entry is therefore dropped once the log
+/// outgrows one snapshot chunk, which makes Raft send a snapshot instead.
+///
 /// Entries loaded at startup have an unknown size and count as 0 bytes, so the
 /// log can temporarily reach twice its byte limit.
 class log_retention {
@@ -76,7 +80,8 @@ public:
   [[nodiscard]] bool due(log_index applied, log_index snapshot) const {
     return applied > snapshot
            && (applied.value() - snapshot.value() >= bounds_.every_entries
-               || bytes_above(snapshot.value()) >= bounds_.every_bytes);
+               || bytes_above(snapshot.value()) >= bounds_.every_bytes
+               || (snapshot == log_index{} && is_too_long_to_replay(applied)));
   }
 
   /// Returns how many Raft log entries to retain, counting back from the
@@ -88,7 +93,7 @@ public:
       = alone ? bounds_.trailing_entries_alone : bounds_.trailing_entries;
     const auto at = snapshot.value();
     const auto usual = first_within(at, count, bounds_.trailing_bytes);
-    auto first = usual;
+    auto first = usual == 1 && is_too_long_to_replay(snapshot) ? 2 : usual;
     if (held != log_index{}) {
       const auto limit
         = first_within(at, bounds_.backup_entries, bounds_.backup_bytes);
@@ -131,6 +136,10 @@ private:
   /// The Raft log's size is sampled once per this many bytes, so a 64 MiB log
   /// has 512 samples.
   static constexpr std::uint64_t mark_bytes = 128 * 1024;
+
+  [[nodiscard]] bool is_too_long_to_replay(log_index applied) const {
+    return applied.value() > 1 && bytes_ > limits::snapshot_chunk_bytes;
+  }
 
   /// Estimates the Raft log's size after `index`, starting from the last size
   /// sample at or below it, or otherwise from the first sample.

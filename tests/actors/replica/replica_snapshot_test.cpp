@@ -53,6 +53,19 @@ TEST_CASE("a new replica gets a snapshot if the log does not begin at 1") {
   CHECK(cluster.node(1).disk.fatal.lines->empty());
 }
 
+TEST_CASE("a new replica gets a snapshot instead of replaying a long log") {
+  replica_cluster cluster{2, 1};
+  const std::string large(limits::batch_bytes_max, 'x');
+  const auto count = 2 * limits::snapshot_chunk_bytes / large.size();
+  for (std::size_t n = 0; n < count; ++n)
+    REQUIRE(cluster.ask<apply_result>(cluster.replica(*cluster.leader()),
+                                      replica_cluster::user(n, large)));
+  REQUIRE(cluster.join(1));
+  cluster.advance(2s);
+  CHECK(cluster.chunks() > 0);
+  CHECK(has_all(cluster, 1, count));
+}
+
 TEST_CASE("a replica can restart from a received snapshot") {
   replica_cluster cluster{2, 1, short_log()};
   fill(cluster, 0, 100);
