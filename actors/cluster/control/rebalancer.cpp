@@ -236,7 +236,7 @@ private:
       return false;
     if (const auto to = cluster::successor(view(work), known);
         to != replica_id{} && node_of(to) == preferred)
-      transfer_leadership({work.seen.shard, work.seen.term}, to,
+      transfer_if_applied({work.seen.shard, work.seen.term}, to,
                           "another node is the preferred leader");
     return true;
   }
@@ -379,7 +379,7 @@ private:
         work.opened.clear();
         break;
       case step_kind::transfer:
-        transfer_leadership(
+        transfer_if_applied(
           here, step.to,
           "the shard placement has changed, or this node is draining");
         break;
@@ -437,6 +437,33 @@ private:
                 caf::infinite, std::move(request))
       .then(
         [this, where, node] { step_done(where, node); },
+        [this, where, node](const caf::error&) { step_failed(where, node); });
+  }
+
+  /// Starts a leadership transfer that is not urgent, unless the target still
+  /// has to apply many entries. A leader serves only after it has applied its
+  /// log, so the shard would be unavailable until then. The next poll retries.
+  void transfer_if_applied(group_term where, replica_id to,
+                           std::string_view why) {
+    const auto node = node_of(to);
+    const auto link = services_->actors.links.find(node);
+    if (link == nullptr || at(where.shard).awaited.contains(node))
+      return;
+    at(where.shard).awaited.insert(node);
+    self_->request(link, caf::infinite, read_status{where.shard})
+      .then(
+        [=, this, version = map_.version](const replica_status& target) {
+          auto* work = find(where);
+          if (work == nullptr)
+            return;
+          work->awaited.extract(node);
+          const auto backlog = target.commit.value() - target.applied.value();
+          if (backlog <= limits::raft_promotion_lag_max
+              && version == map_.version && may_lead(node)
+              && may_change_members(*work)
+              && !leaving_.has(where.shard, mono_now(self_)))
+            transfer_leadership(where, to, why);
+        },
         [this, where, node](const caf::error&) { step_failed(where, node); });
   }
 

@@ -67,7 +67,8 @@ public:
   replica_id copy;
   // Whether the other node has not received any Raft log entries yet.
   bool copies_slowly = false;
-  std::vector<node_id> given; // nodes that were given leadership
+  std::uint64_t unapplied = 0; // committed entries on the other node
+  std::vector<node_id> given;  // nodes that were given leadership
   rebalancer_actor rebalancer;
 
 private:
@@ -107,6 +108,7 @@ private:
     replica_status found;
     found.shard = shard;
     found.self = copy;
+    found.commit = log_index{unapplied};
     return caf::make_message(found);
   }
 
@@ -153,6 +155,23 @@ TEST_CASE_FIXTURE(
   copy = make_replica_id(there, 77);
   place({here});
   CHECK(copy != replica_id{});
+}
+
+TEST_CASE_FIXTURE(rebalancer_node,
+                  "a replica gets no leadership while it applies a backlog") {
+  tell(rebalancer, link_changed{there, boot_id{1}, true});
+  place({here, there});
+  unapplied = limits::raft_promotion_lag_max + 1;
+  SUBCASE("as the preferred leader") {
+    place({there, here});
+  }
+  SUBCASE("from a node that gives up the shard") {
+    place({there});
+  }
+  CHECK(given.empty());
+  unapplied = 0;
+  advance(limits::leader_settle);
+  CHECK_FALSE(given.empty());
 }
 
 TEST_CASE_FIXTURE(rebalancer_node,
