@@ -314,6 +314,10 @@ TEST_CASE(
   const auto leader = cluster.leader();
   REQUIRE(leader.has_value());
   const auto away = (*leader + 1) % 3;
+  // A follower without any data would get a snapshot, like a new replica.
+  REQUIRE(cluster.ask<apply_result>(cluster.replica(*leader),
+                                    replica_cluster::user(60)));
+  cluster.advance(1s);
   cluster.stop(away);
   const std::string large(100'000, 'x');
   for (std::size_t n = 0; n < 60; ++n)
@@ -326,7 +330,7 @@ TEST_CASE(
   const auto reads = cluster.node(*leader).disk.log->reads;
   CHECK(reads >= 5);
   CHECK(reads <= 12);
-  CHECK_FALSE(cluster.node(away).disk.load(replica_cluster::shard).snapshot);
+  CHECK(cluster.chunks() == 0);
 }
 
 TEST_CASE("an idle group sends only heartbeats and their answers") {
