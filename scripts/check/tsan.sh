@@ -16,7 +16,7 @@ say "three nodes with the thread sanitizer"
 use_node
 install_npm_packages "$root/tests/process"
 TSAN_OPTIONS="ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1"
-TSAN_OPTIONS+=":suppressions='$root/scripts/check/tsan_suppressions.txt'"
+TSAN_OPTIONS+=$(printf ':suppressions="%s"' "$root/scripts/check/tsan_suppressions.txt")
 CAUCUSD="$root/build/tsan/caucusd"
 export TSAN_OPTIONS CAUCUSD TEST_CORES=8 # for several appliers and pushers
 (cd "$root/tests/process" && timeout --foreground 600 "${fixed[@]}" node \
