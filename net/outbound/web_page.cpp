@@ -24,36 +24,85 @@ constexpr std::size_t page_value_bytes_max = 4096;
 /// of exceeding it.
 constexpr int page_depth_max = 512;
 
-/// Maps a charset label to a converter as browsers do
-/// (https://encoding.spec.whatwg.org). This is an allowlist, because obscure
-/// converters have had buffer overflows. Empty for UTF-8 and unknown labels.
-std::string find_converter(const std::string& label) {
-  static const std::map<std::string_view, std::string_view> converters{
-    {"shift_jis", "windows-31j"},
-    {"shift-jis", "windows-31j"},
-    {"sjis", "windows-31j"},
-    {"x-sjis", "windows-31j"},
-    {"windows-31j", "windows-31j"},
-    {"euc-jp", "euc-jp"},
-    {"gb2312", "gb18030"},
-    {"gbk", "gb18030"},
-    {"gb18030", "gb18030"},
-    {"big5", "big5"},
-    {"euc-kr", "cp949"},
-    {"ks_c_5601-1987", "cp949"},
-    {"koi8-r", "koi8-r"},
-    {"koi8-u", "koi8-u"},
-    {"tis-620", "windows-874"},
-    {"windows-874", "windows-874"},
-    {"iso-8859-1", "windows-1252"},
-    {"latin1", "windows-1252"}};
-  if (const auto found = converters.find(label); found != converters.end())
-    return std::string{found->second};
-  for (const std::string_view family : {"windows-125", "iso-8859-"})
-    if (label.starts_with(family)
-        && parse_number<std::uint8_t>(label.substr(family.size())))
-      return label;
+/// The encodings of the WHATWG Encoding Standard (section 4.2), as pairs
+/// of a converter and its other labels, in the form of `simplify_label`. This
+/// is an allowlist, because obscure converters have had buffer overflows. ASCII
+/// is omitted, because many pages that declare ASCII contain UTF-8.
+constexpr std::pair<std::string_view, std::string_view> converters[]{
+  {"utf-8", "unicode11utf8 unicode20utf8 xunicode20utf8"},
+  {"ibm866", "866 cp866 csibm866"},
+  {"iso-8859-2", "csisolatin2 isoir101 l2 latin2"},
+  {"iso-8859-3", "csisolatin3 isoir109 l3 latin3"},
+  {"iso-8859-4", "csisolatin4 isoir110 l4 latin4"},
+  {"iso-8859-5", "csisolatincyrillic cyrillic isoir144"},
+  {"iso-8859-6", "arabic asmo708 csiso88596e csiso88596i csisolatinarabic "
+                 "ecma114 iso88596e iso88596i isoir127"},
+  {"iso-8859-7", "csisolatingreek ecma118 elot928 greek greek8 isoir126 "
+                 "suneugreek"},
+  {"iso-8859-8", "csiso88598e csiso88598i csisolatinhebrew hebrew iso88598e "
+                 "iso88598i isoir138 logical visual"},
+  {"iso-8859-10", "csisolatin6 isoir157 l6 latin6"},
+  {"iso-8859-13", ""},
+  {"iso-8859-14", ""},
+  {"iso-8859-15", "csisolatin9 l9"},
+  {"iso-8859-16", ""},
+  {"koi8-r", "cskoi8r koi koi8"},
+  {"koi8-u", "koi8ru"},
+  {"macintosh", "csmacintosh mac xmacroman"},
+  {"mac-cyrillic", "xmaccyrillic xmacukrainian"},
+  {"windows-874", "dos874 iso885911 tis620"},
+  {"windows-1250", "cp1250 xcp1250"},
+  {"windows-1251", "cp1251 xcp1251"},
+  {"windows-1252", "cp1252 cp819 csisolatin1 ibm819 iso88591 isoir100 l1 "
+                   "latin1 xcp1252"},
+  {"windows-1253", "cp1253 xcp1253"},
+  {"windows-1254", "cp1254 csisolatin5 iso88599 isoir148 l5 latin5 xcp1254"},
+  {"windows-1255", "cp1255 xcp1255"},
+  {"windows-1256", "cp1256 xcp1256"},
+  {"windows-1257", "cp1257 xcp1257"},
+  {"windows-1258", "cp1258 xcp1258"},
+  {"gb18030", "chinese csgb2312 csiso58gb231280 gb2312 gb231280 gbk isoir58 "
+              "xgbk"},
+  {"big5", "big5hkscs cnbig5 csbig5 xxbig5"},
+  {"euc-jp", "cseucpkdfmtjapanese xeucjp"},
+  {"iso-2022-jp", "csiso2022jp"},
+  {"windows-31j", "csshiftjis ms932 mskanji shiftjis sjis xsjis"},
+  {"cp949", "cseuckr csksc56011987 euckr isoir149 korean ksc5601 ksc56011987 "
+            "ksc56011989 windows949"}};
+
+/// Removes separators and the year: `iso_8859-2:1987` yields `iso88592`.
+std::string simplify_label(std::string_view label) {
+  std::string result{trimmed(take_part(label, ':'))};
+  std::erase_if(result, [](char c) { return c == '-' || c == '_'; });
+  return result;
+}
+
+/// Maps a lowercase charset label to a converter. Empty for unknown labels.
+std::string find_converter(std::string_view label) {
+  const auto wanted = simplify_label(label);
+  for (auto [converter, labels] : converters) {
+    auto matches = simplify_label(converter) == wanted;
+    while (!matches && !labels.empty())
+      matches = take_part(labels, ' ') == wanted;
+    if (matches)
+      return std::string{converter};
+  }
   return {};
+}
+
+/// Chooses the converter for a page that declares no known charset. Legacy text
+/// is rarely valid UTF-8, but a UTF-8 page can be truncated or have stray
+/// bytes.
+std::string guess_converter(std::string_view html) {
+  std::size_t valid = 0;
+  std::size_t invalid = 0;
+  while (!html.empty()) {
+    const auto piece = first_piece(html);
+    valid += piece.whole && piece.size > 1;
+    invalid += !piece.whole;
+    html.remove_prefix(piece.size);
+  }
+  return invalid > valid ? "windows-1252" : "utf-8";
 }
 
 /// Extracts the charset: `text/html; charset="UTF-8"` yields `utf-8`.
@@ -200,20 +249,39 @@ private:
   bool is_in_svg_ = false;
 };
 
+/// Removes a byte order mark, and returns its converter. Empty if there is
+/// none.
+std::string take_byte_order_mark(std::string_view& html) {
+  constexpr std::pair<std::string_view, std::string_view> marks[]{
+    {"\xef\xbb\xbf", "utf-8"},
+    {"\xff\xfe", "utf-16le"},
+    {"\xfe\xff", "utf-16be"}};
+  for (const auto& [mark, converter] : marks)
+    if (html.starts_with(mark)) {
+      html.remove_prefix(mark.size());
+      return std::string{converter};
+    }
+  return {};
+}
+
+/// Determines the encoding in the order of the HTML standard
+/// (section 13.2.3.2).
 page_reader::values read_in_own_charset(std::string_view html,
                                         std::string_view content_type) {
-  constexpr std::string_view utf8_mark = "\xef\xbb\xbf";
   constexpr std::size_t charset_search_bytes = 4096;
-  const auto deadline = thread_cpu_time() + limits::link_parse_time;
-  auto charset = charset_in(content_type);
-  if (html.starts_with(utf8_mark)) {
-    html.remove_prefix(utf8_mark.size());
-    charset = "utf-8";
-  }
-  if (charset.empty())
-    charset = page_reader::read(html.substr(0, charset_search_bytes),
-                                "iso-8859-1", deadline)["charset"];
-  if (const auto converter = find_converter(charset); !converter.empty())
+  const auto make_deadline
+    = [] { return thread_cpu_time() + limits::link_parse_time; };
+  auto converter = take_byte_order_mark(html);
+  if (converter.empty())
+    converter = find_converter(charset_in(content_type));
+  if (converter.empty())
+    converter = find_converter(
+      page_reader::read(html.substr(0, charset_search_bytes), "iso-8859-1",
+                        make_deadline())["charset"]);
+  if (converter.empty())
+    converter = guess_converter(html);
+  const auto deadline = make_deadline();
+  if (converter != "utf-8")
     return page_reader::read(html, converter, deadline);
   // After an invalid UTF-8 sequence, libxml2 would read the rest as Latin-1.
   return valid_utf8(html)

@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <array>
 #include <ctime>
 
 namespace web_page_test {
@@ -63,6 +64,38 @@ TEST_CASE("the charset comes from the BOM, the header or the page") {
         == "é");
   CHECK(title_of("\xef\xbb\xbf<title>é", "text/html;charset=latin1") == "é");
   CHECK(title_of("<meta charset=utf-7><title>\xff +AGE- é") == "� +AGE- é");
+}
+
+TEST_CASE("the labels of the Encoding Standard select their charset") {
+  for (const auto& [label, bytes, title] :
+       {std::array<std::string, 3>{"cp1251", "\xc4\xe0", "Да"},
+        {" X-CP1251 ", "\xc4\xe0", "Да"},
+        {"866", "\x84\xa0", "Да"},
+        {"x-mac-cyrillic", "\x84\xe0", "Да"},
+        {"ISO_8859-2:1987", "\xb3", "ł"},
+        {"iso-8859-9", "\x93\xfd", "“ı"},
+        {"iso-8859-8-i", "\xe0", "א"},
+        {"mac", "\x8e", "é"},
+        {"ms_kanji", "\x93\xfa", "日"},
+        {"csiso2022jp", "\x1b$BF|\x1b(B", "日"},
+        {"korean", "\xc7\xd1", "한"}})
+    CHECK(title_of("<meta charset='" + label + "'><title>" + bytes + "</title>",
+                   "text/html; charset=unknown")
+          == title);
+}
+
+TEST_CASE("a byte order mark selects UTF-16") {
+  std::string html = "\xff\xfe";
+  for (const auto c : std::string_view{"<title>\xe9</title>"})
+    html += {c, '\0'};
+  CHECK(title_of(html) == "é");
+}
+
+TEST_CASE("an undeclared charset is UTF-8 or Windows-1252") {
+  CHECK(title_of("<title>Caf\xe9 \x96 5 \x80</title>") == "Café – 5 €");
+  CHECK(title_of("<title>Caf\xe9</title>\x81", "text/html;charset=ascii")
+        == "Café");
+  CHECK(title_of("<title>Café</title>\xe2\x82") == "Café");
 }
 
 TEST_CASE("a title is one short line without direction overrides") {
