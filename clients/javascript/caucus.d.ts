@@ -308,8 +308,8 @@ export class CaucusClient<B extends object = Body> {
       thread_only?: boolean;
       mentions_all?: "here" | "everyone";
       files?: FileRef[];
-      /** The result of `previewLink`, or just its `code`. */
-      link_preview?: string | Answer<"link.preview">;
+      /** The result of `previewLink`, its `code`, or its promise, for which the message waits up to 3 s. */
+      link_preview?: string | Answer<"link.preview"> | Promise<Answer<"link.preview"> | undefined>;
     },
   ): Promise<Ack>;
   /**

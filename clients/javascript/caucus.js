@@ -362,6 +362,7 @@ export class CaucusClient extends BatchCommands {
     const files = [...(options.files ?? [])];
     checkedFields({ conv });
     const cid = options.cid ?? randomId();
+    const isPreviewPending = typeof options.link_preview?.then === "function";
     // Deep-copy the message, so that it is unaffected if the caller mutates `body` later.
     const entry = JSON.parse(
       toJson({
@@ -373,7 +374,7 @@ export class CaucusClient extends BatchCommands {
         reply_to_id: options.reply_to_id,
         thread_only: options.thread_only || undefined,
         mentions_all: options.mentions_all,
-        link_preview: options.link_preview,
+        link_preview: isPreviewPending ? undefined : options.link_preview,
         buttons: (options.actions || options.once || options.for) && {
           actions: options.actions,
           once: options.once,
@@ -387,6 +388,7 @@ export class CaucusClient extends BatchCommands {
       at: this.#timers.now(),
       hasChosenCid: cid === options.cid,
     });
+    if (isPreviewPending) this.#sender.awaitPreview(this.outbox.get(cid, conv), options.link_preview);
     this.emit("outbox", { conv, cid });
     return promise;
   }

@@ -116,6 +116,8 @@ export class Tray {
     const { attachments, hasFailed, ...fields } = batch;
     batch.isKept = await this.#store.waitingFiles.keep({
       ...fields,
+      // IndexedDB cannot store the promise of a link preview that is still loading.
+      message: batch.message.link_preview?.then ? { ...batch.message, link_preview: undefined } : batch.message,
       composerId: this.#composerId,
       sources: attachments.map(({ source }) => source),
     });

@@ -65,10 +65,18 @@ function findFirstLink(text) {
   return url?.includes(".") && !url.startsWith(`${location.origin}/`) ? url : undefined;
 }
 
+/** Resolves with the `link.preview` response for a draft, if any. Errors are ignored, because many links have no preview. */
+export async function fetchPreview({ conv, text }, store) {
+  const url = findFirstLink(text);
+  if (!url || !store.may("link_preview") || !store.client.knows("link.preview")) return undefined;
+  const answer = await store.client.previewLink(conv, url).catch(() => {});
+  return answer?.card && answer;
+}
+
 class DraftCard {
   #bar;
   #store;
-  #draft = {}; // {conv, key, text, url}
+  #draft = {}; // {conv, key, text, url, fetching, isSent}
   #timer;
   #answer; // the `link.preview` response that is currently shown
   #removed = new Map(); // draft key -> URL whose preview the user dismissed
@@ -90,15 +98,16 @@ class DraftCard {
     this.#drop();
     const draft = (this.#draft = { conv, key, text, url });
     const isTyped = key === before.key && text.length - before.text.length < 4;
-    if (url && url !== this.#removed.get(key) && this.#store.may("link_preview"))
-      this.#timer = setTimeout(() => this.#fetch(draft), isTyped ? TYPING_PAUSE_MS : 0);
+    if (this.#wantsPreview(draft)) this.#timer = setTimeout(() => this.#fetch(draft), isTyped ? TYPING_PAUSE_MS : 0);
   }
 
-  /** Fetches the preview. Errors are ignored, because many links have none. */
+  #wantsPreview({ key, url }) {
+    return url && url !== this.#removed.get(key);
+  }
+
   async #fetch(draft) {
-    const { client } = this.#store;
-    const answer = client.knows("link.preview") && (await client.previewLink(draft.conv, draft.url).catch(() => {}));
-    if (!answer?.card) return;
+    const answer = await (draft.fetching = fetchPreview(draft, this.#store));
+    if (!answer || draft.isSent) return;
     if (draft !== this.#draft) return this.#deletePicture(answer);
     this.#answer = answer;
     this.#bar.replaceChildren(
@@ -115,7 +124,10 @@ class DraftCard {
 
   #take() {
     this.update();
-    const answer = this.#answer;
+    const draft = Object.assign(this.#draft, { isSent: true });
+    const answer = this.#wantsPreview(draft)
+      ? (this.#answer ?? draft.fetching ?? fetchPreview(draft, this.#store))
+      : undefined;
     this.#answer = undefined;
     this.#drop();
     this.#draft = {};

@@ -18,11 +18,16 @@ export function linkCardOf(message, store, oldRow) {
   return box;
 }
 
-/**
- * Shows the link preview for `draft` ({conv, key, text}) in the element `bar`. Once the module has loaded,
- * `bar.takeCard()` returns the message's `link_preview` option.
- */
+const mayHaveLink = ({ text }) => /:\/\/|www\./.test(text);
+
+/** Shows the link preview for `draft` ({conv, key, text}) in the element `bar`. */
 export function followDraft(bar, store, draft) {
   bar.draft = draft;
-  if (bar.takeCard || /:\/\/|www\./.test(draft.text)) load(({ updateBar }) => updateBar(bar, store));
+  if (bar.takeCard || mayHaveLink(draft)) load(({ updateBar }) => updateBar(bar, store));
+}
+
+/** Returns the `link_preview` option for the draft that is being sent. It is a promise if the preview is still loading. */
+export function takePreview({ draft, takeCard }, store) {
+  if (takeCard) return takeCard();
+  if (mayHaveLink(draft)) return load(({ fetchPreview }) => fetchPreview(draft, store));
 }

@@ -8,7 +8,7 @@ import { EmojiPicker } from "../emoji/picker.js";
 import { acceptFiles, fileInput, knowsUploads } from "../files/sources.js";
 import { Tray } from "../files/tray.js";
 import { t, tn } from "../i18n/i18n.js";
-import { followDraft } from "../link_previews/loader.js";
+import { followDraft, takePreview } from "../link_previews/loader.js";
 import { mentionSource } from "../people/mention_source.js";
 import { quoteOf } from "../reading/quote.js";
 import { h, icon, iconButton } from "../ui/dom.js";
@@ -373,7 +373,7 @@ export class Composer {
     const sender = this.#tray.hasFiles ? this.#tray : this.#store;
     sender.send(text, this.#replyTo ?? this.#findThreadMessage(), {
       thread_only: !this.alsoToConversationRow.hidden && !this.alsoToConversation.checked,
-      link_preview: this.cardBar.takeCard?.(),
+      link_preview: takePreview(this.cardBar, this.#store),
     });
     this.alsoToConversation.checked = false;
     this.#replyTo = undefined;

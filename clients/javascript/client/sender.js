@@ -16,6 +16,8 @@ const AGE_MAX_MS = 6 * 24 * 3600 * 1000;
 /** A message that was in flight during this many disconnects may be causing them, so others are sent first. */
 const LOSSES_MAX = 2;
 const APART_MS = 300;
+/** After waiting this long for its link preview, a message is sent without it. */
+const PREVIEW_WAIT_MS = 3000;
 
 export class Sender {
   #outbox;
@@ -54,11 +56,24 @@ export class Sender {
     this.pump(entry.conv);
   }
 
+  /** Delays a queued message until `preview`, a promise of a `link.preview` response, settles or times out. */
+  async awaitPreview(entry, preview) {
+    let timer;
+    entry.awaitsPreview = true;
+    entry.link_preview = await new Promise(resolve => {
+      timer = this.#timers.set(resolve, PREVIEW_WAIT_MS);
+      preview.then(resolve, () => resolve());
+    });
+    this.#timers.clear(timer);
+    entry.awaitsPreview = false;
+    this.pump(entry.conv);
+  }
+
   async pump(conv) {
     // After a permanent connection failure, attempt the send anyway, so that the message fails with that error.
     const { online, failure } = this.#socket;
     const entry = online || failure ? this.#outbox.next(conv) : null;
-    if (!entry) return;
+    if (!entry || entry.awaitsPreview) return;
     const { cid } = entry;
     this.#outbox.setState(entry, "sending");
     try {

@@ -344,3 +344,26 @@ describe("a message that is sent", () => {
     assert.deepEqual(kept, []);
   });
 });
+
+describe("a message whose link preview is still loading", () => {
+  it("waits for it in order, but not for a preview that fails or takes too long", async () => {
+    const node = oneConversation();
+    const { client, timers } = await connected(node);
+    const sent = [];
+    node.intercept = ({ op, body, link_preview }) => {
+      if (op === "msg.send") sent.push([body.text, link_preview]);
+    };
+    const send = (text, link_preview) => client.send("c", { text }, undefined, { link_preview });
+    send("slow", new Promise(resolve => timers.set(() => resolve({ code: "signed" }), 600)));
+    send("failed", Promise.reject(new Error("no preview")));
+    send("hung", new Promise(() => {}));
+    await timers.advance(599);
+    assert.deepEqual([sent, client.outbox.of("c").length], [[], 3]);
+    await timers.advance(3000);
+    assert.deepEqual(sent, [
+      ["slow", "signed"],
+      ["failed", undefined],
+      ["hung", undefined],
+    ]);
+  });
+});

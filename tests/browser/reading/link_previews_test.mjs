@@ -71,6 +71,20 @@ withNode(
       await club.close();
     });
 
+    it("a message that is sent before its preview has loaded gets the preview", { timeout: LIMIT_MS }, async () => {
+      const club = await GroupScene.found(scene);
+      const anna = await club.arrive();
+      const requested = new Promise(resolve => {
+        sites.pages["/slow"] = resolve;
+      });
+      await anna.page.locator("#composer").fill("http://chess.test/slow");
+      await anna.page.keyboard.press("Enter");
+      article({ title: "Slow" })(await requested);
+      await anna.page.locator(".message[data-seq] .link-card").getByText("Slow").waitFor();
+      assert.equal(await anna.page.locator(".composer .link-card").count(), 0);
+      await club.close();
+    });
+
     it("a preview's site name cannot be spoofed by a redirect or by another link", { timeout: LIMIT_MS }, async () => {
       const club = await GroupScene.found(scene);
       const { page } = await club.arrive();
