@@ -32,6 +32,42 @@ bool is_part_of_id(char byte) {
   return valid_user_id({&byte, 1}) || byte == '.';
 }
 
+/// Whether the text around an @name makes the name part of a longer token, such
+/// as `--scope=@here`, `@here/maps-api` or `@here\_x` (escaped Markdown).
+bool is_inside_token(std::string_view before, std::string_view after) {
+  if (before.size() > 1 && is_letter_or_digit(before[before.size() - 2])
+      && std::string_view{".|+=-"}.find(before.back()) != before.npos)
+    return true;
+  if (after.starts_with('\\')) {
+    after.remove_prefix(after.starts_with("\\_") ? 2 : 1);
+    return !after.empty() && is_letter_or_digit(after.front());
+  }
+  return after.starts_with('/') && !after.starts_with("/@");
+}
+
+/// Whether an @name continues like `@All()` or `@here:registry`. Users also
+/// address each other in this way, so only group-wide mentions are ruled out.
+bool continues_like_code(std::string_view after) {
+  return after.starts_with('(')
+         || (after.size() > 1 && after[0] == ':'
+             && is_letter_or_digit(after[1]));
+}
+
+/// Returns the position after the URL whose scheme ends at `colon`, or after
+/// the colon if there is no URL. Chinese and Japanese text also ends a URL.
+std::size_t skip_url(std::string_view text, std::size_t colon) {
+  const auto ends_url = [](char byte) {
+    const auto value = static_cast<unsigned char>(byte);
+    return value <= ' ' || value >= 0xE3 || byte == ')' || byte == '>'
+           || byte == '`';
+  };
+  auto end = colon + 1;
+  if (text.substr(end).starts_with("//"))
+    while (end < text.size() && !ends_url(text[end]))
+      ++end;
+  return end;
+}
+
 void add_typed_name(typed_mentions& found, std::string_view name) {
   while (!name.empty() && !is_letter_or_digit(name.back()))
     name.remove_suffix(1); // trailing punctuation
@@ -47,12 +83,21 @@ void add_typed_name(typed_mentions& found, std::string_view name) {
 }
 
 /// Returns the position after the Markdown code opened by the backtick at
-/// `start`. Only fenced code blocks may span lines.
-std::size_t skip_code(std::string_view text, std::size_t start) {
+/// `start`. Only fenced code blocks may span lines. If `is_strict`, an unclosed
+/// code block extends to the end of the text.
+std::size_t skip_code(std::string_view text, std::size_t start,
+                      bool is_strict) {
   const auto signs = std::min(text.find_first_not_of('`', start), text.size());
   const auto fence
     = text.substr(start, std::min<std::size_t>(signs - start, 3));
   const auto end = text.find(fence, signs);
+  if (is_strict && end == text.npos && fence.size() == 3) {
+    const auto rest
+      = text.substr(signs); // an optional language tag comes first
+    const auto tag_end = std::ranges::find_if_not(rest, is_letter_or_digit);
+    if (tag_end != rest.end() && *tag_end == '\n')
+      return text.size();
+  }
   const bool is_code
     = end != text.npos
       && (fence.size() == 3
@@ -86,19 +131,29 @@ author_list unread_mentions(const conversation_row& conv,
   return mentions;
 }
 
-typed_mentions find_mentions(std::string_view text) {
+typed_mentions find_mentions(std::string_view text, version_number version) {
+  const bool is_strict = version >= version_1_1;
+  const std::string_view signs = is_strict ? "@`:" : "@`";
   typed_mentions found;
-  for (std::size_t at = 0; (at = text.find_first_of("@`", at)) != text.npos;) {
-    if (text[at] == '`') {
-      at = skip_code(text, at);
+  for (std::size_t at = 0; (at = text.find_first_of(signs, at)) != text.npos;) {
+    if (text[at] != '@') {
+      at
+        = text[at] == '`' ? skip_code(text, at, is_strict) : skip_url(text, at);
       continue;
     }
     const auto start = at++;
     while (at < text.size() && is_part_of_id(text[at]))
       ++at;
-    if (may_precede_mention(text.substr(0, start))
-        && (at == text.size() || !starts_accented_letter(text[at])))
-      add_typed_name(found, text.substr(start + 1, at - start - 1));
+    const auto before = text.substr(0, start);
+    const auto after = text.substr(at);
+    if (!may_precede_mention(before)
+        || (!after.empty() && starts_accented_letter(after.front()))
+        || (is_strict && is_inside_token(before, after)))
+      continue;
+    const auto scope = found.all;
+    add_typed_name(found, text.substr(start + 1, at - start - 1));
+    if (is_strict && continues_like_code(after))
+      found.all = scope;
   }
   return found;
 }

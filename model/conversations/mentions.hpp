@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/conversations/entry.hpp"
+#include "model/version.hpp"
 
 namespace caucus {
 
@@ -19,9 +20,11 @@ struct typed_mentions {
   std::optional<mention_scope> all{};
 };
 
-/// Extracts @mentions, ignoring code, URLs and email addresses. The web client
-/// implements the same rules in web/ui/mentions.js. The state machine calls
-/// this function, so changing its behaviour requires a new cluster version.
-[[nodiscard]] typed_mentions find_mentions(std::string_view text);
+/// Extracts @mentions, ignoring code, URLs, email addresses and package names.
+/// The web client implements the same rules in web/ui/mentions.js. The state
+/// machine calls this function, so changing its behaviour requires a new
+/// cluster version.
+[[nodiscard]] typed_mentions find_mentions(std::string_view text,
+                                           version_number version);
 
 } // namespace caucus

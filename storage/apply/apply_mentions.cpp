@@ -32,10 +32,10 @@ std::set<user_id> find_mentioned(const conv_entry& entry) {
   return users;
 }
 
-typed_mentions find_in_body(std::string_view body) {
+typed_mentions find_in_body(std::string_view body, version_number version) {
   if (body.find('@') == body.npos) // most messages need no parsing
     return {};
-  return find_mentions(json_view::parse(body)["text"].text());
+  return find_mentions(json_view::parse(body)["text"].text(), version);
 }
 
 /// Builds the record of an unread mention or reply. `cause` is the seq of the
@@ -199,8 +199,8 @@ std::uint32_t state_machine::take_text_mentions(const conv_id& conv,
                                                 std::string_view old_body) {
   if (which == text_mentions::none)
     return 0;
-  const auto before = find_in_body(old_body);
-  const auto after = find_in_body(message.body);
+  const auto before = find_in_body(old_body, version_);
+  const auto after = find_in_body(message.body, version_);
   if (before.all != after.all && (which == text_mentions::all || !after.all))
     message.mentions_all = after.all;
   auto lost = resolve_mentions(conv, before.users);

@@ -21,7 +21,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   for (const auto& body : payload.bodies)
     if (!valid_utf8(body) || body.size() > caucus::limits::body_bytes_max)
       std::abort();
-  for (const auto& user : find_mentions(json).users)
+  for (const auto& user : find_mentions(json, newest_version).users)
     if (!valid_user_id(user.value()))
       std::abort();
   return 0;

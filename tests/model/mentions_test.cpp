@@ -14,7 +14,7 @@ namespace {
 
 std::string names_in(std::string_view text) {
   std::string names;
-  for (const auto& user : find_mentions(text).users)
+  for (const auto& user : find_mentions(text, newest_version).users)
     names += user.value() + ' ';
   return names;
 }
@@ -31,7 +31,21 @@ TEST_CASE("each user after an @ is mentioned once") {
 TEST_CASE("e-mail addresses and code contain no mentions") {
   CHECK(names_in("a@b.c, é@b, @anné, @ , @/ https://x.org/@ann").empty());
   CHECK(names_in("`@ann` ```\n@bob\n```").empty());
-  CHECK(!find_mentions("`@everyone`").all);
+  CHECK(!find_mentions("`@everyone`", newest_version).all);
+}
+
+TEST_CASE("package names and URLs contain no mentions from release 1.1 on") {
+  for (const std::string text :
+       {"npm i @here/maps-api", "@all/*", "--scope=@here", "@here\\_x",
+        "@All()", "```sh\n@here", "@here:registry=x", "https://x.org/?@here",
+        "https://x.org/#@all"}) {
+    CAPTURE(text);
+    CHECK(!find_mentions(text, version_1_1).all);
+    CHECK(find_mentions(text, version_1_0).all.has_value());
+  }
+  CHECK(!find_mentions("@here-foo @here.com a@here", version_1_1).all);
+  CHECK(find_mentions("https://x.org @here: go", version_1_1).all.has_value());
+  CHECK(names_in("@bob/pkg cc:@ann:hi @eva/@") == "ann eva ");
 }
 
 TEST_CASE(
@@ -42,8 +56,9 @@ TEST_CASE(
 }
 
 TEST_CASE("the wider mention scope wins") {
-  CHECK(find_mentions("@Here!").all == mention_scope::here);
-  CHECK(find_mentions("@channel @here").all == mention_scope::everyone);
+  CHECK(find_mentions("@Here!", newest_version).all == mention_scope::here);
+  CHECK(find_mentions("@channel @here", newest_version).all
+        == mention_scope::everyone);
 }
 
 } // namespace mentions_test

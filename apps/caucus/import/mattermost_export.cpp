@@ -1,5 +1,6 @@
 // Reads a Mattermost bulk export, which is a JSON Lines file.
 #include "apps/caucus/import/chat_export.hpp"
+#include "model/conversations/mentions.hpp"
 #include "model/ids.hpp"
 #include "model/limits/imports.hpp"
 #include "net/slack/emoji_codes.hpp"
@@ -243,7 +244,7 @@ private:
     auto post = read_mattermost_author(entry);
     post.ts = entry["create_at"].number().value_or(0);
     post.text = net::replace_emoji_codes(message.text());
-    post.mentions = find_mentions(post.text);
+    post.mentions = find_mentioned(post.text);
     // The export has no message IDs, so derive the idempotency key from the
     // timestamp and text.
     post.cid = "mm-" + std::to_string(post.ts) + '-'
@@ -268,18 +269,17 @@ private:
     return post;
   }
 
-  std::vector<std::string> find_mentions(const std::string& text) const {
-    constexpr auto name_chars = "abcdefghijklmnopqrstuvwxyz0123456789._-";
+  std::vector<std::string> find_mentioned(const std::string& text) const {
     std::set<std::string> found;
-    for (auto at = text.find('@'); at != std::string::npos;
-         at = text.find('@', at + 1)) {
-      auto name = text.substr(at + 1, text.find_first_not_of(name_chars, at + 1)
-                                        - at - 1);
-      while (name.ends_with('.')) // strip a full stop after the mention
-        name.pop_back();
-      if (people.find(name) != nullptr)
-        found.insert(std::move(name));
-    }
+    // A Mattermost username may end in punctuation, which the parser strips.
+    for (const auto& user : find_mentions(text, newest_version).users)
+      for (const auto* suffix : {"_", "-", ""})
+        if (const auto name = user.value() + suffix;
+            people.find(name) != nullptr
+            && text.find('@' + name) != text.npos) {
+          found.insert(name);
+          break;
+        }
     return {found.begin(), found.end()};
   }
 
