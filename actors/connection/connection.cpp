@@ -12,6 +12,7 @@
 #include "actors/connection/commands/invite_commands.hpp"
 #include "actors/connection/commands/link_commands.hpp"
 #include "actors/connection/commands/report_commands.hpp"
+#include "actors/connection/commands/vote_commands.hpp"
 #include "actors/connection/daily_bytes.hpp"
 #include "actors/connection/rights.hpp"
 #include "actors/messages/type_ids.hpp"

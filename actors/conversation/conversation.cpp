@@ -298,6 +298,12 @@ private:
     pass_to_reader({call.user, request, call.by, call.privileged}, promise);
   }
 
+  /// Responds with the poll message. The connection actor then reads the votes.
+  void on(const conv_call& call, const frame::msg_votes& request,
+          const reply_promise& promise) {
+    on(call, frame::msg_get{request.conv, {request.seq}}, promise);
+  }
+
   void on(const conv_call& call, const frame::msg_history& request,
           const reply_promise& promise) {
     read_history query{call.user, request, call.by, call.privileged};

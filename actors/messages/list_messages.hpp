@@ -109,6 +109,17 @@ struct bans_query {
   unix_ms now_ms = 0;
 };
 
+/// The votes in a poll, ordered by user id.
+struct votes_query {
+  static constexpr unsigned wire_id = 64;
+  static constexpr version_number added_in = 4;
+  using page = frame::vote_page;
+
+  conv_id conv{};
+  message_seq poll{};
+  std::string action{}; // if set, only the votes for this button
+};
+
 /// Open abuse reports, ordered by conversation and message.
 struct reports_query {
   static constexpr unsigned wire_id = 6;
@@ -162,7 +173,7 @@ struct charged_files_query {
 using list_query = large_variant<type_list<
   all_users_query, matching_users_query, people_query, profiles_query,
   groups_query, invites_query, reports_query, files_query, charged_files_query,
-  messages_query, hooks_query, mentions_query, bans_query>>;
+  messages_query, hooks_query, mentions_query, bans_query, votes_query>>;
 
 // -- reading one page of a list -----------------------------------------------
 

@@ -1,9 +1,12 @@
-// The `msg.act` command, which clicks a button created by `msg.send`.
+// Commands for message buttons: clicking a button, and listing a poll's votes.
 #pragma once
 
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "support/type_list.hpp"
+
+#include <string>
+#include <vector>
 
 namespace caucus::frame {
 
@@ -69,6 +72,69 @@ struct msg_act {
   }
 };
 
-using button_ops = type_list<msg_act>;
+struct msg_votes {
+  static constexpr unsigned wire_id = 207;
+  static constexpr version_number added_in = 4;
+
+  conv_id conv{};
+  message_seq seq{};
+  std::string action{};
+  std::string after{};
+  std::uint32_t limit = 0;
+
+  static constexpr declaration declared{.name = "msg.votes",
+                                        .where = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::member,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using answer = struct vote_page;
+
+  void describe(auto& d) {
+    d.about("Lists the votes in a poll, ordered by user id.",
+            "The list is empty unless `seq` refers to a poll that the caller "
+            "can read. An imported poll has vote counts, but no voters.");
+    d.method("votes(conv, seq)");
+    d.required("conv", conv);
+    d.required("seq", seq);
+    d.optional("action", action, api::text(1, limits::action_id_bytes_max),
+               "Returns only the votes for the button with this `id`.");
+    d.optional("after", after, api::list_after);
+    d.optional("limit", limit, api::limit);
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+};
+
+using button_ops = type_list<msg_act, msg_votes>;
+
+struct vote_info {
+  user_id user{};
+  std::string action{};
+
+  void describe(auto& d) const {
+    d.object("Vote", "A user's current vote in a poll.");
+    d.required("user", user);
+    d.required("action", action, api::clicked_action);
+  }
+};
+
+struct vote_page {
+  static constexpr unsigned wire_id = 207;
+  static constexpr version_number added_in = 4;
+
+  std::vector<vote_info> votes{};
+  std::string next{};
+
+  void describe(auto& d) const {
+    d.object("VotePage", "The response to `msg.votes`.");
+    d.required("votes", votes, api::rows);
+    d.optional("next", next, api::next);
+  }
+};
 
 } // namespace caucus::frame

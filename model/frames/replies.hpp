@@ -665,7 +665,8 @@ using reply_content = large_variant<type_list<
   import_done, reset_made, block_page, notification_state, profile,
   profile_page, search_page, match_page, mention_page, group_page, invite_info,
   invite_page, invite_accepted, file_status, file_page, file_links, report_page,
-  report_total, hook_info, hook_page, stream_reply, link_previewed, ban_page>>;
+  report_total, hook_info, hook_page, stream_reply, link_previewed, ban_page,
+  vote_page>>;
 
 struct reply : reply_content {
   using reply_content::reply_content;

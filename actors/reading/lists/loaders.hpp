@@ -77,6 +77,13 @@ std::optional<frame::ban_info> load_row(list_source source,
                                         const bans_query& query,
                                         const std::string& position);
 
+// -- votes: vote_loaders.cpp --------------------------------------------------
+
+list_ranges ranges_of(const votes_query& query);
+std::optional<frame::vote_info> load_row(list_source source,
+                                         const votes_query& query,
+                                         const std::string& position);
+
 // -- files: file_loaders.cpp --------------------------------------------------
 
 std::vector<std::string> find_positions(list_source source,

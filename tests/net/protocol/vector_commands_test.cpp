@@ -264,6 +264,16 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::msg_votes& request) const {
+    json result{{"op", "msg.votes"},
+                {"conv", request.conv.value()},
+                {"seq", request.seq.value()}};
+    put(result, "action", request.action);
+    put(result, "after", request.after);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
   json operator()(const frame::conv_bans& request) const {
     json result{{"op", "conv.bans"}, {"conv", request.conv.value()}};
     put(result, "after", request.after);

@@ -393,6 +393,12 @@ std::optional<frame::reply> hosting_reply(const std::string& op,
     return hook(from);
   if (op == "hook.list")
     return frame::hook_page{{hook(from.at("hooks").at(0))}};
+  if (op == "msg.votes") {
+    const auto& row = from.at("votes").at(0);
+    const frame::vote_info vote{user_id{text(row, "user")},
+                                text(row, "action")};
+    return frame::vote_page{{vote}, text(from, "next")};
+  }
   if (op == "conv.bans") {
     const auto& row = from.at("bans").at(0);
     const frame::ban_info ban{user_id{text(row, "user")}, row.at("removed"),

@@ -71,6 +71,7 @@ const cases = {
     fields: s => ({ conv: s.conv, seq: s.seq, action: poll.actions[0].id, cid: s.cid ? `act-${s.cid}` : randomUUID() }),
     takesAway: ({ conv, seq }) => ({ conv, seq, action: "", cid: randomUUID() }),
   },
+  "msg.votes": { fields: ({ conv, seq }) => ({ conv, seq }) },
   "msg.pin": { fields: ({ conv, seq }) => ({ conv, seq }), takesAway: ({ conv, seq }) => ({ conv, seq, on: false }) },
   "msg.history": { fields: ({ conv }) => ({ conv, limit: 100 }) },
   "msg.import": {
