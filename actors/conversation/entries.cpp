@@ -167,6 +167,14 @@ command make_command(const conv_call& call, const frame::conv_mute& request) {
                      .privileged = call.privileged};
 }
 
+command make_command(const conv_call& call, const frame::conv_unban& request) {
+  return mute_member{.conv = call.conv,
+                     .from = call.user,
+                     .user = request.user,
+                     .privileged = call.privileged,
+                     .lifts_ban = true};
+}
+
 command make_command(const conv_call& call, const frame::conv_update& request) {
   return update_conversation{.conv = call.conv,
                              .from = call.user,

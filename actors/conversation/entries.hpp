@@ -23,6 +23,7 @@ command make_command(const conv_call& call,
 command make_command(const conv_call& call, const frame::conv_leave& request);
 command make_command(const conv_call& call, const frame::conv_roles& request);
 command make_command(const conv_call& call, const frame::conv_mute& request);
+command make_command(const conv_call& call, const frame::conv_unban& request);
 command make_command(const conv_call& call, const frame::conv_update& request);
 command make_command(const conv_call& call, const frame::msg_import& request);
 

@@ -226,6 +226,9 @@ frame::reply entry_pipeline::reply_of(const draft& made,
   if (holds_alternative<append_message>(made.command))
     return frame::msg_sent{context_.conv, entry.seq, entry.id, entry.ts,
                            made.check_reason.has_value()};
+  if (const auto* mute = get_if<mute_member>(&made.command);
+      mute != nullptr && mute->lifts_ban)
+    return frame::done{};
   if constexpr (requires { entry.content; })
     if (const auto* edit = get_if<edit_entry>(&entry.content);
         edit != nullptr && edit->stream)

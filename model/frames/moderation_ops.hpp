@@ -1,4 +1,4 @@
-// Moderation commands: timing out a member, and listing a group's bans.
+// Moderation commands: timing out a member, and listing and lifting bans.
 #pragma once
 
 #include "model/frames/cost.hpp"
@@ -82,7 +82,38 @@ struct conv_bans {
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
-using moderation_ops = type_list<conv_mute, conv_bans>;
+struct conv_unban {
+  static constexpr unsigned wire_id = 212;
+  static constexpr version_number added_in = 4;
+
+  conv_id conv{};
+  user_id user{};
+
+  static constexpr declaration declared{.name = "conv.unban",
+                                        .where = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin,
+                                        .does = effect::signals,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
+  using answer = struct done;
+
+  void describe(auto& d) {
+    d.about("Lifts a user's ban from a group, without adding the user.",
+            "Also ends the banned user's timeout. Has no effect on a member.");
+    d.method("unban(conv, user)");
+    d.required("conv", conv);
+    d.required("user", user);
+  }
+
+  void named_rights(auto&) const {}
+
+  /// Stores at most one log entry per earlier `conv.mute`.
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+};
+
+using moderation_ops = type_list<conv_mute, conv_bans, conv_unban>;
 
 struct ban_info {
   user_id user{};
@@ -90,9 +121,8 @@ struct ban_info {
   unix_ms muted_until_ms = 0;
 
   void describe(auto& d) const {
-    d.object(
-      "Ban",
-      "A banned user, who cannot rejoin the group unless an admin adds them.");
+    d.object("Ban", "A banned user, who cannot rejoin the group until an admin "
+                    "adds them or lifts the ban.");
     d.required("user", user);
     d.optional("removed", was_removed,
                "True if an admin removed the user from the group. The user "

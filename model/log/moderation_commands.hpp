@@ -19,6 +19,11 @@ struct mute_member {
   message_id id{};
   unix_ms ts = 0;
   bool privileged = false;
+  /// Also lifts the user's ban. The command then has no effect on a member.
+  bool lifts_ban = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&mute_member::lifts_ban, 4}};
 };
 
 } // namespace caucus

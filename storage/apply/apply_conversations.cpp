@@ -519,12 +519,16 @@ struct conversation_commands : state_machine {
       return {.error = at.error};
     if (!at.is_admin())
       return refused(errc::forbidden,
-                     "only owners and admins may time out members");
+                     command.lifts_ban
+                       ? "only owners and admins may lift bans"
+                       : "only owners and admins may time out members");
     if (is_timed_out_actor(at, command))
       return refused_by_mute();
     auto* member = view_.member(keys_, command.conv, command.user);
     if (member == nullptr && at.is_group())
       return mute_outsider(at, command);
+    if (command.lifts_ban)
+      return at.is_group() ? apply_result{} : not_a_group();
     if (member == nullptr)
       return refused(errc::not_member,
                      command.user.value() + " is not in this conversation");
@@ -549,6 +553,10 @@ struct conversation_commands : state_machine {
     const auto key = keys_.mute(command.conv, command.user);
     mute_row former;
     view_.read(key, former); // a missing row means no timeout
+    if (command.lifts_ban && std::exchange(former.was_removed, false))
+      view_.put(key, former);
+    if (command.lifts_ban && former.until_ms <= time_of_entry(command))
+      return {};
     if (std::exchange(former.until_ms, command.until_ms) == command.until_ms)
       return {};
     if (command.until_ms == 0 && !has_sanctions())

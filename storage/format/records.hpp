@@ -325,7 +325,7 @@ struct draft_row {
 /// A group's moderation state (timeout, ban) for a former member or non-member.
 struct mute_row {
   unix_ms until_ms = 0; // end of the timeout; members use `member_row` instead
-  bool was_removed = false; // banned until an admin adds the user again
+  bool was_removed = false; // banned until an admin adds or unbans the user
   unix_ms returned_ms = 0;  // when the user last rejoined with read-only access
 
   static constexpr std::tuple added_fields{

@@ -242,6 +242,12 @@ struct meaning {
             {"until", request.until_ms}};
   }
 
+  json operator()(const frame::conv_unban& request) const {
+    return {{"op", "conv.unban"},
+            {"conv", request.conv.value()},
+            {"user", request.user.value()}};
+  }
+
   json operator()(const frame::conv_info& request) const {
     return {{"op", "conv.info"}, {"conv", request.conv.value()}};
   }

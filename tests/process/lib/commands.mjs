@@ -91,6 +91,7 @@ const cases = {
   "conv.join": { fields: ({ conv }) => ({ conv }), undo: "conv.leave" },
   "conv.leave": { fields: ({ conv }) => ({ conv }) },
   "conv.mute": { fields: ({ conv, members }) => ({ conv, user: members[0], until: 4e12 }) },
+  "conv.unban": { fields: ({ conv, members }) => ({ conv, user: members[0] }) },
   "conv.bans": { fields: ({ conv }) => ({ conv }) },
   "conv.update by admin": {
     fields: ({ conv, data }) => ({ conv, title: "new", data }),

@@ -191,6 +191,9 @@ test("only a group's admins can list bans, and an ended sanction is not listed",
   const { bans, next } = await ann.ask("conv.bans", { conv, limit: 1 });
   assert.deepEqual(bans, [{ user: "bob", muted_until: later }]);
   assert.deepEqual(await ann.ask("conv.bans", { conv, after: next }), { bans: [{ user: "kim", removed: true }] });
+  assert.equal(await eve.refusal("conv.unban", { conv, user: "bob" }), "conv_not_found");
+  assert.deepEqual(await ann.ask("conv.unban", { conv, user: "bob" }), {});
+  assert.deepEqual(await ann.ask("conv.bans", { conv }), { bans: [{ user: "kim", removed: true }] });
   await ann.ask("conv.add", { conv, members: ["bob", "kim"] });
   assert.deepEqual(await shop.ask("conv.bans", { conv }), { bans: [] });
 });

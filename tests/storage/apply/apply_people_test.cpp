@@ -172,6 +172,25 @@ TEST_CASE_FIXTURE(club, "only removal by an admin bans a former member") {
   CHECK(add(bob, {bob}).fresh);
 }
 
+TEST_CASE_FIXTURE(club, "an admin lifts a ban without adding the user") {
+  const auto unban = [&](const user_id& by, const user_id& user) {
+    return run(mute_member{group, by, user, 0, next(), 0, false, true});
+  };
+  open(ann);
+  for (const unix_ms until_ms : {unix_ms{0}, INT64_MAX}) {
+    run(mute_member{group, ann, bob, until_ms, next()});
+    unban(ann, bob);
+    CHECK(member(bob)->muted_until_ms == until_ms);
+    remove(ann, {bob});
+    CHECK(unban(cat, bob).error == errc::forbidden);
+    CHECK(unban(ann, bob).error == errc::none);
+    CHECK_FALSE(member(bob));
+    CHECK(add(bob, {bob}).fresh);
+  }
+  unban(ann, dan);
+  CHECK_FALSE(row<mute_row>(keys.mute(group, dan)));
+}
+
 TEST_CASE_FIXTURE(club, "a removal fails if the member could simply rejoin") {
   open(ann);
   cluster_version = 2;
