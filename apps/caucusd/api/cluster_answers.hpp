@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/messages/operator_messages.hpp"
+#include "apps/caucusd/settings/setting_control.hpp"
 #include "cluster/health/health.hpp"
 #include "net/http/operations/cluster.hpp"
 
@@ -189,6 +190,21 @@ struct node_option {
   }
 };
 
+struct shown_setting_form {
+  std::string section{};
+  std::string label{};
+  std::string description{};
+  caucus::node::setting_control control{};
+
+  void describe(auto& d) const {
+    d.object("SettingForm", "How a form presents a setting, in English.");
+    d.required("section", section);
+    d.required("label", label);
+    d.required("description", description);
+    d.required("control", control);
+  }
+};
+
 struct shown_setting {
   std::string name;
   std::string value;
@@ -199,6 +215,8 @@ struct shown_setting {
   bool takes_files = false;
   std::vector<node_option> options{};
   std::string problem{};
+  shown_setting_form form{};
+  bool needs_upgrade = false;
 
   void describe(auto& d) const {
     d.object("Setting", "A cluster-wide setting.");
@@ -214,6 +232,10 @@ struct shown_setting {
                "ignored. Lists all nodes if the setting is `undecided`.");
     d.optional("problem", problem,
                "Why this node cannot use the setting's value.");
+    d.optional("form", api::when(true, form), "Absent if the node runs 1.0.0.");
+    d.optional("upgrade_pending", needs_upgrade,
+               "True if the setting cannot be changed until the cluster "
+               "upgrade is finished.");
   }
 };
 

@@ -97,6 +97,8 @@ caf::expected<checked_change> check_change(const node_settings& settings,
   }
   const auto& declared = *find_setting(op.name);
   const auto old = row_or_default(find_obeyed(stored, {}), declared);
+  if (keeps_stored_files(input))
+    input = add_stored_files(std::move(input), settings.open_row(old));
   parsed_settings before;
   parsed_settings after;
   const auto row = settings.make_row(declared, input, after);
@@ -135,9 +137,12 @@ task<shown_settings> serve(api_context at, setting_list) {
                        row.text,
                        source_of(row.name, here, stored),
                        declared.type.default_text,
-                       declared.help,
+                       declared.help(),
                        declared.type.choices,
                        declared.type.takes_files()};
+    item.form = {declared.section.english, declared.label.english,
+                 declared.description.english, declared.type.control};
+    item.needs_upgrade = cluster.format.version < declared.added_in;
     if (!here.is_single)
       item.options = find_options(declared, stored, cluster);
     if (here.problems.contains(row.name))

@@ -165,7 +165,7 @@ void describe_access(CLI::App& app, access_config& c) {
 void describe_setting(CLI::App& app, const setting& declared,
                       std::string& text) {
   const auto& name = declared.name;
-  const auto& help = declared.help;
+  const auto help = declared.help();
   const auto& type = declared.type;
   const auto join
     = [&](const texts& given) { text = join_values(declared, given); };

@@ -118,15 +118,20 @@ setting_row node_settings::make_row(const setting& declared,
     input.files.empty() ? "" : here_.tokens->encrypt(to_bytes(input.files))};
 }
 
-void node_settings::read_row(const setting_row& row,
-                             parsed_settings& into) const {
+setting_input node_settings::open_row(const setting_row& row) const {
   setting_input input{row.text};
   if (!row.files.empty()
       && !from_bytes(here_.tokens->decrypt(row.files).value_or(""),
                      input.files))
     throw bad_setting{"the stored keys were encrypted with a different "
                       "token.key; set the value again"};
-  read_setting_value(*find_setting(row.name), input, here_.is_loopback, into);
+  return input;
+}
+
+void node_settings::read_row(const setting_row& row,
+                             parsed_settings& into) const {
+  read_setting_value(*find_setting(row.name), open_row(row), here_.is_loopback,
+                     into);
 }
 
 void node_settings::update() {

@@ -67,6 +67,9 @@ public:
                                      const setting_input& input,
                                      parsed_settings& into) const;
 
+  /// Decrypts the credential files in `row`. Throws `bad_setting`.
+  [[nodiscard]] setting_input open_row(const setting_row& row) const;
+
   /// Returns the encoded cluster-wide settings that should be written through
   /// Raft, given each node's startup options. Empty if there is nothing to
   /// write.

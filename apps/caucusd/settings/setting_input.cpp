@@ -3,10 +3,12 @@
 
 #include "model/limits.hpp"
 #include "support/file.hpp"
+#include "support/invariant.hpp"
 #include "support/text.hpp"
 
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <ranges>
 
 namespace caucus::node {
@@ -16,19 +18,32 @@ namespace {
 struct file_field {
   std::string_view name;
   std::string_view path;
+  std::string_view issuer; // from the same line, if any
 };
+
+constexpr std::string_view stored_path = "STORED";
+
+std::string_view find_issuer_field(std::string_view line) {
+  while (!line.empty())
+    if (auto value = take_part(line, ','); take_part(value, '=') == "issuer")
+      return value;
+  return {};
+}
 
 /// Fields are `name=value`, with a comma or a line break between them.
 std::vector<file_field> find_file_fields(std::string_view text) {
   std::vector<file_field> fields;
-  while (!text.empty())
-    for (auto line = take_part(text, '\n'); !line.empty();) {
+  while (!text.empty()) {
+    auto line = take_part(text, '\n');
+    const auto issuer = find_issuer_field(line);
+    while (!line.empty()) {
       auto value = take_part(line, ',');
       const auto name = take_part(value, '=');
       if (name == "key" || name == "jwks" || name == "secret"
           || name == "secret64")
-        fields.push_back({name, value});
+        fields.push_back({name, value, issuer});
     }
+  }
   return fields;
 }
 
@@ -63,13 +78,42 @@ setting_input load_setting_files(std::string text) {
   return input;
 }
 
+bool keeps_stored_files(const setting_input& input) {
+  const auto fields = find_file_fields(input.text);
+  const auto kept = std::ranges::count(fields, stored_path, &file_field::path);
+  return kept > 0 && kept + std::ssize(input.files) == std::ssize(fields);
+}
+
+setting_input add_stored_files(setting_input input,
+                               const setting_input& stored) {
+  check_invariant(keeps_stored_files(input),
+                  "each path that is not STORED has a file");
+  const auto known = find_file_fields(stored.text);
+  auto next = input.files.begin();
+  for (const auto& field : find_file_fields(input.text)) {
+    if (field.path == stored_path) {
+      const auto found = std::ranges::find_if(known, [&](const auto& old) {
+        return old.name == field.name && old.issuer == field.issuer;
+      });
+      const auto index = static_cast<std::size_t>(found - known.begin());
+      if (index >= stored.files.size())
+        throw bad_setting{
+          std::string{field.name}
+          + "= is not stored for this provider; supply it again"};
+      next = input.files.insert(next, stored.files[index]);
+    }
+    ++next;
+  }
+  return input;
+}
+
 std::string hide_paths(const setting_input& input) {
   const auto fields = find_file_fields(input.text);
   if (fields.size() != input.files.size())
     throw bad_setting{"needs exactly one file for each key=, jwks=, secret= "
                       "and secret64= field"};
   auto text = input.text;
-  for (const auto& [name, path] : fields | std::views::reverse)
+  for (const auto& [name, path, issuer] : fields | std::views::reverse)
     text.replace(static_cast<std::size_t>(path.data() - input.text.data()),
                  path.size(), "FILE");
   return text;

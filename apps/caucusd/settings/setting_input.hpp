@@ -28,6 +28,15 @@ using given_settings = std::map<std::string, std::string>;
 /// caller could read any local file.
 [[nodiscard]] setting_input load_setting_files(std::string text);
 
+/// Whether `input` omits a file, and has the path `STORED` in its place.
+[[nodiscard]] bool keeps_stored_files(const setting_input& input);
+
+/// Adds the files whose path is `STORED`. Each comes from the same field and
+/// the same `issuer` in `stored`, so a secret never reaches another identity
+/// provider. Throws `bad_setting`.
+[[nodiscard]] setting_input add_stored_files(setting_input input,
+                                             const setting_input& stored);
+
 /// Replaces each path with `FILE`, because paths differ between machines and
 /// may be secrets pasted by mistake. Throws `bad_setting` unless `input` has
 /// one file per path.

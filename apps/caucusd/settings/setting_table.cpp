@@ -1,6 +1,7 @@
 // The table of cluster-wide settings, and the parsers for their values.
 #include "apps/caucusd/settings/setting_table.hpp"
 
+#include "apps/caucusd/settings/setting_fields.hpp"
 #include "model/accounts/display_name.hpp"
 #include "model/limits/retention.hpp"
 #include "support/suggestion.hpp"
@@ -11,6 +12,7 @@
 #include <fmt/ranges.h>
 
 #include <set>
+#include <utility>
 
 namespace caucus::node {
 
@@ -32,14 +34,15 @@ Field& field_in(server_settings& settings, Field Part::*member) {
 /// A setting type backed by one field, whose initial value is the default.
 template <class Member, class Parse, class Print>
 setting_type scalar_type(const char* placeholder, Member member, Parse parse,
-                         Print print) {
+                         Print print, setting_control control) {
   server_settings defaults;
   const auto read = [=](const setting_input& input, parsed_settings& into) {
     return print(field_in(into, member) = parse(input.text));
   };
   return {.read = read,
           .default_text = print(field_in(defaults, member)),
-          .placeholder = placeholder};
+          .placeholder = placeholder,
+          .control = std::move(control)};
 }
 
 // -- numeric settings ---------------------------------------------------------
@@ -58,6 +61,20 @@ std::string with_unit(std::uint64_t count, std::span<const unit> units) {
   return std::to_string(count);
 }
 
+/// `special` lists the values that are not durations, such as `forever`.
+setting_control time_control(std::span<const unit> units,
+                             std::chrono::seconds min, std::chrono::seconds max,
+                             std::vector<setting_choice> special = {}) {
+  setting_control control{.kind = control_kind::duration,
+                          .choices = std::move(special),
+                          .min = static_cast<std::uint64_t>(min.count()),
+                          .max = static_cast<std::uint64_t>(max.count())};
+  for (const auto& [name, size] : units)
+    if (size <= control.max)
+      control.units.push_back({std::string{name}, size});
+  return control;
+}
+
 std::uint32_t parse_count(const std::string& text, std::uint32_t max) {
   const auto count = parse_number<std::uint32_t>(text);
   if (!count || *count > max)
@@ -70,7 +87,7 @@ setting_type time_type(std::chrono::seconds server_settings::*member,
                        std::chrono::seconds min, std::chrono::seconds max) {
   return scalar_type(
     "DURATION", member, [=](auto& text) { return parse_time(text, min, max); },
-    time_text);
+    time_text, time_control(time_units, min, max));
 }
 
 setting_type keep_messages_type() {
@@ -85,9 +102,12 @@ setting_type keep_messages_type() {
                                           limits::keep_messages_max);
   };
   return scalar_type(
-    "DURATION", &server_settings::keep_messages, parse, [](auto time) {
+    "DURATION", &server_settings::keep_messages, parse,
+    [](auto time) {
       return time == 0s ? "forever" : with_unit(time.count(), age_units);
-    });
+    },
+    time_control(age_units, limits::keep_messages_min,
+                 limits::keep_messages_max, {{"forever", tr("Forever")}}));
 }
 
 setting_type replace_after_type() {
@@ -97,42 +117,63 @@ setting_type replace_after_type() {
       return text == "off" ? 0s
                            : parse_time(text, 1s, limits::replace_after_max);
     },
-    [](auto time) { return time == 0s ? "off" : time_text(time); });
+    [](auto time) { return time == 0s ? "off" : time_text(time); },
+    time_control(time_units, 1s, limits::replace_after_max,
+                 {{"off", tr("Paused")}}));
 }
 
 setting_type feed_days_type() {
+  constexpr unit days[]{{"", 86'400}};
   return scalar_type(
     "N", &server_settings::keep_events,
     [](auto& text) { return parse_count(text, limits::feed_days_max) * 24h; },
-    [](auto time) { return std::to_string(time / 24h); });
+    [](auto time) { return std::to_string(time / 24h); },
+    time_control(days, 24h, limits::feed_days_max * 24h,
+                 {{"0", tr("No feed")}}));
 }
 
 setting_type limit_type(std::uint32_t client_limits::*member) {
+  static constexpr std::uint32_t max = 1'000'000'000;
   return scalar_type(
-    "N", member, [](auto& text) { return parse_count(text, 1'000'000'000); },
-    [](auto count) { return std::to_string(count); });
+    "N", member, [](auto& text) { return parse_count(text, max); },
+    [](auto count) { return std::to_string(count); },
+    {.kind = control_kind::number,
+     .choices = {{"0", tr("Unlimited")}},
+     .units = {{"", 1}},
+     .min = 1,
+     .max = max});
 }
 
 template <class Part>
-setting_type size_type(std::uint64_t Part::*member) {
+setting_type size_type(std::uint64_t Part::*member, const ui_text& zero_label) {
+  // Sizes are sent to clients, and JSON integers are exact only below 2^53.
+  static constexpr std::uint64_t max = (1ULL << 53) - 1;
   const auto parse = [](const std::string& text) {
-    // Sizes are sent to clients, and JSON integers are exact only below 2^53.
-    if (const auto size = size_of(text); size && *size < 1ULL << 53)
+    if (const auto size = size_of(text); size && *size <= max)
       return *size;
     throw bad_setting{text + " is not a size such as 500M or 2G"};
   };
-  return scalar_type("SIZE", member, parse,
-                     [](auto size) { return with_unit(size, size_units); });
+  setting_control control{.kind = control_kind::size,
+                          .choices = {{"0", zero_label}},
+                          .min = 1,
+                          .max = max};
+  for (const auto& [name, size] : size_units)
+    control.units.push_back({std::string{name}, size});
+  control.units.push_back({"", 1});
+  return scalar_type(
+    "SIZE", member, parse,
+    [](auto size) { return with_unit(size, size_units); }, std::move(control));
 }
 
 // -- enum, boolean and list settings ------------------------------------------
 
 enum class strictest { first, last };
 
-/// An enumerated setting. `names[i]` is the name of the field value `i`.
+/// An enumerated setting. `names[i]` and `labels[i]` belong to the field value
+/// `i`.
 template <class Part, class Field>
 setting_type choice_type(Field Part::*member, std::vector<std::string> names,
-                         strictest end) {
+                         const std::vector<ui_text>& labels, strictest end) {
   const auto parse = [names](const std::string& text) {
     const auto found = std::ranges::find(names, text);
     if (found == names.end())
@@ -140,9 +181,12 @@ setting_type choice_type(Field Part::*member, std::vector<std::string> names,
         fmt::format("{} is not one of {}", text, fmt::join(names, ", "))};
     return static_cast<Field>(found - names.begin());
   };
-  auto type = scalar_type("VALUE", member, parse, [names](Field value) {
-    return names.at(static_cast<std::size_t>(value));
-  });
+  auto type = scalar_type(
+    "VALUE", member, parse,
+    [names](Field value) { return names.at(static_cast<std::size_t>(value)); },
+    {control_kind::choice});
+  for (std::size_t i = 0; i < names.size(); ++i)
+    type.control.choices.push_back({names[i], labels.at(i)});
   type.stricter = [parse, end](const auto& one, const auto& other) {
     return (parse(one) < parse(other)) == (end == strictest::first) ? one
                                                                     : other;
@@ -158,7 +202,8 @@ setting_type switch_type(bool server_settings::*member, setting_form form) {
     throw bad_setting{text + " is not on or off"};
   };
   auto type = scalar_type("VALUE", member, parse,
-                          [](bool is_on) { return is_on ? "on" : "off"; });
+                          [](bool is_on) { return is_on ? "on" : "off"; },
+                          {control_kind::toggle});
   type.form = form;
   type.choices = {"off", "on"};
   return type;
@@ -243,17 +288,27 @@ T value_or_refuse(expected<T> result) {
   return std::move(*result);
 }
 
+using setting_reader = void (*)(const setting_input&, parsed_settings&);
+
 /// A setting type that defaults to `none`. `read` parses all other values.
-setting_type optional_type(void (*read)(const setting_input&, parsed_settings&),
-                           setting_form form,
-                           const char* placeholder = "KEY=VALUE,...") {
+setting_type optional_type(setting_reader read, const char* placeholder) {
   const auto read_unless_off
     = [read](const setting_input& input, parsed_settings& into) {
         if (input.text != no_value)
           read(input, into);
         return input.text;
       };
-  return {.read = read_unless_off, .form = form, .placeholder = placeholder};
+  return {.read = read_unless_off, .placeholder = placeholder};
+}
+
+/// Up to `max` records of `name=value` fields.
+setting_type record_type(setting_reader read, std::vector<setting_field> fields,
+                         std::size_t max = 1) {
+  auto type = optional_type(read, "KEY=VALUE,...");
+  type.form = max == 1 ? setting_form::fields : setting_form::field_lines;
+  type.control
+    = {.kind = control_kind::records, .max = max, .fields = std::move(fields)};
+  return type;
 }
 
 void read_issuers(const setting_input& input, parsed_settings& into) {
@@ -287,25 +342,25 @@ void read_contact(const setting_input& input, parsed_settings& into) {
   into.push_accounts.contact = input.text;
 }
 
-/// Parses push service credentials: the `needed` fields, and an optional `url`.
+/// Parses push service credentials.
 std::map<std::string, std::string>
-account_fields(std::string_view text, const std::set<std::string>& needed) {
+account_fields(std::string_view text, const std::vector<setting_field>& known) {
   std::map<std::string, std::string> fields;
   while (!text.empty()) {
     auto value = take_part(text, ',');
     const std::string name{take_part(value, '=')};
-    if ((name != "url" && !needed.contains(name))
+    if (std::ranges::count(known, name, &setting_field::name) == 0
         || !fields.emplace(name, value).second)
       throw bad_setting{name + "= is an unknown or duplicate field"};
   }
-  for (const auto& name : needed)
-    if (fields[name].empty())
-      throw bad_setting{name + "= is missing"};
+  for (const auto& field : known)
+    if (field.use == field_use::required && fields[field.name].empty())
+      throw bad_setting{field.name + "= is missing"};
   return fields;
 }
 
 void read_fcm(const setting_input& input, parsed_settings& into) {
-  auto fields = account_fields(input.text, {"key"});
+  auto fields = account_fields(input.text, fcm_fields());
   into.push_accounts.fcm
     = outbound::read_fcm_account(input.files.at(0), fields["url"]);
   if (!into.push_accounts.fcm)
@@ -315,7 +370,7 @@ void read_fcm(const setting_input& input, parsed_settings& into) {
 }
 
 void read_apns(const setting_input& input, parsed_settings& into) {
-  auto fields = account_fields(input.text, {"key", "id", "team", "topic"});
+  auto fields = account_fields(input.text, apns_fields());
   auto key = outbound::signing_key::read(input.files.at(0));
   if (!key || key->algorithm() != "ES256")
     throw bad_setting{"the file does not contain an APNs key (ES256)"};
@@ -328,165 +383,220 @@ void read_apns(const setting_input& input, parsed_settings& into) {
 
 // -- the table of all settings ------------------------------------------------
 
+/// The form shows the sections in the order of their first settings.
+namespace section {
+const auto general = tr("General");
+const auto login = tr("Registration and login");
+const auto permissions = tr("Permissions");
+const auto sso = tr("Single sign-on");
+const auto retention = tr("Data retention");
+const auto messages = tr("Messages and files");
+const auto notifications = tr("Notifications");
+const auto cluster = tr("Cluster");
+const auto rate_limits = tr("Rate limits");
+const auto network = tr("Network access");
+} // namespace section
+
 const std::vector<setting> setting_table = {
-  {"registration",
-   "Who can register with a password: open (anyone), invite (requires an "
-   "invite link or `caucus admin invite`) or closed (no one). If no value was "
-   "ever set, configuring jwt-issuer or oidc sets it to closed",
+  {"server-name",
+   section::general,
+   tr("Server name"),
+   tr("Name shown in the web client, including on the login screen"),
+   {.read = read_server_name, .placeholder = "NAME"}},
+  {"default-groups",
+   section::general,
+   tr("Default groups"),
+   tr("Groups that new users join automatically. Does not apply to restricted "
+      "users"),
+   {.read = read_default_groups,
+    .form = setting_form::list,
+    .placeholder = "GROUP,...",
+    .control
+    = {.kind = control_kind::groups, .max = limits::default_groups_max}},
+   "Give the ids of public or private groups"},
+  {"registration", section::login, tr("Registration"),
+   tr("Who can register with a password"),
    choice_type(&invite_policy::mode,
                {registration_names.begin(), registration_names.end()},
-               strictest::last)},
-  {"second-factor",
-   "Who must use two-factor authentication (2FA) for password logins: optional "
-   "(no one), admins or all. Affected users without 2FA are logged out "
-   "immediately and enrol at their next login",
+               {tr("Anyone"), tr("Invited users"), tr("No one")},
+               strictest::last),
+   "If no value was ever set, configuring jwt-issuer or oidc sets it to "
+   "closed"},
+  {"second-factor", section::login, tr("Require two-factor authentication"),
+   tr("Who must use two-factor authentication (2FA) for password logins. "
+      "Affected users without 2FA are logged out immediately and enrol at "
+      "their next login"),
    choice_type(&server_settings::second_factor, {"optional", "admins", "all"},
-               strictest::last)},
+               {tr("No one"), tr("Admins"), tr("All users")}, strictest::last)},
   {.name = "session-lifetime",
-   .help = "Idle time after which a session started with a password expires, "
-           "such as 12h or 90d",
+   .section = section::login,
+   .label = tr("Session lifetime"),
+   .description
+   = tr("Idle time after which a session started with a password expires"),
    .type
    = time_type(&server_settings::session_lifetime, limits::session_lifetime_min,
                limits::session_lifetime_max),
+   .usage = "Examples: 12h, 90d",
    .added_in = version_1_1},
-  {"server-name",
-   "Name shown in the web client, including on the login screen",
-   {.read = read_server_name, .placeholder = "NAME"}},
-  {"default-groups",
-   "Ids of public or private groups that new users join automatically. Does "
-   "not apply to restricted users",
-   {.read = read_default_groups,
-    .form = setting_form::list,
-    .placeholder = "GROUP,..."}},
-  {"invites", "Who can create invite links that allow new users to register",
+  {"invites", section::permissions, tr("Invite links"),
+   tr("Who can create invite links that allow new users to register"),
    choice_type(&invite_policy::members_invite, {"admins", "members"},
-               strictest::first)},
-  {"directory",
-   "What users can find in the user directory: all (all users and public "
-   "groups), shared (only users in their conversations) or off",
+               {tr("Admins"), tr("All users")}, strictest::first)},
+  {"directory", section::permissions, tr("User directory"),
+   tr("What users can find in the user directory"),
    choice_type(&server_settings::directory,
                {directory_mode_names.begin(), directory_mode_names.end()},
+               {tr("All users and public groups"),
+                tr("Users in their conversations"), tr("Nothing")},
                strictest::last)},
   {"deny",
-   "Permissions that members are denied by default, such as edit,delete. See "
-   "docs/reference/permissions.md",
+   section::permissions,
+   tr("Denied permissions"),
+   tr("Permissions that members are denied by default"),
    {.read = read_denied,
     .form = setting_form::list,
     .stricter = unite_lists,
-    .placeholder = "PERMISSION,..."}},
-  {"oidc",
-   "OpenID Connect provider for single sign-on (SSO), as "
-   "issuer=URL,client_id=ID. See docs/guides/single_sign_on.md",
-   optional_type(read_oidc, setting_form::fields)},
-  {"jwt-issuer",
-   "Identity providers whose JWTs are also accepted, each as "
-   "issuer=NAME,key=FILE. See docs/guides/accounts.md",
-   optional_type(read_issuers, setting_form::field_lines)},
-  {"provider-users",
-   "Access level for new users who log in through jwt-issuer or oidc: "
-   "ordinary, or restricted to "
-   "the conversations that they are added to",
+    .placeholder = "PERMISSION,...",
+    .control = permissions_control()},
+   "Example: edit,delete. See docs/reference/permissions.md"},
+  {"oidc", section::sso, tr("OpenID Connect provider"),
+   tr("Identity provider for single sign-on (SSO) with OpenID Connect"),
+   record_type(read_oidc, oidc_fields()),
+   "Format: issuer=URL,client_id=ID. See docs/guides/single_sign_on.md"},
+  {"jwt-issuer", section::sso, tr("JWT issuers"),
+   tr("Identity providers whose JWTs are also accepted"),
+   record_type(read_issuers, issuer_fields(), limits::jwt_issuers_max),
+   "Format of each: issuer=NAME,key=FILE. See docs/guides/accounts.md"},
+  {"provider-users", section::sso, tr("Access for new users"),
+   tr("Access level for new users who log in through an identity provider. "
+      "Restricted users can access only the conversations that they are added "
+      "to"),
    choice_type(&server_settings::restricts_provider_users,
-               {"ordinary", "restricted"}, strictest::last)},
-  {"allow-origin",
-   "Origins that may call the server (CORS) and embed conversations in an "
-   "iframe, such as https://app.example, https://*.app.example or "
-   "capacitor://localhost. * allows any origin, but only if the node listens "
-   "on loopback",
-   {.read = read_origins,
-    .form = setting_form::list,
-    .placeholder = "ORIGIN,..."}},
+               {"ordinary", "restricted"}, {tr("Ordinary"), tr("Restricted")},
+               strictest::last)},
 
-  {"keep-messages",
-   "Message retention period, such as 24h or 365d. Older messages and their "
-   "files are deleted permanently",
-   keep_messages_type(), "forever"},
-  {"feed-days",
-   "Number of days that events stay in the event feed for backends. 0 disables "
-   "the feed",
-   feed_days_type(), std::to_string(limits::feed_days_max)},
-  {"purge-interval",
-   "Maximum time until deleted text is purged from the disks of all nodes, "
-   "such as 30m, 12h or 7d",
+  {.name = "keep-messages",
+   .section = section::retention,
+   .label = tr("Keep messages"),
+   .description = tr("Message retention period. Older messages and their files "
+                     "are deleted permanently"),
+   .type = keep_messages_type(),
+   .usage = "Examples: 24h, 365d",
+   .safe_text = "forever"},
+  {.name = "feed-days",
+   .section = section::retention,
+   .label = tr("Keep feed events"),
+   .description
+   = tr("Number of days that events stay in the event feed for backends"),
+   .type = feed_days_type(),
+   .safe_text = std::to_string(limits::feed_days_max)},
+  {"purge-interval", section::retention, tr("Purge interval"),
+   tr("Maximum time until deleted text is purged from the disks of all nodes"),
    time_type(&server_settings::purge_interval, limits::purge_interval_min,
-             limits::purge_interval_max)},
-  {"search",
-   "Maintain a full-text index so that users can search their messages",
+             limits::purge_interval_max),
+   "Examples: 30m, 12h, 7d"},
+  {"search", section::messages, tr("Message search"),
+   tr("Maintain a full-text index so that users can search their messages"),
    switch_type(&server_settings::has_search, setting_form::word)},
-  {"link-previews",
-   "Whose messages get link previews, which the node fetches from the "
-   "internet: off, "
-   "people (human users) or all (also backends and bots)",
-   choice_type(&server_settings::link_previews, {"off", "people", "all"},
-               strictest::first)},
-  {"push-text",
-   "Include the start of the message in Web Push notifications, which are "
-   "encrypted",
+  {"link-previews", section::messages, tr("Link previews"),
+   tr("Whose messages get link previews, which the node fetches from the "
+      "internet"),
+   choice_type(
+     &server_settings::link_previews, {"off", "people", "all"},
+     {tr("No one"), tr("Human users"), tr("Users, bots and backends")},
+     strictest::first)},
+  {"push-text", section::notifications, tr("Show message text"),
+   tr("Include the start of the message in Web Push notifications, which are "
+      "encrypted"),
    switch_type(&server_settings::has_push_text, setting_form::word)},
-  {"max-file", "Maximum size of an uploaded file. 0 disables uploads",
-   size_type(&server_settings::max_file)},
-  {"file-quota", "File storage quota per user. 0 means unlimited",
-   size_type(&server_settings::file_quota)},
+  {"max-file", section::messages, tr("Maximum file size"),
+   tr("Maximum size of an uploaded file"),
+   size_type(&server_settings::max_file, tr("No uploads"))},
+  {"file-quota", section::messages, tr("Storage quota"),
+   tr("File storage quota per user"),
+   size_type(&server_settings::file_quota, tr("Unlimited"))},
   // The minimum is 5 s, because the SDKs send a keepalive append every 2 s.
-  {"stream-silence",
-   "Idle timeout for streamed messages: a stream fails if nothing is appended "
-   "for this long",
+  {"stream-silence", section::messages, tr("Stream timeout"),
+   tr("Idle timeout for streamed messages: a stream fails if nothing is "
+      "appended for this long"),
    time_type(&server_settings::stream_silence, 5s, limits::stream_silence_max)},
-  {"replace-after",
-   "How long a node can be down before its shards are re-replicated to other "
-   "nodes. The value off pauses self-healing",
+  {"replace-after", section::cluster, tr("Self-healing delay"),
+   tr("How long a node can be down before its shards are re-replicated to "
+      "other nodes"),
    replace_after_type()},
 
-  {"commands-per-second",
-   "Maximum commands per second per connection. 0 means unlimited",
+  {"commands-per-second", section::rate_limits, tr("Commands per connection"),
+   tr("Maximum commands per second per connection"),
    limit_type(&client_limits::commands_per_second)},
-  {"user-commands-per-second",
-   "Rate limit per user on each node, in cost units per second: a small "
-   "command costs 1, and creating a group of 5000 members costs 5000. 0 means "
-   "unlimited",
+  {"user-commands-per-second", section::rate_limits, tr("Commands per user"),
+   tr("Rate limit per user on each node, in cost units per second: a small "
+      "command costs 1, and creating a group of 5000 members costs 5000"),
    limit_type(&client_limits::user_commands_per_second)},
-  {"user-bytes-per-day",
-   "Cluster-wide write quota per user per day (UTC), such as 500M or 2G. 0 "
-   "means unlimited",
-   size_type(&client_limits::user_bytes_per_day)},
-  {"connections-per-user",
-   "Maximum connections per user on each node. 0 means unlimited",
+  {"user-bytes-per-day", section::rate_limits, tr("Daily write quota"),
+   tr("Cluster-wide write quota per user per day (UTC)"),
+   size_type(&client_limits::user_bytes_per_day, tr("Unlimited")),
+   "Examples: 500M, 2G"},
+  {"connections-per-user", section::rate_limits, tr("Connections per user"),
+   tr("Maximum connections per user on each node"),
    limit_type(&client_limits::connections_per_user)},
-  {"connections-per-address",
-   "Maximum connections per IPv4 address or IPv6 /64. 0 means unlimited",
+  {"connections-per-address", section::rate_limits,
+   tr("Connections per IP address"),
+   tr("Maximum connections per IPv4 address or IPv6 /64"),
    limit_type(&client_limits::connections_per_address)},
-  {"connects-per-second",
-   "Maximum new connections per second per IP address. 0 means unlimited",
+  {"connects-per-second", section::rate_limits, tr("New connections"),
+   tr("Maximum new connections per second per IP address"),
    limit_type(&client_limits::connects_per_second)},
-  {"logins-per-minute",
-   "Maximum logins, registrations and password changes per minute per IP "
-   "address. 0 means unlimited",
+  {"logins-per-minute", section::rate_limits, tr("Login attempts"),
+   tr("Maximum logins, registrations and password changes per minute per IP "
+      "address"),
    limit_type(&client_limits::logins_per_minute)},
 
-  {"push-contact",
-   "Contact URL (mailto: or https:) sent to Web Push services. If none is set, "
-   "the host of --client-url is used",
-   optional_type(read_contact, setting_form::word, "URL")},
-  {"push-fcm",
-   "Firebase service account for mobile push notifications through FCM, as "
-   "key=FILE",
-   optional_type(read_fcm, setting_form::fields)},
-  {"push-apns",
-   "Apple credentials for mobile push notifications through APNs, as "
-   "key=FILE,id=ID,team=ID,topic=BUNDLE",
-   optional_type(read_apns, setting_form::fields)},
-  {"webhook-private",
-   "Allow webhooks, including moderation webhooks, to use private IP addresses "
-   "and plain HTTP",
+  {"push-contact", section::notifications, tr("Web Push contact"),
+   tr("Contact URL (mailto: or https:) sent to Web Push services"),
+   optional_type(read_contact, "URL"),
+   "If none is set, the host of --client-url is used"},
+  {"push-fcm", section::notifications, tr("Firebase Cloud Messaging"),
+   tr("Firebase service account for mobile push notifications through FCM"),
+   record_type(read_fcm, fcm_fields()), "Format: key=FILE"},
+  {"push-apns", section::notifications, tr("Apple Push Notification service"),
+   tr("Apple credentials for mobile push notifications through APNs"),
+   record_type(read_apns, apns_fields()),
+   "Format: key=FILE,id=ID,team=ID,topic=BUNDLE"},
+  {"allow-origin",
+   section::network,
+   tr("Allowed origins"),
+   tr("Origins that may call the server (CORS) and embed conversations in an "
+      "iframe, such as https://app.example, https://*.app.example or "
+      "capacitor://localhost"),
+   {.read = read_origins,
+    .form = setting_form::list,
+    .placeholder = "ORIGIN,...",
+    .control = {.kind = control_kind::list, .max = limits::option_values_max}},
+   "* allows any origin, but only if the node listens on loopback"},
+  {"webhook-private", section::network, tr("Webhooks to private networks"),
+   tr("Allow webhooks, including moderation webhooks, to use private IP "
+      "addresses and plain HTTP"),
    switch_type(&server_settings::webhook_private, setting_form::flag)},
-  {"push-private",
-   "Allow push endpoints and webhooks to use private IP addresses and plain "
-   "HTTP. Any user can then make "
-   "the node send requests into your private network",
+  {"push-private", section::network, tr("Push to private networks"),
+   tr("Allow push endpoints and webhooks to use private IP addresses and plain "
+      "HTTP. Any user can then make the node send requests into your private "
+      "network"),
    switch_type(&server_settings::push_private, setting_form::flag)},
 };
 
 } // namespace
+
+std::string setting::help() const {
+  auto text = description.english;
+  if (type.control.kind != control_kind::checklist)
+    for (const auto* separator = ". ";
+         const auto& choice : type.control.choices)
+      if (const auto meaning = ascii_lowercase(choice.label.english);
+          meaning != choice.value)
+        text += fmt::format("{}{}: {}", std::exchange(separator, "; "),
+                            choice.value, meaning);
+  return usage.empty() ? text : text + ". " + usage;
+}
 
 std::span<const setting> all_settings() {
   return setting_table;

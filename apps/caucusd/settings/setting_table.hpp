@@ -2,6 +2,7 @@
 // settings` and the admin page are all derived from this table.
 #pragma once
 
+#include "apps/caucusd/settings/setting_control.hpp"
 #include "apps/caucusd/settings/setting_input.hpp"
 #include "auth/issuer.hpp"
 #include "auth/oidc/options.hpp"
@@ -45,6 +46,7 @@ struct setting_type {
   /// that is at least as strict as both.
   std::function<std::string(const std::string&, const std::string&)> stricter{};
   const char* placeholder = "VALUE"; // in --help, unless there are choices
+  setting_control control{};
 
   [[nodiscard]] bool takes_files() const noexcept {
     return form == setting_form::fields || form == setting_form::field_lines;
@@ -53,13 +55,21 @@ struct setting_type {
 
 struct setting {
   std::string name;
-  std::string help;
+  ui_text section;
+  ui_text label;
+  /// Shown in the form and in `--help`. Has no final full stop.
+  ui_text description;
   setting_type type;
+  /// Explains the command-line syntax. Not shown in the form.
+  std::string usage{};
   /// Set only for retention settings: the value that deletes the least data.
   std::string safe_text{};
   /// The cluster version that introduced the setting. Until the cluster is
   /// upgraded to it, some nodes would ignore the setting.
   version_number added_in = first_version;
+
+  /// The description, the meaning of each choice, and the usage.
+  [[nodiscard]] std::string help() const;
 };
 
 [[nodiscard]] std::span<const setting> all_settings();

@@ -67,6 +67,48 @@ TEST_CASE("each setting reads its default, and refuses nonsense") {
   }
 }
 
+TEST_CASE("each setting accepts the choices and limits that its form offers") {
+  for (const auto& declared : all_settings()) {
+    CAPTURE(declared.name);
+    const auto& control = declared.type.control;
+    for (const auto& choice : control.choices)
+      CHECK(canonical(declared.name, {choice.value}) == choice.value);
+    for (const auto& unit : control.units) {
+      const auto read = [&](std::uint64_t count) {
+        return canonical(declared.name, {std::to_string(count) + unit.suffix});
+      };
+      CHECK_NOTHROW(read((control.min + unit.factor - 1) / unit.factor));
+      CHECK_NOTHROW(read(control.max / unit.factor));
+      CHECK_THROWS_AS(read(control.max / unit.factor + 1), bad_setting);
+    }
+  }
+}
+
+TEST_CASE("the form has every field of an identity provider") {
+  for (const auto* name : {"oidc", "jwt-issuer"}) {
+    auto fields = find_setting(name)->type.control.fields;
+    std::ranges::sort(fields, {}, &setting_field::name);
+    std::string names;
+    for (const auto& field : fields)
+      names += (names.empty() ? "" : ", ") + field.name;
+    const auto error = "x must be NAME=VALUE, where NAME is one of " + names;
+    CHECK_THROWS_WITH(canonical(name, {"x=1"}), error.c_str());
+  }
+}
+
+TEST_CASE("a change keeps a stored file only for the same field and issuer") {
+  const setting_input stored{"issuer=a,secret=FILE\nkey=FILE,issuer=b",
+                             {"1", "2"}};
+  const setting_input change{
+    "issuer=b,key=STORED\nissuer=c,key=new\nissuer=a,secret=STORED", {"3"}};
+  CHECK(add_stored_files(change, stored).files
+        == std::vector<std::string>{"2", "3", "1"});
+  for (const auto* text : {"issuer=c,secret=STORED", "issuer=b,secret=STORED"})
+    CHECK_THROWS_AS((void)add_stored_files({text}, stored), bad_setting);
+  CHECK_FALSE(keeps_stored_files({"key=STORED", {"a file with that name"}}));
+  CHECK_FALSE(keeps_stored_files({"key=new,secret=STORED"}));
+}
+
 TEST_CASE("values that mean the same have the same text") {
   CHECK(canonical("keep-messages", {"48h"}) == "2d");
   // Not shortened to "2m", which the parser rejects.
