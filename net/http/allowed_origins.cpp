@@ -14,8 +14,11 @@ namespace {
 
 /// The default Content-Security-Policy: same-origin resources only, no plug-ins
 /// and no framing. `blob:` lets the web client measure a video before upload.
+/// The hash allows the inline script in web/index.html, which selects the
+/// theme.
 constexpr std::string_view closed_policy
   = "default-src 'self'; img-src 'self' data:; media-src 'self' blob:; "
+    "script-src 'self' 'sha256-wL617zSnZu8iLg0RDB/5imSKg5eyB1sCR1acA/Y8m3M='; "
     "object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors "
     "'none'";
 /// The `frame-ancestors` value that ends `closed_policy`. For embed.html, the
