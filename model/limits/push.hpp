@@ -55,6 +55,12 @@ inline constexpr std::size_t alert_search_max = 256;
 inline constexpr changed_limit listed_closes_max{0, 3, 8};
 /// Message text in a push is truncated to this size.
 inline constexpr std::size_t push_text_bytes_max = 300;
+/// Maximum display names of mentioned users in a push. Further mentions are
+/// displayed as usernames.
+inline constexpr std::size_t push_mentions_max = 16;
+/// Maximum size of a Web Push payload (RFC 8291, section 4). A larger payload
+/// is sent without its mentions and files.
+inline constexpr std::size_t web_push_bytes_max = 3993;
 /// The batch size for reading pending pushes and for queueing pushes to
 /// members.
 inline constexpr std::size_t push_page = 64;

@@ -716,7 +716,8 @@ struct pushed_member {
   user_id user{};
   message_seq seq{}; // for `member_row::pushed`; 0 keeps the stored value
   bool has_notification = false;
-  log_index changed_at{}; // `member_row::changed_at` before the notification
+  log_index changed_at{};   // `member_row::changed_at` before the notification
+  bool needs_check = false; // the notification may show a deleted message
 };
 
 /// Records in a conversation's shard that push notifications were sent to up to

@@ -14,6 +14,29 @@ enum class notice_type : std::uint8_t {
   last = test,
 };
 
+struct notice_mention {
+  static constexpr version_number added_in = 4;
+
+  user_id user{};
+  std::string name{}; // empty: unknown, or the same as `user`
+};
+
+struct notice_file {
+  static constexpr version_number added_in = 4;
+
+  std::string name{};
+  std::string type{};
+};
+
+/// The data from which a device renders the beginning of a message.
+struct notice_preview {
+  static constexpr version_number added_in = 4;
+
+  std::string text{}; // with its markup
+  std::vector<notice_mention> mentions{};
+  std::vector<notice_file> files{}; // only for a message without text
+};
+
 /// The content of a push notification about one conversation.
 struct notice {
   static constexpr version_number added_in = 4;
@@ -29,9 +52,9 @@ struct notice {
   std::string from_name{}; // empty: unknown, or the same as `from`
   notice_type type = notice_type::message;
   attention reason = attention::message;
-  message_seq cause{};  // see `alert::cause`
-  message_seq thread{}; // thread root; 0 for the main timeline
-  std::string text{};   // sent only by Web Push, which encrypts it
+  message_seq cause{};      // see `alert::cause`
+  message_seq thread{};     // thread root; 0 for the main timeline
+  notice_preview preview{}; // sent only by Web Push, which encrypts it
 };
 
 } // namespace caucus::outbound

@@ -23,6 +23,22 @@ std::string dump_sanitized(const json& value) {
   return value.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
+std::string dump_with_preview(json payload, const notice_preview& preview) {
+  if (!preview.text.empty())
+    payload["text"] = preview.text;
+  for (const auto& [user, name] : preview.mentions)
+    payload["mentions"].push_back(json{
+      {"user", user.value()}, {"name", name.empty() ? user.value() : name}});
+  for (const auto& [name, type] : preview.files)
+    payload["files"].push_back(json{{"name", name}, {"type", type}});
+  if (auto text = dump_sanitized(payload);
+      text.size() <= limits::web_push_bytes_max)
+    return text;
+  payload.erase("mentions");
+  payload.erase("files");
+  return dump_sanitized(payload);
+}
+
 std::string to_json(const notice& notice, bool is_encrypted = false) {
   json out{{"type", name_in({"message", "clear", "test"}, notice.type)},
            {"user", notice.user.value()}};
@@ -39,13 +55,12 @@ std::string to_json(const notice& notice, bool is_encrypted = false) {
     out["cause"] = notice.cause.value();
   if (notice.thread != message_seq{})
     out["thread"] = notice.thread.value();
-  if (is_encrypted && !notice.text.empty())
-    out["text"] = notice.text;
   if (!notice.title.empty())
     out["title"] = notice.title;
   if (!notice.from_name.empty())
     out["from_name"] = notice.from_name;
-  return dump_sanitized(out);
+  return is_encrypted ? dump_with_preview(std::move(out), notice.preview)
+                      : dump_sanitized(out);
 }
 
 /// The title may be empty, as in a test notification. Phones then show only the

@@ -621,6 +621,7 @@ struct message_commands : state_machine {
                           next_seq(target.seq),
                           {&target, 1},
                           time_of_entry(command)});
+    const bool wakes_pusher = recheck_pushes(at.conv->row, target);
     auto entry = entry_of(command, deletion_entry{target.seq});
     target.content
       = tombstone_entry{message->cid, message->imported,
@@ -631,7 +632,31 @@ struct message_commands : state_machine {
     if (target.is_counted())
       note_deleted(command.conv, target.ordinal);
     note_removed_text(snowflake::display_time(command.id, command.ts));
-    return charge_target(put_entry(at, std::move(entry)));
+    auto result = charge_target(put_entry(at, std::move(entry)));
+    if (wakes_pusher) {
+      ++result.outbox_rows;
+      result.units += at.conv->row.reachable;
+    }
+    return result;
+  }
+
+  /// Queues a scan for push notifications that show the deleted message
+  /// `target`. Returns true if the conversation was not queued before.
+  bool recheck_pushes(const conversation_row& conv, const conv_entry& target) {
+    const auto& message = *target.as<message_entry>();
+    if (version_ < version_1_1 || conv.reachable == 0 || message.imported)
+      return false;
+    const auto key = keys_.unpushed(conv.conv);
+    unpushed_row row;
+    const bool was_queued = view_.read(key, row);
+    if (!was_queued)
+      row.seq = row.after = conv.head;
+    // An edit or the end of a stream notifies with its own, later seq.
+    const bool was_changed = message.edited_ms || message.stream;
+    row.deleted = std::max(row.deleted, was_changed ? conv.head : target.seq);
+    ++row.round;
+    view_.put(key, row);
+    return !was_queued;
   }
 
   void note_deleted(const conv_id& conv, std::uint64_t ordinal) {

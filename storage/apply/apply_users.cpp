@@ -346,6 +346,7 @@ struct user_commands : state_machine {
       return {.fresh = true};
     }
     row.after = std::max(row.after, command.seq);
+    row.deleted = {};
     view_.put(key, row);
     return {};
   }
@@ -401,7 +402,8 @@ struct user_commands : state_machine {
       auto& row = member->row;
       row.pushed = std::max(row.pushed, pushed.seq);
       row.has_notification |= pushed.has_notification;
-      if (row.changed_at != pushed.changed_at) // the message may have been read
+      const bool may_be_read = row.changed_at != pushed.changed_at;
+      if (may_be_read || pushed.needs_check)
         result.outbox_rows += check_notification(command.conv, row);
       view_.changed(*member);
       result.fresh = true;

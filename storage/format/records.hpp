@@ -436,12 +436,16 @@ struct unpushed_row {
   message_seq seq{};
   message_seq after{};   // messages up to this seq need no notification
   author_list authors{}; // only rc.1 reads it
-  /// Incremented when a member gains a push device, because a scan of the
-  /// members that is in progress may have missed that member.
+  /// Incremented when a member gains a push device or a message is deleted,
+  /// because a scan of the members that is in progress may miss the change.
   std::uint64_t round = 0;
+  /// Notifications with an `alert::cause` up to this seq may show a deleted
+  /// message. 0 if no message was deleted since the last scan.
+  message_seq deleted{};
 
   static constexpr std::tuple added_fields{
-    added_field{&unpushed_row::round, 4}};
+    added_field{&unpushed_row::round, 4},
+    added_field{&unpushed_row::deleted, 4}};
 };
 
 /// A task for the push worker: check whether a user needs a push notification

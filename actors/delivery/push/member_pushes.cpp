@@ -25,6 +25,8 @@ task<std::size_t> member_pushes::notify(conv_id conv) {
       co_return error_with(errc::unavailable);
     const auto users = deps_.state->reachable(conv, after, limits::push_page);
     pages.push_back(notify_page(conv, news->after, users));
+    if (news->deleted != message_seq{})
+      pages.push_back(recheck_page(conv, news->deleted, users));
     if (users.size() < limits::push_page)
       break;
     after = users.back();
@@ -94,18 +96,39 @@ task<std::size_t> member_pushes::notify_page(conv_id conv, message_seq after,
   }
 }
 
+/// Queues a check in the shard of each user whose notification may show a
+/// deleted message. Returns the number of checks.
+task<std::size_t> member_pushes::recheck_page(conv_id conv, message_seq deleted,
+                                              std::vector<user_id> users) {
+  note_pushed change{conv};
+  for (const auto& user : users) {
+    const auto member = deps_.state->member(conv, user);
+    if (member && member->has_notification && member->pushed <= deleted)
+      change.members.push_back({.user = user, .needs_check = true});
+  }
+  AWAIT(record(change));
+  co_return change.members.size();
+}
+
 task<std::vector<push_offer>>
 member_pushes::add_names(std::vector<push_offer> offers) {
-  std::map<user_id, std::string> names;
+  std::map<user_id, std::vector<std::string*>> fields;
   for (auto& one : offers) {
     auto& notice = one.notice;
-    if (!notice.from_name.empty() || notice.from.value().empty())
-      continue;
-    if (!names.contains(notice.from)) {
-      auto name = AWAIT(read_name(notice.from));
-      names[notice.from] = std::move(name);
-    }
-    notice.from_name = names[notice.from];
+    if (notice.from_name.empty() && !notice.from.value().empty())
+      fields[notice.from].push_back(&notice.from_name);
+    for (auto& mention : notice.preview.mentions)
+      fields[mention.user].push_back(&mention.name);
+  }
+  std::vector<task<std::string>> lookups;
+  for (const auto& entry : fields)
+    lookups.push_back(read_name(entry.first));
+  const auto names = AWAIT(when_all(std::move(lookups)));
+  auto name = names.begin();
+  for (const auto& entry : fields) {
+    for (auto* field : entry.second)
+      *field = *name;
+    ++name;
   }
   co_return offers;
 }

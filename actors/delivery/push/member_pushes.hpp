@@ -25,9 +25,8 @@ public:
   /// unless the row has changed. Returns the number of notifications.
   task<std::size_t> notify(conv_id conv);
 
-  /// Returns the user's display name. Empty if the name equals the user id, or
-  /// if the lookup fails.
-  task<std::string> read_name(user_id user);
+  /// Fills in the display names of the authors and the mentioned users.
+  task<std::vector<push_offer>> add_names(std::vector<push_offer> offers);
 
   /// Commits a Raft command that may be deferred (see `commit_deferred`).
   task<apply_result> commit(shard_id shard, const command& change);
@@ -42,7 +41,11 @@ private:
                                const std::vector<user_id>& users) const;
   task<std::size_t> notify_page(conv_id conv, message_seq after,
                                 std::vector<user_id> users);
-  task<std::vector<push_offer>> add_names(std::vector<push_offer> offers);
+  task<std::size_t> recheck_page(conv_id conv, message_seq deleted,
+                                 std::vector<user_id> users);
+  /// Returns the user's display name. Empty if the name equals the user id, or
+  /// if the lookup fails.
+  task<std::string> read_name(user_id user);
   task<offer_results> offer(std::vector<push_offer> offers);
   task<offer_results> queue_inactive(std::vector<push_offer> offers);
   task<> record(note_pushed change);

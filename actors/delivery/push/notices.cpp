@@ -4,12 +4,13 @@
 #include "model/limits.hpp"
 #include "support/encoding/json_view.hpp"
 #include "support/encoding/utf8.hpp"
+#include "support/text.hpp"
 
 namespace caucus {
 
 namespace {
 
-std::string preview_of(const message_entry& message) {
+std::string push_text_of(const message_entry& message) {
   std::string text{json_view::parse(message.body)["text"].text()};
   if (text.size() <= limits::push_text_bytes_max)
     return text;
@@ -17,6 +18,19 @@ std::string preview_of(const message_entry& message) {
   while (!valid_utf8(text))
     text.pop_back();
   return text + "…";
+}
+
+outbound::notice_preview preview_of(const message_entry& message) {
+  outbound::notice_preview preview{push_text_of(message)};
+  const auto text = ascii_lowercase(preview.text);
+  for (const auto& user : message.mentions)
+    if (preview.mentions.size() < limits::push_mentions_max
+        && text.find(ascii_lowercase(user.value())) != std::string::npos)
+      preview.mentions.push_back({user});
+  if (text.empty())
+    for (const auto& file : message.files)
+      preview.files.push_back({file.name, file.type});
+  return preview;
 }
 
 } // namespace
@@ -42,7 +56,7 @@ outbound::notice make_notice(const user_id& user,
   if (row.last->is_thread_only())
     notice.thread = message->thread->root;
   if (shows_text)
-    notice.text = preview_of(*message);
+    notice.preview = preview_of(*message);
   return notice;
 }
 

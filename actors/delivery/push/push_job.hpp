@@ -55,10 +55,10 @@ public:
     tried_at_ = now;
   }
 
-  /// Extends this push notification job to messages up to `seq`. If `seq` is
-  /// newer than before, all devices are notified again.
+  /// Sets the message that the notification describes. All devices are notified
+  /// again if `seq` is newer than before, or older because of a deletion.
   void cover(message_seq seq) {
-    if (seq <= seq_)
+    if (seq == seq_)
       return;
     seq_ = seq;
     notify_again();

@@ -268,7 +268,7 @@ private:
     job->begin(mono_now(self_));
     job->cover(notice.cause);
     if (!shows_text(key.user))
-      notice.text.clear();
+      notice.preview = {};
     result.has_notification = has_clearing_device(key.user);
     send_all(key, job, notice);
     const bool is_sent = AWAIT(first_attempt.get_task());
@@ -452,16 +452,21 @@ private:
       co_return;
     if (rows.empty() || !rows[0].news)
       co_return clear_notification(key, job);
-    if (rows[0].news->cause <= std::max(job->pushed.seq, rows[0].news->pushed))
+    const auto cause = rows[0].news->cause;
+    if (const auto pushed = std::max(job->pushed.seq, rows[0].news->pushed);
+        cause <= pushed) {
+      if (cause < std::max(pushed, job->seq())) // deleted or read since
+        co_return clear_notification(key, job);
       co_return finish(key, job);
-    auto notice = make_notice(key.user, rows[0], shows_text(key.user));
-    if (notice.from_name.empty() && !notice.from.value().empty())
-      notice.from_name = AWAIT(members_.read_name(notice.from));
+    }
+    std::vector<push_offer> offers(1);
+    offers[0].notice = make_notice(key.user, rows[0], shows_text(key.user));
+    const auto named = AWAIT(members_.add_names(std::move(offers)));
     if (!is_current(key, job) || hold(key, job))
       co_return;
     job->read = rows[0].read;
-    job->cover(rows[0].news->cause);
-    send_all(key, job, notice);
+    job->cover(cause);
+    send_all(key, job, named[0].notice);
   }
 
   [[nodiscard]] bool shows_text(const user_id& user) const {

@@ -162,9 +162,11 @@ TEST_CASE(
   "Google and Apple get no message text, and a clearing push shows nothing") {
   apns_maker apple{{*signing_key::read(curve()), "K", "TEAM", "org.app"}};
   auto push = message;
-  push.text = "private";
-  CHECK(to_fcm(google(), {}, push).body.find(push.text) == std::string::npos);
-  CHECK(apple.make({}, push, 0).body.find(push.text) == std::string::npos);
+  push.preview.text = "private";
+  CHECK(to_fcm(google(), {}, push).body.find(push.preview.text)
+        == std::string::npos);
+  CHECK(apple.make({}, push, 0).body.find(push.preview.text)
+        == std::string::npos);
   push.type = notice_type::clear;
   CHECK(to_fcm(google(), {}, push).body.find("title") == std::string::npos);
   CHECK(apple.make({}, push, 0).body.find("title") == std::string::npos);

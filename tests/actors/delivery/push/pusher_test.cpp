@@ -255,6 +255,65 @@ TEST_CASE_FIXTURE(pusher_fixture, "reading a message clears its notification") {
 }
 
 TEST_CASE_FIXTURE(pusher_fixture,
+                  "deleting a pushed message clears its notification once") {
+  push_device device{"pad", push_kind::webhook, "https://pad", "s", ""};
+  device.clears = true; // unlike Bob's phone
+  run_at(shard_of(bob), register_device{bob, device});
+  const auto erase = [this](std::uint64_t seq) {
+    run_at(home,
+           delete_message{tea, ann, message_seq{seq}, message_id{++said}});
+  };
+  const auto deliver = [this] {
+    settle();
+    wake(home);
+    settle();
+    answer(200);
+  };
+  std::size_t expected = 1;
+  say();
+  SUBCASE("before the push service responds") {
+    settle();
+    erase(1);
+    answer(200);
+  }
+  SUBCASE("under a new leader") {
+    deliver();
+    erase(1);
+    kill(pusher);
+    start();
+  }
+  SUBCASE("after a push that was deferred while the user was active") {
+    for (const bool is_active : {true, false}) {
+      run_at(shard_of(bob),
+             set_last_seen{bob, 7, presence_status::online, is_active});
+      deliver();
+    }
+    erase(1);
+  }
+  SUBCASE("while an earlier message is unread") {
+    say();
+    deliver();
+    erase(2);
+  }
+  SUBCASE("unless the notification shows a later message") {
+    say();
+    deliver();
+    erase(1);
+    expected = 0;
+  }
+  settle();
+  wake(home);
+  settle();
+  CHECK(sender->requests.size() == expected);
+  for (const auto& request : sender->requests)
+    CHECK(request.first.body.find("clear") != std::string::npos);
+  answer(200);
+  deliver();
+  CHECK(stats->sent == 2 + expected);
+  CHECK(waiting() == 0);
+}
+
+TEST_CASE_FIXTURE(pusher_fixture,
                   "a device that becomes known during a "
                   "conversation's notifications is notified too") {
   const auto hub = make_hub(2, 1);
