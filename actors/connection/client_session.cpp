@@ -164,7 +164,8 @@ void client_session::check_hello(caf::message question) {
   calls_.begin({}, {std::move(question), {}, then});
 }
 
-/// Updates the status, role and permissions from a `check_token` response.
+/// Updates the status, role, permissions and default notification level from a
+/// `check_token` response.
 void client_session::learn_user_row(const frame::reply& reply) {
   if (const auto* own = get_if<frame::user_reply>(&reply)) {
     client_.status = own->row.chosen;
@@ -179,6 +180,9 @@ void client_session::learn_user_row(const frame::reply& reply) {
     if (!hello_ && before != client_.rights)
       client_.push(
         net::encode_event(frame::rights_event{own_rights(client_.rights)}));
+    const auto level = own->row.group_level();
+    if (std::exchange(group_level_, level) != level && !hello_)
+      client_.push(net::encode_event(frame::group_level_event{level}));
     client_.provenance = client_.role == user_role::member
                            ? key_list{}
                            : keys_behind_rights(own->row.grants);
@@ -281,6 +285,7 @@ frame::hello_ok client_session::make_welcome(const pending_hello& hello) {
     static_cast<std::uint32_t>(settings.stream_silence.count())};
   const auto rights = own_rights(client_.rights);
   welcome.rights = rights;
+  welcome.group_level = group_level_;
   welcome.cluster_version = client_.node().settings.cluster_version();
   welcome.may_invite &= rights.has(right::invite);
   auto server = client_.node().settings.welcome.get();
@@ -330,7 +335,8 @@ void client_session::create_external_user() {
     .now_ms = client_.node().now(),
     .issuer = client_.token.issuer,
     .claims = true,
-    .restricted = client_.node().settings.get().restricts_provider_users};
+    .restricted = client_.node().settings.get().restricts_provider_users,
+    .group_level = client_.node().settings.group_level()};
   propose_command(client_.self, client_.node().actors, shard_of(user), row,
                   [this](const apply_result& made) {
                     if (made.error == errc::none

@@ -80,6 +80,7 @@ private:
   std::unique_ptr<token_facts> renewal_; // a new token that is being verified
   std::uint32_t rechecks_ = 0; // used to ignore stale `check_token` responses
   bool awaits_rights_ = false;
+  notify_level group_level_{};      // as last sent to the client
   std::optional<right_set> denied_; // `deny` when permissions were last loaded
 };
 

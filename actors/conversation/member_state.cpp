@@ -151,10 +151,10 @@ void member_state::on(const conv_call& call, const frame::typing_set& request,
 
 void member_state::on(const conv_call& call, const frame::conv_notify& request,
                       const reply_promise& promise) {
-  propose_preference(
-    call.user,
-    set_notify{context_.conv, call.user, request.level, request.until_ms},
-    promise);
+  propose_preference(call.user,
+                     set_notify{context_.conv, call.user, request.level,
+                                request.until_ms, request.is_default},
+                     promise);
 }
 
 void member_state::on(const conv_call& call, const frame::conv_move& request,

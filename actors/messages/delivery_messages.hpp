@@ -83,11 +83,13 @@ struct recipient_facts {
   bool is_active = false;
   bool is_paused = false;
   bool is_pushed = false; // this message or a later one has been pushed
+  std::optional<default_level> groups{};
 
   static constexpr std::tuple added_fields{
     added_field{&recipient_facts::is_active, 3},
     added_field{&recipient_facts::is_paused, 3},
-    added_field{&recipient_facts::is_pushed, 3}};
+    added_field{&recipient_facts::is_pushed, 3},
+    added_field{&recipient_facts::groups, 4}};
 };
 
 struct recipient_list {

@@ -18,6 +18,10 @@ struct push_offer {
   user_id author{};  // for an incoming webhook's message, the webhook's creator
   unix_ms at_ms = 0; // the time of the message
   message_seq read{}; // the recipient's read position
+  /// Set if the recipient's `default_level` applies. `notice` assumes that the
+  /// default is `all`. This is the `alert::cause` if the default is `mentions`,
+  /// or 0 if nothing is due at that level.
+  std::optional<message_seq> quiet_cause{};
 };
 
 /// Asks the leader of the recipients' shards to send, queue or skip each

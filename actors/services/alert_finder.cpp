@@ -8,7 +8,8 @@
 namespace caucus {
 
 std::optional<alert> alert_finder::find(const member_row& member) {
-  const auto level = level_at(member.notify, filter_.now_ms);
+  const auto level = effective_level(conv_.conv, member.notify, filter_.groups,
+                                     filter_.now_ms);
   if (conv_.blocked || level == notify_level::nothing)
     return std::nullopt;
   alert newest{.cause = after_,
@@ -78,7 +79,10 @@ attention alert_finder::alert_reason(message_seq cause,
   const auto at_ms = snowflake::display_time(entry.id, entry.ts);
   if (at_ms < filter_.since_ms)
     return attention::none;
-  const auto level = push_level(member, cause, at_ms, filter_.now_ms);
+  auto level = push_level(member, cause, at_ms, filter_.now_ms);
+  if (filter_.groups
+      && is_under_default(conv_.conv, member, cause, filter_.now_ms))
+    level = std::max(level, filter_.groups->strictest_since(at_ms));
   const auto* edit = entry.as<edit_entry>();
   const bool needs_mention
     = level != notify_level::all || (edit != nullptr && !edit->stream);

@@ -78,6 +78,13 @@ struct live_settings : synchronized<server_settings> {
              : chosen;
   }
 
+  /// The default notification level for a new user's groups. A 1.0.0 node
+  /// cannot store the level.
+  [[nodiscard]] notify_level group_level() const noexcept {
+    return cluster_version() < version_1_1 ? notify_level::all
+                                           : get().group_level;
+  }
+
   [[nodiscard]] bool has_search() const noexcept { return get().has_search; }
 };
 

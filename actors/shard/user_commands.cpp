@@ -192,7 +192,7 @@ task<frame::reply> user_commands::on(caller call, frame::notifications_get) {
   const auto& row = get<frame::user_reply>(reply).row;
   co_return frame::notification_state{
     row.notifications.value_or(notification_settings{}),
-    paused_until(row, services_->now()) != 0};
+    paused_until(row, services_->now()) != 0, row.group_level()};
 }
 
 task<frame::reply> user_commands::on(caller call,
@@ -200,8 +200,16 @@ task<frame::reply> user_commands::on(caller call,
   const auto& quiet = request.settings.quiet;
   if (quiet && !is_time_zone(quiet->time_zone))
     co_return error_with(errc::bad_request, "`time_zone` is unknown");
-  co_return AWAIT(
-    commit_and_confirm(call, set_notifications{call.user, request.settings}));
+  const set_notifications change{call.user, request.settings,
+                                 request.group_level,
+                                 request.group_level ? services_->now() : 0};
+  const auto result = AWAIT_RESULT(commit_and_confirm(call, change));
+  // The user's connections reload the level, and send an event if it changed.
+  if (request.group_level && (result || code_of(result) == errc::timeout))
+    AWAIT(notify_sessions(call.user));
+  if (!result)
+    co_return result.error();
+  co_return *result;
 }
 
 // -- blocking users ---------------------------------------------------------
@@ -342,6 +350,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   command.restricted = request.restricted;
   command.rights = request.rights;
   command.by_service = request.by_service;
+  command.group_level = services_->settings.group_level();
   if (command.name && command.name->empty())
     command.name = user.value(); // the same default as in self-registration
   const auto result = AWAIT_RESULT(commit(call, command));

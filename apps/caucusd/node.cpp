@@ -50,6 +50,7 @@
 #include "model/limits/memory.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/files/store_url.hpp"
+#include "support/encoding/json_escape.hpp"
 #include "support/parsed_url.hpp"
 #include "support/stop_with.hpp"
 #include "web/web_assets.hpp"
@@ -126,10 +127,30 @@ std::uint32_t random_seed() {
   return static_cast<std::uint32_t>(random_number());
 }
 
-std::optional<net::static_file> find_asset(std::string_view path) {
+/// Replaces each string "Caucus" in the web app manifest with the server name.
+std::string rename_app(std::string manifest, const std::string& name) {
+  constexpr std::string_view placeholder = R"("Caucus")";
+  std::string quoted{'"'};
+  append_json_escaped(quoted, name);
+  quoted += '"';
+  for (auto at = manifest.find(placeholder); at != std::string::npos;
+       at = manifest.find(placeholder, at + quoted.size()))
+    manifest.replace(at, placeholder.size(), quoted);
+  return manifest;
+}
+
+std::optional<net::static_file> find_asset(std::string_view path,
+                                           const live_settings& settings) {
   const auto* found = web::find(path);
   if (found == nullptr)
     return std::nullopt;
+  if (path == "/app.webmanifest")
+    if (const auto name = settings.welcome.get().server_name; !name.empty())
+      return net::static_file{.content_type = found->content_type,
+                              .etag = {},
+                              .bytes = {},
+                              .generated
+                              = rename_app(std::string{found->bytes}, name)};
   return net::static_file{found->content_type, found->etag, found->bytes,
                           found->gzipped, found->is_immutable};
 }
@@ -193,7 +214,10 @@ remoting_options remoting_of(const cluster_config& cluster) {
 node::node(config options, std::unique_ptr<storage::database> db)
   : options_(std::move(options)), remoting_(remoting_of(options_.cluster)),
     db_(std::move(db)), server_(std::make_unique<net::server>(
-                          make_server_options(), frontend_, find_asset)),
+                          make_server_options(), frontend_,
+                          [this](std::string_view path) {
+                            return find_asset(path, services_->settings);
+                          })),
     system_(std::make_unique<caf::actor_system>(
       configure(caf_config_, options_, remoting_, remoting_problem_))) {}
 

@@ -119,6 +119,16 @@ void describe(auto& d, const notify_rule& rule) {
   d.optional("then", api::when(rule.until_ms != 0, rule.then), api::level);
 }
 
+/// Clients of 1.0.0 expect no `notify` field for a permanent `all`.
+void describe_notify(auto& d, const std::optional<notify_rule>& rule) {
+  d.optional("notify",
+             rule == notify_rule{.has_chosen_all = true} ? std::nullopt : rule);
+  d.optional(
+    "notify_all", rule && rule->has_chosen_all,
+    "True if the user chose `all` as this group's permanent level. Otherwise "
+    "the user's `group_level` applies in place of a permanent `all`.");
+}
+
 void describe(auto& d, const authored_seq& mention) {
   d.object("Mention", "An unread message that mentions the caller.");
   d.required("seq", mention.seq);

@@ -124,7 +124,7 @@ struct member_row {
   /// real positions advanced while the member was `invisible`.
   std::optional<mark_pair> shown{};
   // The next three fields are private to the member.
-  std::optional<notify_rule> notify{}; // if absent, notify on all messages
+  std::optional<notify_rule> notify{}; // see `follows_default`
   std::optional<unread_mark> unread{};
   /// Mentions of the member after their read position. May be stale in cached
   /// copies of this struct.
@@ -363,11 +363,17 @@ struct user_row {
   /// Whether 2FA is enabled. This field is not stored: a query that needs it
   /// fills it in from the user's credentials.
   bool has_second_factor = false;
+  std::optional<default_level> groups{}; // absent: has always been `all`
 
   static constexpr std::tuple added_fields{
     added_field{&user_row::notifications, 3},
     added_field{&user_row::is_active, 3},
-    added_field{&user_row::has_second_factor, 4}};
+    added_field{&user_row::has_second_factor, 4},
+    added_field{&user_row::groups, 4}};
+
+  [[nodiscard]] notify_level group_level() const noexcept {
+    return groups ? groups->level : notify_level::all;
+  }
 
   bool operator==(const user_row&) const = default;
 };

@@ -55,7 +55,7 @@ struct preferences_event {
     d.required("conv", conv);
     d.optional("folder", folder, api::folder);
     d.optional("draft", draft, api::draft);
-    d.optional("notify", notify);
+    describe_notify(d, notify);
     d.optional("unread_from", unread_from);
     d.required("unread", unread);
     d.optional("unread_replies", unread_replies);
@@ -194,6 +194,16 @@ struct rights_event {
   }
 };
 
+struct group_level_event {
+  notify_level level{};
+
+  void describe(auto& d) const {
+    d.event("notifications.changed",
+            "The user changed their default notification level for groups.");
+    d.required("group_level", level, api::level);
+  }
+};
+
 struct heads_event {
   std::vector<std::pair<conv_id, message_seq>> heads;
 
@@ -257,12 +267,12 @@ struct conv_expired_event {
   }
 };
 
-using event = large_variant<
-  type_list<entry_event, mark_event, rights_event, presence_event, typing_event,
-            conv_added_event, heads_event, resync_event, goaway_event,
-            error_event, conv_removed_event, presence_batch_event,
-            user_changed_event, preferences_event, block_event, profile_event,
-            conv_expired_event, appended_event, conv_joined_event>>;
+using event = large_variant<type_list<
+  entry_event, mark_event, rights_event, presence_event, typing_event,
+  conv_added_event, heads_event, resync_event, goaway_event, error_event,
+  conv_removed_event, presence_batch_event, user_changed_event,
+  preferences_event, block_event, profile_event, conv_expired_event,
+  appended_event, conv_joined_event, group_level_event>>;
 
 } // namespace caucus::frame
 

@@ -93,12 +93,32 @@ struct block_list {
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
 
+/// The `level` field of `conv.notify`: a `notify_level`, or `default`.
+enum class level_choice : std::uint8_t {
+  all,
+  mentions,
+  nothing,
+  by_default,
+  last = by_default,
+};
+
+[[nodiscard]] constexpr std::string_view
+to_string(level_choice choice) noexcept {
+  return choice == level_choice::by_default
+           ? "default"
+           : to_string(static_cast<notify_level>(choice));
+}
+
 struct conv_notify {
   static constexpr unsigned wire_id = 57;
 
   conv_id conv;
   notify_level level = notify_level::all;
   unix_ms until_ms = 0; // 0: never expires
+  bool is_default = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&conv_notify::is_default, 4}};
 
   static constexpr declaration declared{.name = "conv.notify",
                                         .where = runs_at::conversation,
@@ -114,9 +134,17 @@ struct conv_notify {
     d.about("Sets the caller's notification level for a conversation.");
     d.method("setNotify(conv, level)");
     d.required("conv", conv);
-    d.required("level", level, api::level);
+    auto choice = is_default ? level_choice::by_default
+                             : static_cast<level_choice>(level);
+    d.required(
+      "level", choice,
+      "Which messages trigger a notification. `default` selects the caller's "
+      "`group_level` in a group, and `all` in a direct conversation.");
+    is_default = choice == level_choice::by_default;
+    level = is_default ? notify_level::all : static_cast<notify_level>(choice);
     d.optional("until", until_ms, api::until,
                "When the notification level expires, in Unix milliseconds.");
+    d.check(!is_default || until_ms == 0, "the level `default` cannot expire");
   }
 
   void named_rights(auto&) const {}

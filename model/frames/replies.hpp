@@ -78,9 +78,11 @@ struct hello_ok {
   std::string server_name{};
   std::vector<conv_id> default_groups{};
   std::uint32_t cluster_version = 0;
+  notify_level group_level{};
 
   static constexpr std::tuple added_fields{
-    added_field{&hello_ok::cluster_version, 4}};
+    added_field{&hello_ok::cluster_version, 4},
+    added_field{&hello_ok::group_level, 4}};
 
   void describe(auto& d) const {
     d.object("Hello", "The response to `hello`.");
@@ -107,6 +109,9 @@ struct hello_ok {
     d.optional("default_groups", default_groups,
                "The groups that new users join automatically. Present only if "
                "the user has the `find` permission.");
+    d.optional(
+      "group_level", group_level, api::level,
+      "The user's default notification level for groups. Omitted if `all`.");
     d.optional("uploads", uploads);
     d.optional("search", has_search,
                "True if message search (`msg.search`) is enabled.");
@@ -316,7 +321,7 @@ struct conv_summary {
     d.optional("muted_until", muted_until_ms, api::time);
     d.optional("folder", folder, api::folder);
     d.optional("draft", draft, api::draft);
-    d.optional("notify", notify);
+    describe_notify(d, notify);
     d.optional("unread_from", unread_from,
                "The seq of the first message that the caller marked as unread "
                "with `mark.unread`.");
@@ -427,10 +432,17 @@ struct notification_state {
 
   notification_settings settings{};
   bool is_paused = false;
+  notify_level group_level{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&notification_state::group_level, 4}};
 
   void describe(auto& d) const {
     d.object("NotificationSettings", "The response to `notifications.get`.");
     d.include(settings);
+    d.optional(
+      "group_level", group_level, api::level,
+      "The user's default notification level for groups. Omitted if `all`.");
     d.optional("paused", is_paused,
                "True if notifications are currently paused by quiet hours or "
                "the `busy` status.");

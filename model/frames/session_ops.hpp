@@ -194,6 +194,10 @@ struct notifications_set {
   static constexpr version_number added_in = 3;
 
   notification_settings settings{};
+  std::optional<notify_level> group_level{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&notifications_set::group_level, 4}};
 
   static constexpr declaration declared{.name = "notifications.set",
                                         .where = runs_at::own_user,
@@ -208,9 +212,12 @@ struct notifications_set {
   void describe(auto& d) {
     d.about("Replaces the caller's notification settings.",
             "The settings apply to all devices. Omitting a field turns that "
-            "setting off.");
+            "setting off, except for `group_level`.");
     d.method("setNotifications()");
     d.include(settings);
+    d.optional(
+      "group_level", group_level, api::level,
+      "The default notification level for groups. Unchanged if omitted.");
   }
 
   void named_rights(auto&) const {}

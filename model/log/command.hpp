@@ -49,8 +49,12 @@ struct create_user {
   /// True if the user registers through the server's initial setup link, and so
   /// becomes an operator. Mutually exclusive with `claims`.
   bool uses_setup = false;
-  key_list provenance{};   // the API keys behind the invite that was used
-  bool restricted = false; // applies only to a new account
+  key_list provenance{};      // the API keys behind the invite that was used
+  bool restricted = false;    // applies only to a new account
+  notify_level group_level{}; // applies only to a new account
+
+  static constexpr std::tuple added_fields{
+    added_field{&create_user::group_level, 4}};
 };
 
 /// Creates a user, or updates the fields that are set, in the user's shard.
@@ -85,6 +89,10 @@ struct put_user {
   /// way may only send messages. That default does not apply to API clients or
   /// to accounts with an `origin` label, such as imported ones.
   bool by_service = false;
+  notify_level group_level{}; // applies only to a new account
+
+  static constexpr std::tuple added_fields{
+    added_field{&put_user::group_level, 4}};
 };
 
 /// Updates the last-seen time in the user's shard. An earlier time is ignored,
@@ -545,11 +553,13 @@ struct sign_on {
   bool creates = false; // create the account if it does not exist
   bool claims = false;  // may take over an account without a login method
   unix_ms now_ms = 0;
-  bool restricted = false; // applies only to a new account
-  key_list provenance{};   // the API keys behind the invite that was used
+  bool restricted = false;    // applies only to a new account
+  key_list provenance{};      // the API keys behind the invite that was used
+  notify_level group_level{}; // applies only to a new account
 
   static constexpr std::tuple added_fields{
-    added_field{&sign_on::provenance, 3}};
+    added_field{&sign_on::provenance, 3},
+    added_field{&sign_on::group_level, 4}};
 };
 
 /// Links an SSO identity to an account, unless it is already linked. With an

@@ -38,6 +38,12 @@ struct set_notifications {
 
   user_id user{};
   notification_settings settings{};
+  std::optional<notify_level> group_level{}; // absent: unchanged
+  unix_ms now_ms = 0;                        // set only with `group_level`
+
+  static constexpr std::tuple added_fields{
+    added_field{&set_notifications::group_level, 4},
+    added_field{&set_notifications::now_ms, 4}};
 };
 
 /// Sets a member's notification level. After `until_ms`, the last permanent
@@ -50,6 +56,11 @@ struct set_notify {
   user_id user{};
   notify_level level = notify_level::all;
   unix_ms until_ms = 0;
+  bool is_default
+    = false; // follow the user's `default_level`; `level` is `all`
+
+  static constexpr std::tuple added_fields{
+    added_field{&set_notify::is_default, 4}};
 };
 
 /// Moves a conversation to one of the member's folders. Returns the member's

@@ -47,7 +47,7 @@ attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
 }
 
 /// Whether a `conv_summary` has unread messages that match the user's
-/// notification level.
+/// notification level. Ignores the user's `default_level`.
 [[nodiscard]] bool has_attention(const auto& row, unix_ms now) {
   const auto level = level_at(row.notify, now);
   return (row.unread > 0 && level_allows(level, attention::message))
@@ -70,6 +70,15 @@ attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
                          : notify_level::all;
   return std::max(
     {earlier, level_at(member.notify, sent_ms), level_at(member.notify, now)});
+}
+
+/// Whether the user's `default_level` further restricts the `push_level` of the
+/// message `seq`.
+[[nodiscard]] inline bool is_under_default(const conv_id& conv,
+                                           const member_row& member,
+                                           message_seq seq, unix_ms now) {
+  return seq <= member.silenced.by_default
+         || follows_default(conv, member.notify, now);
 }
 
 /// Whether the user is mentioned only through `@here`, which triggers no push.
@@ -100,6 +109,10 @@ struct alert_filter {
   unix_ms now_ms = 0;
   unix_ms since_ms = 0;           // older messages are ignored
   std::vector<user_id> blocked{}; // sorted
+  std::optional<default_level> groups{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&alert_filter::groups, 4}};
 };
 
 } // namespace caucus

@@ -10,6 +10,7 @@
 #include "model/time.hpp"
 #include "support/version_marks.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -41,16 +42,77 @@ struct notify_rule {
   notify_level level = notify_level::all;
   unix_ms until_ms = 0;                  // 0: `level` never expires
   notify_level then = notify_level::all; // the level after `until_ms`
+  /// True if the member chose `all` as a group's permanent level. Otherwise a
+  /// permanent `all` stands for the user's `default_level`, because 1.0.0 did
+  /// not distinguish `all` from no choice.
+  bool has_chosen_all = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&notify_rule::has_chosen_all, 4}};
+
+  [[nodiscard]] notify_level permanent() const noexcept {
+    return until_ms != 0 ? then : level;
+  }
+
+  /// Whether the user's default applies to the group after `until_ms`.
+  [[nodiscard]] bool ends_in_default() const noexcept {
+    return permanent() == notify_level::all && !has_chosen_all;
+  }
 
   bool operator==(const notify_rule&) const = default;
 };
 
+/// A user's default notification level for groups.
+struct default_level {
+  static constexpr version_number added_in = 4;
+
+  notify_level level = notify_level::all;
+  /// Previous defaults muted the messages and mentions before these times.
+  unix_ms messages_since_ms = 0;
+  unix_ms mentions_since_ms = 0;
+
+  void change(notify_level next, unix_ms now) noexcept {
+    if (level != notify_level::all)
+      messages_since_ms = now;
+    if (level == notify_level::nothing)
+      mentions_since_ms = now;
+    level = next;
+  }
+
+  /// The strictest default that applied since `sent_ms`.
+  [[nodiscard]] notify_level strictest_since(unix_ms sent_ms) const noexcept {
+    return std::max(level, sent_ms < mentions_since_ms ? notify_level::nothing
+                           : sent_ms < messages_since_ms
+                             ? notify_level::mentions
+                             : notify_level::all);
+  }
+
+  bool operator==(const default_level&) const = default;
+};
+
+/// Whether the user's `default_level` applies to the conversation at `now`.
+[[nodiscard]] inline bool
+follows_default(const conv_id& conv, const std::optional<notify_rule>& rule,
+                unix_ms now) noexcept {
+  return !is_direct(conv)
+         && (!rule || (rule->ends_in_default() && now >= rule->until_ms));
+}
+
+/// The conversation's own level, which is `all` while it `follows_default`.
 [[nodiscard]] inline notify_level
 level_at(const std::optional<notify_rule>& rule, unix_ms now) noexcept {
   if (!rule)
     return notify_level::all;
   return rule->until_ms != 0 && now >= rule->until_ms ? rule->then
                                                       : rule->level;
+}
+
+[[nodiscard]] inline notify_level
+effective_level(const conv_id& conv, const std::optional<notify_rule>& rule,
+                const std::optional<default_level>& groups,
+                unix_ms now) noexcept {
+  return groups && follows_default(conv, rule, now) ? groups->level
+                                                    : level_at(rule, now);
 }
 
 /// A conversation's folder in a member's conversation list. The values are
@@ -77,6 +139,10 @@ to_string(conv_folder folder) noexcept {
 struct silenced_seqs {
   message_seq messages{};
   message_seq mentions{};
+  message_seq by_default{}; // the user's `default_level` applied up to this seq
+
+  static constexpr std::tuple added_fields{
+    added_field{&silenced_seqs::by_default, 4}};
 
   bool operator==(const silenced_seqs&) const = default;
 };

@@ -9,6 +9,7 @@
 #include "model/limits/feed.hpp"
 #include "model/limits/files.hpp"
 #include "model/limits/jobs.hpp"
+#include "model/notifications/preferences.hpp"
 
 #include <chrono>
 
@@ -33,6 +34,7 @@ struct server_settings {
   right_set denied_rights{};
   second_factor_rule second_factor = second_factor_rule::optional;
   std::chrono::seconds session_lifetime = limits::session_lifetime_default;
+  notify_level group_level = notify_level::all; // for new users
   bool restricts_provider_users = false;
   bool has_issuers = false;
   client_limits clients{};

@@ -172,6 +172,8 @@ http_response http_router::page(std::string_view path,
       && (request.if_none_match == "*"
           || request.if_none_match.find(found->etag) != std::string_view::npos))
     result.status = 304;
+  else if (!found->generated.empty())
+    result.body = found->generated;
   else
     result.file = result.is_gzipped ? found->gzipped : found->bytes;
   return result;

@@ -52,9 +52,11 @@ struct notice {
   std::string from_name{}; // empty: unknown, or the same as `from`
   notice_type type = notice_type::message;
   attention reason = attention::message;
-  message_seq cause{};      // see `alert::cause`
-  message_seq thread{};     // thread root; 0 for the main timeline
-  notice_preview preview{}; // sent only by Web Push, which encrypts it
+  message_seq cause{};            // see `alert::cause`
+  message_seq thread{};           // thread root; 0 for the main timeline
+  notice_preview preview{};       // sent only by Web Push, which encrypts it
+  bool is_quiet = false;          // the notification level is `mentions`
+  std::uint64_t quiet_unread = 0; // unread mentions and thread replies
 };
 
 } // namespace caucus::outbound

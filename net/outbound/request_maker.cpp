@@ -51,6 +51,8 @@ std::string to_json(const notice& notice, bool is_encrypted = false) {
               {"from", notice.from.value()},
               {"unread", notice.unread},
               {"reason", to_string(notice.reason)}});
+  if (notice.is_quiet && notice.quiet_unread != notice.unread)
+    out["badge"] = notice.quiet_unread;
   if (notice.cause > notice.seq)
     out["cause"] = notice.cause.value();
   if (notice.thread != message_seq{})

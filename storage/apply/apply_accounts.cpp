@@ -237,6 +237,12 @@ struct account_commands : state_machine {
            || (!is_vouched && view_.exists(keys_.reserved_name(command.user)));
   }
 
+  static std::optional<default_level> first_default(notify_level level) {
+    if (level == notify_level::all)
+      return std::nullopt;
+    return default_level{level};
+  }
+
   apply_result on(const create_user& command) {
     const auto& user = command.user;
     if (!valid_user_id(user.value()))
@@ -250,7 +256,8 @@ struct account_commands : state_machine {
       account.row = {.name = command.name,
                      .created_ms = command.now_ms,
                      .role = command.role,
-                     .restricted = command.restricted};
+                     .restricted = command.restricted,
+                     .groups = first_default(command.group_level)};
     else if (!account.is_open_to(command))
       return {.error = errc::user_exists};
     else if (command.name != user.value()) // the user chose a display name
@@ -326,6 +333,7 @@ struct account_commands : state_machine {
     } else {
       account.row.unclaimed = true;
       account.row.restricted = command.by_service && command.origin.empty();
+      account.row.groups = first_default(command.group_level);
     }
     return account;
   }
@@ -643,6 +651,7 @@ struct account_commands : state_machine {
                     .now_ms = command.now_ms,
                     .claims = command.claims,
                     .restricted = command.restricted};
+    row.group_level = command.group_level;
     row.provenance = command.provenance;
     auto result = on(row);
     if (account_rows account; result.fresh && load(user, account)) {

@@ -21,7 +21,13 @@ struct preference_commands : state_machine {
     user_row row;
     if (!view_.read(keys_.user(command.user), row) || row.removal)
       return {.error = errc::user_not_found};
-    if (std::exchange(row.notifications, command.settings) == command.settings)
+    const auto before = row;
+    row.notifications = command.settings;
+    if (command.group_level && command.group_level != row.group_level()) {
+      row.groups = row.groups.value_or(default_level{});
+      row.groups->change(*command.group_level, command.now_ms);
+    }
+    if (row == before)
       return {};
     view_.put(keys_.user(command.user), row);
     const auto checks = release_pushes(command.user);
@@ -86,14 +92,22 @@ struct preference_commands : state_machine {
     if (at.error != errc::none)
       return {.error = at.error};
     const auto before = at.self->row.notify.value_or(notify_rule{});
-    const auto lasting = before.until_ms != 0 ? before.then : before.level;
-    notify_rule rule{.level = command.level};
-    if (command.until_ms != 0 && command.level != lasting)
-      rule = {command.level, command.until_ms, lasting};
+    const bool has_default
+      = version_ >= version_1_1 && !is_direct(command.conv);
+    const bool was_default = has_default && before.ends_in_default();
+    notify_rule rule{.level = command.level,
+                     .has_chosen_all = has_default && !command.is_default
+                                       && command.level == notify_level::all};
+    if (command.until_ms != 0
+        && (was_default || command.level != before.permanent()))
+      rule = {command.level, command.until_ms, before.permanent(),
+              before.has_chosen_all};
     if (rule == before)
       return {};
     if (version_ >= version_1_0)
       note_silence(at, before);
+    if (was_default)
+      at.self->row.silenced.by_default = at.conv->row.head;
     at.self->row.notify
       = rule == notify_rule{} ? std::nullopt : std::optional{rule};
     return put_member(*at.self);

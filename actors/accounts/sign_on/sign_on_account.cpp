@@ -65,7 +65,8 @@ task<user_id> take_free_id(account_steps& steps, sign_on_account person,
       .now_ms = services.now(),
       .restricted = (invite && passes_on_restriction(invite->creator))
                     || services.settings.get().restricts_provider_users,
-      .provenance = row.provenance};
+      .provenance = row.provenance,
+      .group_level = services.settings.group_level()};
     const auto created = AWAIT_RESULT(steps.commit(shard_of(user), creation));
     if (!created && code_of(created) != errc::user_exists)
       co_return created.error();

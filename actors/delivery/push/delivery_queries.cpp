@@ -51,6 +51,7 @@ recipient_facts load_recipient(storage::state_store& store,
   if (const auto row = store.user(user)) {
     facts.is_connected = row->status != presence_status::offline;
     facts.is_disabled = row->disabled;
+    facts.groups = row->groups;
     facts.is_active = row->is_active;
     facts.is_paused = paused_until(*row, now) != 0;
   }

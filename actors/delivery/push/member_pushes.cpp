@@ -47,6 +47,9 @@ member_pushes::read_page(const conv_id& conv, message_seq after,
     return {};
   const alert_filter filter{deps_.now()};
   alert_finder finder{store, *row, filter, after};
+  const alert_filter quiet_filter{
+    .now_ms = filter.now_ms, .groups = default_level{notify_level::mentions}};
+  alert_finder quiet_finder{store, *row, quiet_filter, after};
   page found;
   for (const auto& user : users) {
     const auto member = store.member(conv, user);
@@ -61,6 +64,14 @@ member_pushes::read_page(const conv_id& conv, message_seq after,
       {make_notice(user, summary, true), summary.last->author().from,
        snowflake::display_time(summary.last->id, summary.last->ts),
        member->read});
+    auto& added = found.offers.back();
+    added.notice.is_quiet
+      = level_at(member->notify, filter.now_ms) != notify_level::all;
+    if (is_under_default(conv, *member, news->cause, filter.now_ms)) {
+      const auto quiet = quiet_finder.find(*member).value_or(alert{});
+      added.quiet_cause
+        = quiet.cause > quiet.pushed ? quiet.cause : message_seq{};
+    }
     found.records[user] = {user, news->cause, false, member->changed_at};
   }
   return found;

@@ -46,6 +46,8 @@ outbound::notice make_notice(const user_id& user,
                             row.unread + row.unread_replies.size(), 1),
                           .reason = row.news->reason,
                           .cause = row.news->cause};
+  notice.quiet_unread = std::max<std::uint64_t>(
+    row.mentioned_by.size() + row.unread_replies.size(), 1);
   const auto* message = row.last ? row.last->as<message_entry>() : nullptr;
   if (message == nullptr)
     return notice;

@@ -250,11 +250,12 @@ private:
     const auto user = deps_.state->user(key.user);
     const auto pushed = deps_.state->pushed(key.user, key.conv);
     offer_result result{key.user};
-    if (!user || notice.cause <= pushed.seq || skips_offers(*user))
+    const auto cause = user ? apply_default_level(offer, *user) : message_seq{};
+    if (cause <= pushed.seq || skips_offers(*user))
       co_return result;
-    const queue_push queue{key.user, key.conv, notice.cause, deps_.now()};
+    const queue_push queue{key.user, key.conv, cause, deps_.now()};
     result.outcome = offer_outcome::queued;
-    if (!may_try_now(key, *user, offer)) {
+    if (cause != notice.cause || !may_try_now(key, *user, offer)) {
       AWAIT(members_.commit(key.shard, queue));
       co_return result;
     }
@@ -277,6 +278,19 @@ private:
     if (!is_sent)
       result.outcome = AWAIT(store_job(key, job, queue));
     co_return result;
+  }
+
+  /// Returns the `alert::cause` that is due at the user's default level for
+  /// groups, or 0. The conversation's shard does not store that level.
+  static message_seq apply_default_level(push_offer& offer,
+                                         const user_row& user) {
+    const auto level = offer.quiet_cause && user.groups
+                         ? user.groups->strictest_since(offer.at_ms)
+                         : notify_level::all;
+    if (level == notify_level::all)
+      return offer.notice.cause;
+    offer.notice.is_quiet = true;
+    return level == notify_level::mentions ? *offer.quiet_cause : message_seq{};
   }
 
   /// Whether the user needs no notification now. `check_all` finds the unread
@@ -402,7 +416,8 @@ private:
     query.alerts = alert_filter{
       deps_.now(),
       deps_.state->pushes_since(user) - in_ms(limits::push_backdate),
-      deps_.state->blocks_of(user, {}, limits::blocks_max)};
+      deps_.state->blocks_of(user, {}, limits::blocks_max),
+      deps_.state->user(user).value_or(user_row{}).groups};
     return ask(self_, deps_.actors.router, std::move(query),
                limits::command_timeout);
   }
@@ -461,12 +476,21 @@ private:
     }
     std::vector<push_offer> offers(1);
     offers[0].notice = make_notice(key.user, rows[0], shows_text(key.user));
+    offers[0].notice.is_quiet
+      = current_level(key, rows[0]) != notify_level::all;
     const auto named = AWAIT(members_.add_names(std::move(offers)));
     if (!is_current(key, job) || hold(key, job))
       co_return;
     job->read = rows[0].read;
     job->cover(cause);
     send_all(key, job, named[0].notice);
+  }
+
+  [[nodiscard]] notify_level
+  current_level(const job_key& key, const frame::conv_summary& row) const {
+    return effective_level(
+      key.conv, row.notify,
+      deps_.state->user(key.user).value_or(user_row{}).groups, deps_.now());
   }
 
   [[nodiscard]] bool shows_text(const user_id& user) const {

@@ -150,8 +150,14 @@ task<explained_delivery> serve(api_context at, msg_explain op) {
       row.verdict.is_read = member.read >= op.seq;
     if (report->recipients.contains(member.user)) {
       row.facts = report->recipients.at(member.user);
+      if (row.facts.groups && is_under_default(op.conv, member, op.seq, row.now)
+          && !level_allows(row.facts.groups->strictest_since(report->page.ts),
+                           row.verdict.reason))
+        row.verdict = {.is_read = row.verdict.is_read};
       row.push = find_push_state(report->page, row);
     }
+    row.level
+      = effective_level(op.conv, member.notify, row.facts.groups, row.now);
     result.members.push_back(std::move(row));
   }
   co_return result;

@@ -122,6 +122,7 @@ struct member_delivery {
   push_state push = push_state::unknown;
   recipient_facts facts{};
   member_attention verdict{};
+  notify_level level{};
 
   void describe(auto& d) const {
     const bool is_known = push != push_state::unknown;
@@ -137,7 +138,7 @@ struct member_delivery {
     d.required(
       "hidden", seq < member.first_seq,
       "The message is older than the history that the member can read.");
-    d.required("notify", level_at(member.notify, now), api::level);
+    d.required("notify", level, api::level);
     d.required("muted", member.muted_until_ms > now,
                "The member is timed out and cannot send messages.");
     d.required("attention",

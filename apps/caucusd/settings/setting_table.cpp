@@ -505,6 +505,15 @@ const std::vector<setting> setting_table = {
      &server_settings::link_previews, {"off", "people", "all"},
      {tr("No one"), tr("Human users"), tr("Users, bots and backends")},
      strictest::first)},
+  {.name = "group-notifications",
+   .section = section::notifications,
+   .label = tr("Group notifications for new users"),
+   .description = tr("Default notification level in groups for new users. "
+                     "Existing users keep their level"),
+   .type = choice_type(&server_settings::group_level, {"all", "mentions"},
+                       {tr("All messages"), tr("Mentions and threads")},
+                       strictest::first),
+   .added_in = version_1_1},
   {"push-text", section::notifications, tr("Show message text"),
    tr("Include the start of the message in Web Push notifications, which are "
       "encrypted"),

@@ -291,6 +291,8 @@ frame::event event_of(const json& from) {
                                  text(from, "text")};
   if (ev == "rights.changed")
     return frame::rights_event{.rights = rights_of(from)};
+  if (ev == "notifications.changed")
+    return frame::group_level_event{notify_level::mentions};
   if (ev == "block")
     return frame::block_event{user(from, "user"), from.at("on")};
   if (ev == "conv.preferences")
