@@ -183,6 +183,10 @@ export interface Conversation<B = Body> {
   readonly firstUnread: number;
   readonly mentioned: { seq: number; from: string; target?: number }[];
   readonly notify: Notify | null;
+  /** Whether the user chose "all" as this group's permanent level, which overrides `groupLevel`. */
+  readonly notifyAll: boolean;
+  /** The user's default notification level for groups. */
+  readonly groupLevel: NotifyLevel;
   readonly folder: Folder;
   readonly draft: Draft | null;
   /** Whether any message, thread reply or mention is unread, regardless of the notification level. */
@@ -191,6 +195,8 @@ export interface Conversation<B = Body> {
   readonly unreadClose: number;
   /** Returns the notification level at the given server time, such as `client.nodeTime()`. */
   levelAt(ms: number): NotifyLevel;
+  /** Whether `groupLevel` applies at the given server time. */
+  followsDefaultAt(ms: number): boolean;
   /** Returns why a message should notify the user, or null if it should not. Does not check for blocked users. */
   attentionOf(message: Message<B>, ms: number): "message" | "thread" | "mention" | null;
   readonly last: Message<B> | null;

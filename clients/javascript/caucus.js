@@ -602,6 +602,10 @@ export class CaucusClient extends BatchCommands {
         return this.emit("mark", event);
       case "conv.preferences":
         return this.#inbox.takePreferences(event);
+      case "notifications.changed":
+        this.hello = { ...this.hello, group_level: event.group_level };
+        this.#inbox.takeGroupLevel(event.group_level);
+        return this.emit(event.ev, event);
       case "conv.added":
         return this.#inbox.takeAdded(event);
       case "conv.expired":
@@ -644,5 +648,6 @@ export class CaucusClient extends BatchCommands {
     this.#inbox.me = user;
     this.#status.adopt(status);
     this.#rights.takeOwn(hello);
+    this.#inbox.takeGroupLevel(hello.group_level);
   }
 }

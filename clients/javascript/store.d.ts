@@ -33,6 +33,8 @@ export type ConversationSummary<B = Body> = Pick<
   | "firstUnread"
   | "mentioned"
   | "notify"
+  | "notifyAll"
+  | "groupLevel"
   | "last"
   | "activeAt"
   | "unreadReplies"

@@ -70,8 +70,12 @@ export class Conversation {
    * local read position to the server's.
    */
   lostRead = null;
-  /** The notification preference {level, until?, then?}, or null to notify on all messages. See `levelAt`. */
+  /** The notification preference {level, until?, then?}, or null. See `levelAt`. */
   notify = null;
+  /** Whether the user chose "all" as this group's permanent level, which overrides `groupLevel`. */
+  notifyAll = false;
+  /** The user's default notification level for groups. */
+  groupLevel = "all";
   /** The folder in which the user keeps this conversation: "main", "favourites" or "archive". */
   folder = "main";
   /** The draft saved with `setDraft`, or null. */
@@ -119,8 +123,15 @@ export class Conversation {
 
   /** Returns the notification level at server time `ms`: "all", "mentions" or "nothing". */
   levelAt(ms) {
+    if (this.followsDefaultAt(ms)) return this.groupLevel;
     const { level = "all", until = Infinity, then } = this.notify ?? {};
     return ms < until ? level : then;
+  }
+
+  /** Whether `groupLevel` applies at server time `ms`. */
+  followsDefaultAt(ms) {
+    const { level = "all", until = 0, then = level } = this.notify ?? {};
+    return !this.conv.startsWith("d:") && !this.notifyAll && then === "all" && ms >= until;
   }
 
   /** Returns why a message should notify the user, or null if it should not. Does not check for blocked users. */
@@ -220,6 +231,7 @@ export class Conversation {
   /** Applies the preferences and unread counts from a conversation summary or a `conv.preferences` event. */
   takePreferences(row) {
     this.notify = row.notify ?? null;
+    this.notifyAll = row.notify_all ?? false;
     this.folder = row.folder ?? "main";
     this.draft = row.draft ?? null;
     this.unreadFrom = row.unread_from ?? null;

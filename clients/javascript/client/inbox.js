@@ -42,6 +42,7 @@ export class Inbox {
   /** In-flight `conv.info` requests: conv -> {promise, isStale, wasAdded}. */
   #asked = new Map();
   #rechecked = new Set();
+  #groupLevel = "all";
 
   /**
    * `emit(name, detail)` emits the events listed in caucus.js.
@@ -88,11 +89,25 @@ export class Inbox {
   ensure(conv, start) {
     let one = this.conversations.get(conv);
     if (!one) {
-      one = new Conversation(conv, start, this.me);
-      this.conversations.set(conv, one);
+      one = this.#add(conv, start);
       this.loadRow(conv).catch(() => {});
     }
     return one;
+  }
+
+  #add(conv, start) {
+    const one = new Conversation(conv, start, this.me);
+    one.groupLevel = this.#groupLevel;
+    this.conversations.set(conv, one);
+    return one;
+  }
+
+  /** Applies the user's default notification level for groups. */
+  takeGroupLevel(level = "all") {
+    this.#groupLevel = level;
+    const changed = [...this.conversations.values()].filter(one => one.groupLevel !== level);
+    for (const one of changed) one.groupLevel = level;
+    for (const one of changed) if (!one.unknown) this.#emit("conversation", one);
   }
 
   /** Returns a Map from each conversation id to the newest seq that is known to exist. */
@@ -173,8 +188,7 @@ export class Inbox {
     let one = this.conversations.get(conv);
     if (!one) {
       const hasJoined = row.messages ? !row.changed : this.#hasAll();
-      one = new Conversation(conv, hasJoined ? startOfJoined(row) : startOf(row), this.me);
-      this.conversations.set(conv, one);
+      one = this.#add(conv, hasJoined ? startOfJoined(row) : startOf(row));
       isFirst = true;
     }
     this.#takeFirstSeq(one, row);

@@ -21,6 +21,8 @@ const SUMMARY_FIELDS = [
   "firstUnread",
   "mentioned",
   "notify",
+  "notifyAll",
+  "groupLevel",
   "last",
   "activeAt",
   "folder",

@@ -334,6 +334,8 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     def _take(self, event: dict[str, Any]) -> None:
         if event["ev"] == "rights.changed":
             self.rights = event["rights"]
+        elif event["ev"] == "notifications.changed":
+            self.hello["group_level"] = event["group_level"]
         elif event["ev"] == "resync":
             self._lost_watches.put_nowait(random.random() * event.get("within_ms", 0) / 1000)
         elif "target" in event:
