@@ -4,6 +4,7 @@ import { followAddress } from "./address.js";
 import { adminPage, isAtAdminPage } from "./admin/admin_page.js";
 import { operatorRequest } from "./admin/operator_request.js";
 import { Alerts } from "./alerts/alerts.js";
+import { clearAppBadge, followAppBadge } from "./alerts/app_badge.js";
 import { levelButton } from "./alerts/level_menu.js";
 import { notificationOffer } from "./alerts/offer.js";
 import { followSession, rememberedSession } from "./api.js";
@@ -31,7 +32,7 @@ import { settingsPage } from "./settings/settings_page.js";
 import { cacheStorage, fileStorageOf, finishLogout, forgetFilesOf } from "./state/storage.js";
 import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
-import { serverName } from "./ui/logo.js";
+import { nameApp, serverName } from "./ui/logo.js";
 import { hashOf } from "./ui/names.js";
 import { showPasswordDialog } from "./views/password.js";
 import { LONGEST_HOLE, shellView } from "./views/shell.js";
@@ -132,6 +133,7 @@ function showConversations(remembered) {
   const written = new Written(remembered.user);
   const client = makeClient(remembered, written);
   findNodes().then(() => client.setUrl(socketUrls())); // not awaited, so that cached conversations render at once
+  client.on("ready", () => nameApp(client.hello));
   client.on("ready", () => hideUseless(client.commands));
   client.on("ready", () => {
     nodes.current = baseOf(client.url);
@@ -145,6 +147,7 @@ function showConversations(remembered) {
     onEnd: (expired, finalScreen) => {
       ended.abort();
       client.cache.erase();
+      clearAppBadge();
       // The next user of this browser must not get notifications about this
       // user's messages.
       notifications.turnOff().catch(() => {});
@@ -199,6 +202,7 @@ function showConversations(remembered) {
     }),
   );
   store.on("change", () => ended.signal.aborted || setTitle(store));
+  followAppBadge(store, ended.signal);
   followAddress(store, ended.signal);
   client.connect();
 }

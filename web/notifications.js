@@ -8,6 +8,8 @@ import { nodes } from "./nodes.js";
 const DEVICE_KEY = keyOf("device");
 const WORKER = `${BASE}/push_worker.js`;
 
+const unsupported = () => new Error(t("This browser cannot show notifications for this page."));
+
 /** Returns this browser's device name for `push.register`, generating it on first use. */
 function deviceName(storage) {
   const known = storage.getItem(DEVICE_KEY);
@@ -22,6 +24,14 @@ async function nodeKey() {
   return key;
 }
 
+/** Whether this is a browser tab on an iPhone or iPad, where only an installed app can show notifications. */
+export function needsHomeScreen() {
+  const { userAgent, maxTouchPoints, standalone } = navigator;
+  // Safari on an iPad sends the user agent of a Mac.
+  const isIos = /iPhone|iPad/.test(userAgent) || (/Macintosh/.test(userAgent) && maxTouchPoints > 1);
+  return isIos && !standalone && isSecureContext && !(globalThis.Notification && globalThis.PushManager);
+}
+
 export class Notifications {
   #client;
   #workers;
@@ -34,7 +44,7 @@ export class Notifications {
     client,
     {
       workers = navigator.serviceWorker,
-      ask = () => Notification.requestPermission(),
+      ask = () => globalThis.Notification?.requestPermission(),
       key = nodeKey,
       storage = localStorage,
     } = {},
@@ -57,6 +67,13 @@ export class Notifications {
     return (await worker?.getNotifications?.()) ?? [];
   }
 
+  /** Shows a notification through the service worker. */
+  async show(title, options) {
+    const worker = await this.#workers?.getRegistration(WORKER);
+    if (!worker?.showNotification) throw unsupported();
+    await worker.showNotification(title, options);
+  }
+
   async sendTest() {
     await this.keepOn();
     await this.#client.request("push.test", { device: deviceName(this.#storage) }).catch(error => {
@@ -72,7 +89,7 @@ export class Notifications {
 
   /** Toggles push notifications and returns the new state. Errors have a user-facing message. */
   async toggle() {
-    if (await this.isOn()) {
+    if (await this.isOn().catch(() => false)) {
       await this.turnOff();
       return false;
     }
@@ -81,12 +98,15 @@ export class Notifications {
   }
 
   async turnOn() {
-    // Browsers have service workers only over HTTPS and on localhost.
-    if (!this.#workers) throw new Error(t("This browser cannot show notifications for this page."));
-    if ((await this.#ask()) !== "granted")
-      throw new Error(t("Your browser does not allow notifications from this page."));
+    if (globalThis.isSecureContext === false) throw new Error(t("Notifications require an HTTPS connection."));
+    // Ask even without Web Push, because an open page can still show notifications.
+    const permission = await this.#ask();
+    if (!permission) throw unsupported();
+    if (permission !== "granted") throw new Error(t("Your browser does not allow notifications from this page."));
+    if (!this.#workers) throw unsupported();
     await this.#workers.register(WORKER);
     const { pushManager } = await this.#workers.ready;
+    if (!pushManager) throw unsupported();
     const subscription = await pushManager.subscribe({
       userVisibleOnly: true,
       applicationServerKey: await this.#key(),

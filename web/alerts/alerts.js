@@ -4,6 +4,7 @@
 import { BASE, keyOf } from "../base_url.js";
 import { messageSeqOf } from "../client/mentions.js";
 import { t } from "../i18n/i18n.js";
+import { needsHomeScreen } from "../notifications.js";
 import { authoredText } from "../ui/format.js";
 import { hashOf, threadHashOf } from "../ui/names.js";
 import { Chime } from "./chime.js";
@@ -67,6 +68,7 @@ export class Alerts {
   /** Toggles both in-page and push notifications, and confirms the result in a toast. */
   toggle() {
     return this.#store.attempt(async () => {
+      if (needsHomeScreen()) return (await import("./home_screen.js")).showHomeScreenSteps(this.#store.client);
       const mode = await this.#switchPushes();
       localStorage.setItem(MODE_KEY, mode);
       this.#store.emit("problem", {
@@ -93,7 +95,7 @@ export class Alerts {
     return (
       this.#store.client.knows("push.register") &&
       localStorage.getItem(MODE_KEY) !== "off" &&
-      (globalThis.Notification?.permission ?? "denied") !== "denied" &&
+      (needsHomeScreen() || (globalThis.Notification?.permission ?? "denied") !== "denied") &&
       !(await this.isSwitchedOn())
     );
   }
@@ -215,7 +217,7 @@ export class Alerts {
     // If push is on, notify through the service worker, so that it does not alert again when the push arrives.
     const own = !(await this.#pushes.isOn().catch(() => false)) && showInPage(title, options);
     if (own) this.#shown.set(options.tag, own);
-    else await (await navigator.serviceWorker.getRegistration()).showNotification(title, options);
+    else await this.#pushes.show(title, options);
   }
 
   async #closeOutdated() {

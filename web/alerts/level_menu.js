@@ -1,5 +1,6 @@
 // The bell button and menu that set a conversation's notification level.
 
+import { hasVersion11 } from "../client/versions.js";
 import { t } from "../i18n/i18n.js";
 import { icon, iconButton } from "../ui/dom.js";
 import { clockOf } from "../ui/format.js";
@@ -8,9 +9,9 @@ import { openMenu } from "../ui/menu.js";
 const HOUR_MS = 3_600_000;
 const MORNING_HOUR = 8;
 
-const levels = () => ({
+export const levels = () => ({
   all: { icon: "bell", label: t("All messages") },
-  mentions: { icon: "mention", label: t("Only mentions") },
+  mentions: { icon: "mention", label: t("Mentions and threads") },
   nothing: { icon: "muted", label: t("Muted") },
 });
 
@@ -33,12 +34,18 @@ function itemsOf(store, alerts) {
   const now = Math.round(client.nodeTime());
   const hasEnd = one.notify?.until > now;
   const level = one.levelAt(now);
+  const hasDefault = one.kind === "group" && hasVersion11(client);
+  const isDefault = hasDefault && one.followsDefaultAt(now);
   const choose = (wanted, until) => () => store.attempt(() => client.setNotify(one.conv, wanted, { until }));
   const items = Object.entries(levels()).map(([name, item]) => ({
     ...item,
-    checked: !hasEnd && name === level,
+    checked: !hasEnd && !isDefault && name === level,
     run: choose(name),
   }));
+  if (hasDefault) {
+    const label = t("Default: {level}", { level: levels()[one.groupLevel].label });
+    items.unshift({ icon: "settings", label, checked: isDefault, run: choose("default") }, "-");
+  }
   if (hasEnd) items.push({ icon: "clock", label: levelText(one, now), checked: true, run: () => {} });
   if (hasEnd || level !== "nothing")
     items.push(
@@ -61,9 +68,11 @@ export function levelButton(store, alerts) {
   store.on("change", () => {
     const one = store.current;
     const label = one && t("Notifications: {level}", { level: levelText(one, store.client.nodeTime()) });
-    if (!one || label === button.title) return;
+    const name = one && store.hasMutedIcon(one) ? "muted" : "bell";
+    if (!one || (label === button.title && name === button.dataset.icon)) return;
+    button.dataset.icon = name;
     button.title = button.ariaLabel = label;
-    button.replaceChildren(icon(store.levelOf(one) === "all" ? "bell" : "muted"));
+    button.replaceChildren(icon(name));
   });
   return button;
 }

@@ -106,7 +106,7 @@ async function bundleWorkerTexts() {
   return `${await minify(code)}const { ${exports.join(", ")} } = i18n;\n`;
 }
 
-/** Concatenates the offline and push scripts, because a page can have only one service worker. */
+/** Concatenates the offline, push and badge scripts, because a page can have only one service worker. */
 async function makeWorker(names) {
   const version = hashOf(outputs.get("index.html"));
   const byLanguage = Object.fromEntries(
@@ -118,6 +118,7 @@ async function makeWorker(names) {
     await bundleWorkerTexts(),
     read("offline_worker.js"),
     read("push_worker.js"),
+    read("badge_worker.js"),
   ].join("\n");
 }
 

@@ -3,7 +3,7 @@
 import { t } from "../i18n/i18n.js";
 import { actionForm, field } from "../ui/dialog.js";
 import { h, icon } from "../ui/dom.js";
-import { logo, serverName } from "../ui/logo.js";
+import { logo, nameApp, serverName } from "../ui/logo.js";
 
 export function card(...children) {
   return serverCard(null, ...children);
@@ -11,6 +11,7 @@ export function card(...children) {
 
 /** A card with the server's name as its header. */
 export function serverCard(server, ...children) {
+  if (server) nameApp(server);
   return h(
     "main",
     { class: "login" },

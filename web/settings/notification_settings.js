@@ -1,5 +1,7 @@
 // Notification settings, both for this browser and for the whole account.
 
+import { levels } from "../alerts/level_menu.js";
+import { hasVersion11 } from "../client/versions.js";
 import { t, tc } from "../i18n/i18n.js";
 import { field, problemLine, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -59,12 +61,28 @@ function quietHoursFields(hours) {
   };
 }
 
+/** Returns a select for the default level of groups, which follows changes from other devices while it is displayed. */
+function groupLevelSelect(client, level) {
+  const select = h(
+    "select",
+    {},
+    Object.entries(levels()).map(([value, { label }]) => h("option", { value }, label)),
+  );
+  select.value = level;
+  const off = client.on("notifications.changed", ({ group_level }) => {
+    select.value = group_level;
+    if (!select.isConnected) off();
+  });
+  return select;
+}
+
 export function sharedSettings({ client }, alerts) {
   const problem = problemLine();
   const element = h("div", { class: "settings-fields" }, problem.element);
   problem.attempt(async () => {
     if (client.state !== "online") throw new Error(t("These settings are not available offline."));
-    const { quiet_hours, hide_text } = await client.notifications();
+    const { quiet_hours, hide_text, group_level = "all" } = await client.notifications();
+    const level = groupLevelSelect(client, group_level);
     const showsText = checkbox({ ".checked": !hide_text });
     const isQuiet = checkbox({ ".checked": Boolean(quiet_hours) });
     const hours = quietHoursFields(quiet_hours ?? NIGHT);
@@ -75,11 +93,20 @@ export function sharedSettings({ client }, alerts) {
       hours.element,
       h("p", { class: "hint" }, t("Notifications are paused during quiet hours and “Do not disturb”.")),
     );
-    element.addEventListener("change", () =>
+    if (hasVersion11(client))
+      element.prepend(
+        field(
+          t("Default for groups"),
+          level,
+          t("Use the bell in a group to override this. Direct messages are not affected."),
+        ),
+      );
+    element.addEventListener("change", ({ target }) =>
       problem.attempt(async () => {
         hours.element.hidden = !isQuiet.checked;
         await client.request("notifications.set", {
           hide_text: !showsText.checked,
+          ...(target === level && { group_level: level.value }),
           ...(isQuiet.checked && { quiet_hours: hours.read() }),
         });
         alerts.forgetSettings();

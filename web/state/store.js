@@ -132,6 +132,12 @@ export class Store extends People {
     return one.levelAt(this.client.nodeTime());
   }
 
+  /** False for "mentions" if that is the user's default, because every group would then have the icon. */
+  hasMutedIcon(one) {
+    const level = this.levelOf(one);
+    return level === "nothing" || (level === "mentions" && !one.followsDefaultAt(this.client.nodeTime()));
+  }
+
   /** The user's unread mentions, except those from blocked users. */
   mentionsOf(one) {
     return one.mentioned.filter(({ from }) => !this.blocks.has(from));

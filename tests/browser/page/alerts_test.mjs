@@ -68,7 +68,7 @@ withNode("notifications", scene => {
     const switchSound = () => anna.chooseSetting("Sound");
     await phone.ask("block.add", { user: tom.user });
     await phone.ask("conv.notify", { conv: board, level: "mentions" });
-    await anna.row("Board").getByRole("img", { name: "Only mentions" }).waitFor();
+    await anna.row("Board").getByRole("img", { name: "Mentions and threads" }).waitFor();
     await anna.open("Lunch");
     await bell.click();
     await page.getByRole("menuitem", { name: "Mute for 1 hour" }).click();
@@ -175,6 +175,57 @@ withNode("notifications", scene => {
     await page.waitForFunction(() => shown[1].isClosed);
     await anna.chooseSetting("Notifications");
     await page.locator(".toast", { hasText: "are off" }).waitFor();
+    await scene.leave(anna);
+  });
+
+  it("follow the default for groups, as does the app badge; an iPhone gets instructions", {
+    timeout: LIMIT_MS,
+  }, async () => {
+    const {
+      anna,
+      phone,
+      ben,
+      convs: [lunch, board],
+    } = await meet(scene, "Lunch", "Board");
+    const { page } = anna;
+    await page.evaluate(() => {
+      navigator.setAppBadge = async count => {
+        window.appBadge = count;
+      };
+      document.hasFocus = () => false;
+      delete window.Notification;
+    });
+    const hasBadge = count => page.waitForFunction(wanted => window.appBadge === wanted, count);
+    const bell = page.getByRole("button", { name: /^Notifications:/ });
+    await ben.send(lunch, "Soup today");
+    await ben.send(board, "Please sign", { mentions: [anna.name] });
+    await hasBadge(2);
+    await anna.choose("Settings");
+    await page.getByLabel("Default for groups").selectOption("mentions");
+    await hasBadge(1);
+
+    const toggle = page.getByRole("checkbox", { name: "Notifications", exact: true });
+    await toggle.click();
+    await page.locator(".toast", { hasText: "cannot show notifications" }).waitFor();
+    await page.evaluate(() => Object.defineProperty(navigator, "userAgent", { value: "iPhone" }));
+    await toggle.click();
+    await page.getByRole("dialog", { name: "Add to Home Screen" }).waitFor();
+    await checkScreen(page, "home_screen");
+    await page.getByRole("button", { name: "Got it" }).click();
+
+    await anna.open("Lunch");
+    await bell.click();
+    await page.getByRole("menuitemradio", { name: "All messages" }).click();
+    await hasBadge(2);
+    await bell.click();
+    await page.getByRole("menuitemradio", { name: /^Default/ }).click();
+    await hasBadge(1);
+    await phone.ask("notifications.set", { group_level: "all" });
+    await hasBadge(2);
+    await phone.ask("mark.read", { conv: board, seq: 1 });
+    await hasBadge(1);
+    await anna.choose("Log out");
+    await hasBadge(0);
     await scene.leave(anna);
   });
 

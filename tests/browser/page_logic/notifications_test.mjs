@@ -111,6 +111,48 @@ function workerHandlers(registration, fetch, clients) {
   return handlers;
 }
 
+test("a missing browser API gives a message", async () => {
+  const workers = { register: async () => {}, ready: {}, getRegistration: async () => ({}) };
+  const ask = async () => "granted";
+  for (const apis of [{ workers }, { workers, ask }, { workers: null, ask }]) {
+    const notifications = new Notifications({}, { storage: {}, ...apis });
+    await assert.rejects(notifications.toggle(), /cannot show notifications/);
+    await assert.rejects(notifications.show("Test", {}), /cannot show notifications/);
+    assert.deepEqual(await notifications.listShown(), []);
+  }
+});
+
+test("concurrent pushes update the app badge, starting from the page's counts", async () => {
+  let stored = new Response('{"g:1":2,"g:2":1}');
+  let onPush;
+  const badges = [];
+  const cache = {
+    match: async () => stored.clone(),
+    put: async (_, response) => {
+      stored = response;
+    },
+  };
+  runInNewContext(readFileSync(new URL("../../../web/badge_worker.js", import.meta.url), "utf8"), {
+    Response,
+    caches: { open: async () => cache },
+    self: {
+      addEventListener: (_, handler) => {
+        onPush = handler;
+      },
+      navigator: { setAppBadge: count => badges.push(count) },
+      clients: { matchAll: () => [] },
+    },
+  });
+  const pushes = [
+    { conv: "g:1", unread: 3 },
+    { conv: "g:3", unread: 40, badge: 1 },
+    { type: "test" },
+    { type: "clear", conv: "g:1" },
+  ];
+  await Promise.all(pushes.map(push => new Promise(waitUntil => onPush({ data: { json: () => push }, waitUntil }))));
+  assert.deepEqual(badges, [4, 5, 2]);
+});
+
 test("a rejected test notification shows the push service's response", async () => {
   const client = { request: () => Promise.reject({ code: "refused", message: "HTTP 403" }) };
   const notifications = new Notifications(client, { workers: null, storage: { getItem: () => "web" } });
