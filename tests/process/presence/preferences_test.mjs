@@ -2,10 +2,11 @@
 // levels and blocks.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { backEnd } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 import { Receiver } from "../lib/receiver.mjs";
-import { mint } from "../lib/token.mjs";
+import { adminToken, mint } from "../lib/token.mjs";
 import { until as waitUntil } from "../lib/wait.mjs";
 
 let node, receiver, ann, bob, troll;
@@ -105,6 +106,39 @@ test("a row names a mention until it is read or deleted", async () => {
   assert.deepEqual(await mentioned(), [{ seq: 1, from: "bob" }]);
   await ann.ask("mark.read", { conv, seq: 1 });
   assert.equal(await mentioned(), undefined);
+});
+
+const setSetting = (name, value) => backEnd(node, adminToken(node))("PUT", `admin/settings/${name}`, { value });
+
+test("a new user copies the server's default for groups, which a group can override", async () => {
+  await setSetting("group-notifications", "mentions");
+  const eve = await arrive("eve");
+  assert.equal((await ann.ask("notifications.get")).group_level, undefined);
+  await setSetting("group-notifications", "all");
+  assert.equal(eve.session.group_level, "mentions");
+  await eve.ask("notifications.set", { hide_text: true }); // as a client of 1.0.0 does
+  assert.equal((await eve.ask("notifications.get")).group_level, "mentions");
+
+  const [quiet, loud] = [await newGroup(["eve"]), await newGroup(["eve"])];
+  const { conv: direct } = await ann.ask("conv.create", { kind: "direct", members: ["eve"] });
+  await eve.ask("conv.notify", { conv: loud, level: "all" });
+  assert.equal((await eve.ask("conv.info", { conv: loud })).notify_all, true);
+  await eve.ask("push.register", receiver.webhook("eve"));
+  await eve.close();
+  const pushed = conv => receiver.hears("a push", push => push.conv === conv, "eve");
+  for (const conv of [quiet, loud, direct]) await ann.send(conv, "hi");
+  await Promise.all([loud, direct].map(pushed));
+  await ann.send(quiet, "look", { mentions: ["eve"] });
+  const { seq, unread, badge } = await pushed(quiet);
+  assert.deepEqual({ seq, unread, badge }, { seq: 2, unread: 2, badge: 1 });
+});
+
+test("the web app manifest has the server's current name", async () => {
+  for (const wanted of ['The "Caucus" club', "囲碁"]) {
+    await setSetting("server-name", wanted);
+    const { name, short_name } = await (await fetch(`${node.http}/app.webmanifest`)).json();
+    assert.deepEqual([name, short_name], [wanted, wanted]);
+  }
 });
 
 test("pushes follow levels and blocks", async () => {
