@@ -165,7 +165,7 @@ function showConversations(remembered) {
   followSession({ onLogOut: () => session.followOut() }, ended.signal);
   followEntryLinks(ended.signal);
   client.on("ready", () => showResetNotice(client.hello.password_reset));
-  followDevice(store, client, written, ended.signal);
+  followDevice(store, written, ended.signal, alerts);
   if (isAtAdminPage()) {
     show(...adminPage(store, operate, ended.signal));
     return client.connect();

@@ -6,16 +6,39 @@ const REDRAW_MS = 30_000;
 const TAKE_OVER_MS = 3000;
 /** The user counts as idle after this long without input. */
 const IDLE_MS = 180_000;
+/**
+ * How long a desktop that can notify stays active after a window switch, which defers push notifications and "away"
+ * (decision 0111).
+ */
+const GRACE_MS = 180_000;
 const INPUTS = ["keydown", "input", "click", "pointerdown", "pointermove", "wheel"];
 
-/** Connects the browser's events to the client and the store, until `signal`
- * aborts. */
-export function followDevice(store, client, written, signal) {
+/** Phones and tablets suspend background pages, which then cannot notify. An iPad has a desktop's user agent. */
+const isDesktop = () => !/Android|Mobi/.test(window.navigator.userAgent) && !matchMedia("(pointer: coarse)").matches;
+
+/** Connects the browser's events to the store and its client, until `signal` aborts. The embedded chat has no `alerts`. */
+export function followDevice(store, written, signal, alerts) {
+  const { client } = store;
   const listen = (target, name, handler) => target.addEventListener(name, handler, { signal });
   listen(window, "online", () => client.wake());
   // Probe the connection instead of trusting `offline`: a server on localhost is still reachable.
   listen(window, "offline", () => client.wake());
-  const reportActivity = () => client.setActive(store.isLooking);
+  let wasLooking = false;
+  let switchedAt = -Infinity;
+  function reportActivity() {
+    if (wasLooking) switchedAt = store.isIdle ? -Infinity : Date.now();
+    wasLooking = store.isLooking;
+    const isRecent = Math.abs(Date.now() - switchedAt) < GRACE_MS; // the clock may be set back
+    client.setActive(wasLooking || Boolean(isRecent && alerts?.isOn && isDesktop()));
+  }
+  // A frozen page can neither notify nor end the grace period later, but its connection may stay open.
+  function endGrace() {
+    wasLooking = false;
+    switchedAt = -Infinity;
+    client.setActive(false);
+  }
+  listen(document, "freeze", endGrace);
+  listen(window, "pagehide", endGrace);
   function followLook() {
     reportActivity(); // immediately, because a hidden tab may never render again
     if (!store.isLooking) {

@@ -219,7 +219,7 @@ function showChat(token) {
     }),
   );
   store.on("change", () => signal.aborted || reportUnread(countUnread(store)));
-  followDevice(store, client, written, signal);
+  followDevice(store, written, signal);
   followLinks(store, signal);
   store.watchView(app, signal);
   store.open(IS_ALONE ? (options.conv ?? "") : null);
