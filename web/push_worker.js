@@ -1,5 +1,5 @@
 // The part of the service worker that shows push notifications and opens their conversation on a click. It is a classic
-// script, because not all browsers support module workers, so the bundler injects the functions from i18n/worker.js.
+// script, because not all browsers support module workers, so the bundler injects the functions from worker_imports.js.
 // URLs are relative to this script.
 
 function wordsOf({ type, kind, title, from: id, from_name: from = id, unread, text }) {
@@ -28,7 +28,7 @@ async function takePush(push) {
   const shown = await self.registration.getNotifications({ tag });
   if (type === "clear") return shown.forEach(notification => notification.close());
   await followPageLanguage();
-  const { title, body } = wordsOf(push);
+  const { title, body } = wordsOf({ ...push, text: await pushTextOf(push) });
   // Do not alert again if an open tab has already shown a notification for this message.
   const renotify = !seq || !shown.some(({ data }) => data?.seq === seq && data.cause === cause);
   return self.registration.showNotification(title, {

@@ -1,8 +1,9 @@
 // Shows a browser notification and plays a sound for new messages, unless the user is viewing that conversation.
-// Dismisses notifications, including push notifications, once their message is read.
+// Dismisses notifications, including push notifications, once their message is read or deleted.
 
 import { BASE, keyOf } from "../base_url.js";
 import { messageSeqOf } from "../client/mentions.js";
+import { loadCodesIn } from "../emoji/table.js";
 import { t } from "../i18n/i18n.js";
 import { needsHomeScreen } from "../notifications.js";
 import { authoredText } from "../ui/format.js";
@@ -22,6 +23,7 @@ const SETTINGS_LIFE_MS = 60_000;
 
 const chime = new Chime();
 const isAllowed = () => globalThis.Notification?.permission === "granted";
+const isListed = (one, seq) => [...one.mentioned, ...one.unreadReplies].some(unread => messageSeqOf(unread) === seq);
 
 export class Alerts {
   #store;
@@ -31,6 +33,7 @@ export class Alerts {
   #shown = new Map(); // tag -> notification created by the page rather than the service worker
   #settings = null; // the cached notification settings, as {answer, until, status}
   #closeTimer = null;
+  #checkedHeads = new Map(); // conv -> the latest seq when `#isDeleted` last fetched a message
   /** conv -> latest seq at the end of the initial sync. Null until then. */
   #firstHeads = null;
 
@@ -159,11 +162,10 @@ export class Alerts {
     const one = conversations.get(conv);
     if (!one) return !hasAllConversations;
     const message = one.log.at(seq);
-    const isListed = [...one.mentioned, ...one.unreadReplies].some(unread => messageSeqOf(unread) === seq);
     return (
       message?.deleted === undefined &&
       seq >= one.log.firstSeq &&
-      (isListed || (thread ? one.log.head : one.read) < (cause ?? seq))
+      (isListed(one, seq) || (thread ? one.log.head : one.read) < (cause ?? seq))
     );
   }
 
@@ -179,7 +181,7 @@ export class Alerts {
   #announce(one, messages) {
     const newest = messages.findLast(message => this.#notifies(one, message));
     if (!newest) return;
-    this.#store.profiles.load([newest.from]); // prefetches the sender's name
+    this.#store.profiles.load([newest.from, ...(newest.mentions ?? [])]); // prefetches the names
     if (!this.#waiting.has(one.conv))
       // Ignore errors: the tab title still shows the unread count.
       setTimeout(() => this.#notify(one).catch(() => {}), WAIT_MS);
@@ -198,6 +200,7 @@ export class Alerts {
     this.#waiting.delete(one.conv);
     if (store.isLooking && store.current === one && !waiting.thread_only) return;
     const { paused, hide_text } = await this.#loadSettings();
+    await loadCodesIn(store.summaryOf(waiting));
     const message = one.log.at(waiting.seq) ?? waiting;
     if (paused || this.#signal.aborted || !this.#notifies(one, message)) return;
     if (this.hasSound) chime.play();
@@ -220,14 +223,29 @@ export class Alerts {
     else await this.#pushes.show(title, options);
   }
 
+  /** Fetches a notification's message if it is not loaded, because it may have been deleted while no tab was open. */
+  async #isDeleted({ conv, seq }) {
+    const { client } = this.#store;
+    const one = client.conversations.get(conv);
+    if (!one || one.log.at(seq) || isListed(one, seq)) return false;
+    if (one.log.head <= Math.max(seq, this.#checkedHeads.get(conv) ?? 0)) return false;
+    this.#checkedHeads.set(conv, one.log.head);
+    const { messages } = await client.getMessages(conv, [seq]).catch(() => ({ messages: [] }));
+    return messages[0]?.deleted !== undefined;
+  }
+
+  async #isOutdated(data) {
+    return this.#store.client.state === "online" && data?.conv && (!this.#isUnread(data) || this.#isDeleted(data));
+  }
+
   async #closeOutdated() {
     this.#closeTimer = null;
     const pushed = isAllowed() ? await this.#pushes.listShown().catch(() => []) : [];
     for (const notification of [...this.#shown.values(), ...pushed]) {
       const { tag, data } = notification;
-      if (this.#signal.aborted || (this.#store.client.state === "online" && data?.conv && !this.#isUnread(data))) {
+      if (this.#signal.aborted || (await this.#isOutdated(data))) {
         notification.close();
-        this.#shown.delete(tag);
+        if (this.#shown.get(tag) === notification) this.#shown.delete(tag);
       }
     }
   }

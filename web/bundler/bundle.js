@@ -10,7 +10,7 @@ import { nodeResolve } from "@rollup/plugin-node-resolve";
 import { transform } from "esbuild";
 import { rollup } from "rollup";
 
-import { emojiTable } from "./emoji_table.js";
+import { emojiCodes, emojiTable } from "./emoji_table.js";
 import { cataloguesPlugin, readCatalogues } from "./catalogues.js";
 import { lazyStyles } from "./lazy_styles.js";
 import { extractMessages, WEB } from "./messages.js";
@@ -96,14 +96,25 @@ async function bundlePage(path) {
   return [...scripts, style];
 }
 
-/** Returns a script that defines the exports of i18n/worker.js, with the service worker's strings in all languages. */
-async function bundleWorkerTexts() {
-  const keys = [...messages].filter(([, { files }]) => files.has("push_worker.js")).map(([key]) => key);
-  const bundle = await rollup({ input: join(WEB, "i18n/worker.js"), plugins: [cataloguesPlugin(catalogues, keys)] });
+/** Returns a script that defines the exports of worker_imports.js, with the service worker's strings in all languages. */
+async function bundleWorkerImports() {
+  const keys = [...messages]
+    .filter(([, { files }]) => files.has("push_worker.js") || files.has("files/kinds.js"))
+    .map(([key]) => key);
+  const bundle = await rollup({
+    input: join(WEB, "worker_imports.js"),
+    plugins: [
+      emojiCodes,
+      cataloguesPlugin(catalogues, keys),
+      nodeResolve({ browser: true }),
+      { name: "worker-url", resolveImportMeta: () => "self.registration.scope" },
+    ],
+  });
+  bundle.watchFiles.forEach(file => sources.add(file));
   const {
     output: [{ code, exports }],
-  } = await bundle.generate({ format: "iife", name: "i18n", inlineDynamicImports: true });
-  return `${await minify(code)}const { ${exports.join(", ")} } = i18n;\n`;
+  } = await bundle.generate({ format: "iife", name: "imports", inlineDynamicImports: true });
+  return `${await minify(code)}const { ${exports.join(", ")} } = imports;\n`;
 }
 
 /** Concatenates the offline, push and badge scripts, because a page can have only one service worker. */
@@ -115,7 +126,7 @@ async function makeWorker(names) {
   const files = names.filter(name => !name.startsWith("catalogue."));
   return [
     `const BUILD = ${JSON.stringify({ version, files, catalogues: byLanguage })};\n`,
-    await bundleWorkerTexts(),
+    await bundleWorkerImports(),
     read("offline_worker.js"),
     read("push_worker.js"),
     read("badge_worker.js"),

@@ -29,6 +29,8 @@ export function readEmoji() {
     }));
 }
 
+const moduleOf = json => `export default JSON.parse(${JSON.stringify(json)});`;
+
 /** The Rollup plugin that provides the module. */
 export const emojiTable = {
   name: MODULE,
@@ -36,5 +38,12 @@ export const emojiTable = {
   // Chromium caches a failed dynamic import. A random URL fragment forces a retry.
   renderDynamicImport: ({ targetModuleId }) =>
     targetModuleId !== MODULE ? null : { left: "import(", right: ' + "#" + Math.random())' },
-  load: id => (id !== MODULE ? null : `export default JSON.parse(${JSON.stringify(JSON.stringify(readEmoji()))});`),
+  load: id => (id !== MODULE ? null : moduleOf(JSON.stringify(readEmoji()))),
+};
+
+/** Provides the module to the service worker, which needs only the shortcodes. */
+export const emojiCodes = {
+  name: MODULE,
+  resolveId: emojiTable.resolveId,
+  load: id => (id !== MODULE ? null : moduleOf(JSON.stringify(readEmoji(), ["emoji", "codes"]))),
 };

@@ -41,6 +41,11 @@ export function hasCodes() {
   return emojiByCode.size > 0;
 }
 
+/** Resolves when the shortcodes in `text`, if any, can be replaced. */
+export async function loadCodesIn(text) {
+  if (text.search(CODES) >= 0) await loadEmoji();
+}
+
 /** Turns :tada: into 🎉. The first shortcode triggers loading the table. Until then, the text is unchanged. */
 export function replaceEmojiCodes(text) {
   return text.replace(CODES, codes => {

@@ -3,8 +3,6 @@
 
 import { findLanguage, isEnglish, language, setLanguage } from "./i18n.js";
 
-export { t, tn } from "./i18n.js";
-
 const CACHE = "caucus.language";
 /** A relative URL, which resolves identically for the page and the worker because they share a directory. */
 const ADDRESS = "language";

@@ -22,6 +22,7 @@ const MARKS_MAX = 200;
 const SUMMARY_SOURCE_MAX = 1000;
 const BLOCKS = new Set(["blockquote", "ul", "ol", "li", "pre", "heading"]);
 const EMPHASES = new Set(["em", "strong", "s"]);
+const DELIMITERS = /`{1,3}|\*{1,3}|~~|(?<!\w)_/g;
 const WORD = /[\p{L}\p{N}\p{So}]/u;
 /** How many characters on each side of a link's label are included in the check for misleading labels. */
 const LABEL_CONTEXT_MAX = 100;
@@ -219,11 +220,30 @@ export function plainText(nodes, nameOf) {
   return flatten(nodes, nameOf).replace(/\s+/g, " ").trim();
 }
 
+/**
+ * Repairs a message's truncated text, which ends in an ellipsis: drops a partial link target, mention or emoji code, and
+ * closes open code and emphasis.
+ */
+export function withWholeMarkup(message, truncated) {
+  let text = truncated
+    .replace(/\[([^[\]\n]*)(?:\](?:\([^\s)]*)?)?…$/, "$1…")
+    .replace(/(?:(?<=\s)(?:@[\w.@|+=~-]*|:[\w+-]*)|(?<![\s*_~`])[\s*_~`]+)…$/, "…");
+  let shown = flatten(parseMessage(message, text));
+  // A delimiter closes markup if appending it shortens the displayed text. The innermost markup is closed first.
+  for (const delimiter of new Set(shown.match(DELIMITERS)?.reverse())) {
+    const closed = flatten(parseMessage(message, text + delimiter));
+    if (closed.length < shown.length) [text, shown] = [text + delimiter, closed];
+  }
+  return text;
+}
+
 /** The beginning of a message in plain text, for lists, quotes and the like. */
 export function summaryOf(message, length, nameOf) {
   return orElse(
     () => {
-      const source = beginningOf(textOf(message), SUMMARY_SOURCE_MAX);
+      let source = textOf(message);
+      if (source.length > SUMMARY_SOURCE_MAX)
+        source = withWholeMarkup(message, beginningOf(source, SUMMARY_SOURCE_MAX));
       return beginningOf(
         !source && message.files?.length ? filesText(message.files) : plainText(parseMessage(message, source), nameOf),
         length,

@@ -86,7 +86,7 @@ withNode("notifications", scene => {
     });
     await ben.send(lunch, "Soup today");
     await tom.send(hikes, "Look at me", { mentions });
-    await ben.send(board, "Please **sign**", { mentions });
+    await ben.send(board, "Please **sign** :tada:", { mentions });
     await ben.send(board, "The rest can wait");
     await page.waitForFunction(() => shown.length > 0);
     assert.equal(await page.evaluate(() => notes), 0);
@@ -94,7 +94,7 @@ withNode("notifications", scene => {
     await ben.send(hikes, "Sunday?");
     await page.waitForFunction(() => notes > 0 && shown.length > 1);
     assert.deepEqual(await page.evaluate(() => shown.map(({ text }) => text)), [
-      `Board: ${ben.user}: Please sign`,
+      `Board: ${ben.user}: Please sign 🎉`,
       `Hikes: ${ben.user}: Sunday?`,
     ]);
     assert.deepEqual(await page.locator(".row:has(.at) .row-name").allTextContents(), ["Board"]);
@@ -103,6 +103,10 @@ withNode("notifications", scene => {
 
     await phone.ask("mark.read", { conv: board, seq: 2 });
     await page.waitForFunction(() => shown[0].isClosed);
+    const { seq } = await ben.send(hikes, "Wrong group");
+    await page.waitForFunction(() => shown[2]);
+    await ben.ask("msg.delete", { conv: hikes, seq });
+    await page.waitForFunction(() => shown[2].isClosed);
     await page.evaluate(() => shown[1].onclick());
     await anna.sees("Sunday?");
     await scene.leave(anna);

@@ -50,6 +50,16 @@ withNode("the web client as a PWA", scene => {
   const arrive = (url, serviceWorkers = "allow") =>
     Person.arrive(scene.browser, url, scene.name("anna"), { serviceWorkers });
 
+  it("the bundled service worker renders the text of a push", { timeout: LIMIT_MS }, async () => {
+    const anna = await arrive(scene.node.url);
+    await anna.register();
+    await waitForWorker(anna.page);
+    const [worker] = anna.page.context().serviceWorkers();
+    const push = { text: "**there** @liam :tada:", mentions: [{ user: "liam", name: "Liam Byrne" }] };
+    assert.equal(await worker.evaluate(`pushTextOf(${JSON.stringify(push)})`), "there @Liam Byrne 🎉");
+    await scene.leave(anna);
+  });
+
   it("the first view takes five small requests, and the next loads no file again", { timeout: LIMIT_MS }, async t => {
     const anna = await arrive(scene.node.url, "block");
     await anna.page.waitForLoadState("networkidle");

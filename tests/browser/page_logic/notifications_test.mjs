@@ -4,6 +4,9 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
 
+import { pushTextOf } from "../../../web/alerts/push_text.js";
+import { readEmoji } from "../../../web/bundler/emoji_table.js";
+import { takeCodes } from "../../../web/emoji/table.js";
 import { t, tn } from "../../../web/i18n/i18n.js";
 import { Notifications } from "../../../web/notifications.js";
 
@@ -106,6 +109,7 @@ function workerHandlers(registration, fetch, clients) {
     fetch,
     t,
     tn,
+    pushTextOf,
     followPageLanguage: async () => "en",
   });
   return handlers;
@@ -195,6 +199,30 @@ test("the worker takes over pages that were open before it", async () => {
   });
   await done;
   assert.equal(claimed, true);
+});
+
+test("a push shows its text as the web client displays it", async () => {
+  takeCodes(readEmoji());
+  const mentions = [{ user: "liam.byrne", name: "Liam *B*" }];
+  const image = { name: "a.png", type: "image/png" };
+  for (const [push, shown] of [
+    [{ text: "**there** @liam.byrne :tada:", mentions }, "there @Liam *B* 🎉"],
+    [{ text: "> `:tada:` 2*3*4\n```js\nf()\n```" }, ":tada: 2*3*4 f()"],
+    [{ text: "a\\_b", from_name: "(bot) CI" }, "a_b"],
+    [{ text: "*sigh…" }, "*sigh…"],
+    [{ files: [image, image] }, "2 images"],
+    [{ files: [{ name: "*a*.pdf" }] }, "*a*.pdf"],
+    [{}, ""],
+  ])
+    assert.equal(await pushTextOf(push), shown);
+});
+
+test("a truncated push shows no partial markup, wherever the text is cut", async () => {
+  const text = " **bold _and it_** ~~old `code` x~~ [the plan](https://a.example/b) @ann :tada: ```f(x)``` end";
+  for (let end = 0; end < text.length; ++end) {
+    const push = { text: `${"茶".repeat(100)}${text.slice(0, end)}…`, mentions: [{ user: "ann", name: "Zoe" }] };
+    assert.doesNotMatch(await pushTextOf(push), /[*_~`[\]:]|@a/);
+  }
 });
 
 test("the worker keeps one notification for each conversation, and each message sounds once", async () => {

@@ -162,6 +162,21 @@ test("a device that its service no longer knows is removed", async () => {
   assert.equal(asked(), 1);
 });
 
+test("a push names the mentioned users, and is cleared when a moderator deletes its message", async () => {
+  const { user } = await away({ ...receiver.browser("deleted"), clears: true });
+  await node.register("liam");
+  const liam = await open("liam");
+  await liam.ask("profile.set", { name: "Liam Byrne" });
+  const { conv } = await ann.ask("conv.create", { kind: "group", title: "Tea", members: [user, "liam"] });
+  await ann.send(conv, "ask @Liam", { mentions: ["liam"] });
+  const { mentions } = await receiver.hears("the mention", () => true, "deleted");
+  assert.deepEqual(mentions, [{ user: "liam", name: "Liam Byrne" }]);
+  const { seq } = await liam.send(conv, "spam");
+  await receiver.hears("the spam", push => push.seq === seq, "deleted");
+  await ann.ask("msg.delete", { conv, seq });
+  await receiver.hears("the clearing", ({ type }) => type === "clear", "deleted");
+});
+
 test("a push has the beginning of the text, unless its user or the operator hides that", async () => {
   const { user, conv } = await away(receiver.browser("text"));
   await ann.send(conv, `a${"茶".repeat(2000)}`);
@@ -276,7 +291,37 @@ test("without --push-private, no push goes to this machine", async () => {
   }
 });
 
-test("all nodes of a cluster have the same VAPID key, and notifications arrive", async () => {
+/// Kills a node while users are active, as they are during the web client's grace period. Half of the users are
+/// connected to that node, and never reconnect. The node also leads some of the users' shards.
+async function checkDeferredPushes({ nodes: [one, , victim] }) {
+  const dan = await Client.open(one, mint(one, "dan"));
+  const members = Array.from({ length: 12 }, (_, i) => `desk${i}`);
+  const desktops = await Promise.all(
+    members.map(async (user, i) => {
+      await one.register(user);
+      const client = await Client.open(i % 2 ? victim : one, mint(one, user), { active: true });
+      await client.ask("push.register", receiver.webhook(user));
+      return client;
+    }),
+  );
+  const create = async title => (await dan.ask("conv.create", { kind: "group", title, members })).conv;
+  const [read, unread] = [await create("Read"), await create("Unread")];
+  const { seq } = await dan.send(read, "hi");
+  await Promise.all(desktops.map(client => client.ask("mark.read", { conv: read, seq })));
+  await dan.send(unread, "hi");
+  const arePushed = users => users.every(user => receiver.taken(user).length > 0);
+  const survivors = desktops.filter((_, i) => i % 2 === 0);
+  await victim.kill();
+  await until("pushes to the disconnected users", () => arePushed(members.filter((_, i) => i % 2)));
+  for (const client of survivors) {
+    assert.deepEqual(receiver.taken(client.user), []);
+    await client.ask("session.set", { active: false });
+  }
+  await until("pushes after the grace period", () => arePushed(members));
+  for (const user of members) assert(receiver.taken(user).every(({ conv }) => conv === unread));
+}
+
+test("all nodes of a cluster have the same VAPID key, and deferred notifications survive a failover", async () => {
   const cluster = new Cluster();
   try {
     for (const begins of [true, false, false]) await cluster.launch({ begins, args });
@@ -300,6 +345,7 @@ test("all nodes of a cluster have the same VAPID key, and notifications arrive",
       return receiver.taken("cluster").length > 0;
     });
     await dan.close();
+    await checkDeferredPushes(cluster);
   } finally {
     await cluster.remove();
   }
