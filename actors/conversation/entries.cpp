@@ -26,7 +26,8 @@ command make_command(const conv_call& call, const frame::msg_send& request) {
                         .mentions_all = request.mentions_all,
                         .buttons = request.buttons,
                         .card = request.card,
-                        .reply_to_id = request.reply_to_id};
+                        .reply_to_id = request.reply_to_id,
+                        .is_in_thread = request.is_in_thread};
 }
 
 command make_command(const conv_call& call, const frame::msg_edit& request) {

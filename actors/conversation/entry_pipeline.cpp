@@ -282,6 +282,9 @@ void entry_pipeline::finish_entry(const draft& made,
   const bool had_channel = row.has_channel;
   const auto earlier_removal = row.last_removal;
   auto newcomers = context_.cached->update(written);
+  for (const auto& member : changes.members) // followers beyond `participants`
+    if (entry.is_thread_reply() && member.user != entry.from)
+      members_.send_preferences(member.user);
   // The rate-limit cost of push notifications is capped, because pushes to
   // larger groups are throttled in the background.
   auto reply = frame::with_units(

@@ -126,6 +126,44 @@ void member_state::on(const conv_call& call, const frame::mark_thread& request,
     promise);
 }
 
+void member_state::on(const conv_call& call,
+                      const frame::thread_follow& request,
+                      const reply_promise& promise) {
+  propose_following({context_.conv, call.user, request.thread, true}, promise);
+}
+
+void member_state::on(const conv_call& call,
+                      const frame::thread_unfollow& request,
+                      const reply_promise& promise) {
+  propose_following({context_.conv, call.user, request.thread, false}, promise);
+}
+
+void member_state::propose_following(const set_following& change,
+                                     const reply_promise& promise) {
+  propose_preference(change.user, change, promise, [this, change] {
+    context_.send_event(
+      {std::make_shared<const std::vector<user_id>>(1, change.user)},
+      frame::followed_event{change.conv, change.thread, change.on},
+      context_.ephemeral("thread " + std::to_string(change.thread.value()),
+                         change.user));
+  });
+}
+
+void member_state::on(const conv_call& call, const frame::thread_info& request,
+                      const reply_promise& promise) {
+  const threads_query query{call.user, {context_.conv}, request.thread};
+  context_.ask(
+    context_.services->actors.router,
+    read_list{.query = query, .user = call.user}, promise,
+    [this, promise, root = request.thread](const frame::reply& found) {
+      // The page is empty for services and admins who are not members.
+      const auto* page = get_if<frame::thread_page>(&found);
+      context_.finish(promise, page != nullptr && !page->threads.empty()
+                                 ? page->threads.front().status
+                                 : frame::thread_status{context_.conv, root});
+    });
+}
+
 void member_state::on(const conv_call& call, const frame::typing_set& request,
                       const reply_promise& promise) {
   context_.finish(promise, frame::done{});
@@ -208,20 +246,24 @@ void member_state::send_preferences(const user_id& user) {
 
 void member_state::propose_preference(const user_id& user,
                                       const command& command,
-                                      const reply_promise& promise) {
+                                      const reply_promise& promise,
+                                      std::function<void()> on_change) {
   // Services and admins can get here without being members.
   if (context_.cached->member(user) == nullptr)
     return context_.finish(promise, frame::done{});
   context_.start_deadline(promise);
-  context_.commit(command, [this, user, promise](const apply_result& result) {
-    if (!context_.is_committed(result, promise))
-      return;
-    context_.finish(promise, frame::done{});
-    if (const auto* changes = result.as<written_rows>()) {
-      context_.cached->update(*changes);
-      send_preferences(user);
-    }
-  });
+  context_.commit(
+    command, [this, user, promise, on_change](const apply_result& result) {
+      if (!context_.is_committed(result, promise))
+        return;
+      context_.finish(promise, frame::with_units(frame::done{}, result.units));
+      if (const auto* changes = result.as<written_rows>()) {
+        context_.cached->update(*changes);
+        send_preferences(user);
+        if (on_change)
+          on_change();
+      }
+    });
 }
 
 bool member_state::is_hidden(const conv_call& call) const {

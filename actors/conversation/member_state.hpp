@@ -21,6 +21,12 @@ public:
           const reply_promise& promise);
   void on(const conv_call& call, const frame::mark_thread& request,
           const reply_promise& promise);
+  void on(const conv_call& call, const frame::thread_follow& request,
+          const reply_promise& promise);
+  void on(const conv_call& call, const frame::thread_unfollow& request,
+          const reply_promise& promise);
+  void on(const conv_call& call, const frame::thread_info& request,
+          const reply_promise& promise);
   void on(const conv_call& call, const frame::typing_set& request,
           const reply_promise& promise);
   void on(const conv_call& call, const frame::conv_notify& request,
@@ -41,8 +47,13 @@ private:
   void answer_page(const user_id& reader, std::vector<member_row> members,
                    std::size_t limit, std::optional<right_set> rights,
                    const reply_promise& promise);
+  /// Calls `on_change`, if set, after the command has changed the member's
+  /// state.
   void propose_preference(const user_id& user, const command& command,
-                          const reply_promise& promise);
+                          const reply_promise& promise,
+                          std::function<void()> on_change = {});
+  void propose_following(const set_following& change,
+                         const reply_promise& promise);
   [[nodiscard]] right_set usable_rights(const conv_call& call) const;
 
   conversation_context& context_;

@@ -150,6 +150,18 @@ struct mentions_query {
   std::vector<conv_id> convs{}; // skipped unless `viewer` is a member
 };
 
+/// The threads that `viewer` follows, unread threads first.
+struct threads_query {
+  static constexpr unsigned wire_id = 44;
+  static constexpr version_number added_in = 4;
+  using page = frame::thread_page;
+
+  user_id viewer{};
+  std::vector<conv_id> convs{}; // skipped unless `viewer` is a member
+  /// If set, returns only this thread's status, even if it is not followed.
+  message_seq thread{};
+};
+
 /// The given files, ordered by id. Omits unknown files and files marked for
 /// deletion.
 struct files_query {
@@ -170,10 +182,11 @@ struct charged_files_query {
   user_id owner{};
 };
 
-using list_query = large_variant<type_list<
-  all_users_query, matching_users_query, people_query, profiles_query,
-  groups_query, invites_query, reports_query, files_query, charged_files_query,
-  messages_query, hooks_query, mentions_query, bans_query, votes_query>>;
+using list_query = large_variant<
+  type_list<all_users_query, matching_users_query, people_query, profiles_query,
+            groups_query, invites_query, reports_query, files_query,
+            charged_files_query, messages_query, hooks_query, mentions_query,
+            threads_query, bans_query, votes_query>>;
 
 // -- reading one page of a list -----------------------------------------------
 

@@ -45,4 +45,15 @@ task<frame::reply> list_own_mentions(caf::scheduled_actor* self,
     {mentions_query{user}, request.before, request.limit, {}, user, by});
 }
 
+task<frame::reply> list_own_threads(caf::scheduled_actor* self,
+                                    const actor_registry& actors, user_id user,
+                                    cancel_token by,
+                                    frame::thread_list request) {
+  if (request.limit == 0)
+    request.limit = limits::match_page_default;
+  return read_own_conversations<threads_query>(
+    self, actors,
+    {threads_query{user}, request.before, request.limit, {}, user, by});
+}
+
 } // namespace caucus

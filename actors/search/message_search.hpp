@@ -1,4 +1,4 @@
-// Searches messages and lists mentions across all of a user's conversations.
+// Searches messages, and lists mentions and threads, in a user's conversations.
 #pragma once
 
 #include "actors/runtime/task.hpp"
@@ -16,5 +16,10 @@ task<frame::reply> list_own_mentions(caf::scheduled_actor* self,
                                      const actor_registry& actors, user_id user,
                                      cancel_token by,
                                      frame::mention_list request);
+
+task<frame::reply> list_own_threads(caf::scheduled_actor* self,
+                                    const actor_registry& actors, user_id user,
+                                    cancel_token by,
+                                    frame::thread_list request);
 
 } // namespace caucus

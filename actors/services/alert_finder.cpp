@@ -87,8 +87,9 @@ attention alert_finder::alert_reason(message_seq cause,
   const bool needs_mention
     = level != notify_level::all || (edit != nullptr && !edit->stream);
   return needs_mention && is_only_here(*message, member.user)
+             && !is_followed(*message, member)
            ? attention::none
-           : attention_of(*message, member.user, level);
+           : attention_of(*message, member, level);
 }
 
 const conv_entry* alert_finder::find_message(message_seq cause) {

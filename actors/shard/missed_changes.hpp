@@ -98,6 +98,7 @@ private:
   void add_command(const set_notify& level) { add_private(level); }
   void add_command(const set_unread& mark) { add_private(mark); }
   void add_command(const mark_replies& mark) { add_private(mark); }
+  void add_command(const set_following& follow) { add_private(follow); }
 
   void add_private(const auto& change) {
     if (!too_many())

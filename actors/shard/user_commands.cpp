@@ -293,6 +293,11 @@ task<frame::reply> user_commands::on(caller call, frame::mention_list request) {
                            std::move(request));
 }
 
+task<frame::reply> user_commands::on(caller call, frame::thread_list request) {
+  return list_own_threads(self_, services_->actors, call.user, call.by,
+                          std::move(request));
+}
+
 // -- account deletion -------------------------------------------------------
 
 task<frame::reply> user_commands::on(caller call, frame::user_remove request) {

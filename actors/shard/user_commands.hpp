@@ -58,6 +58,7 @@ private:
   task<frame::reply> on(caller call, frame::user_search request);
   task<frame::reply> on(caller call, frame::msg_search request);
   task<frame::reply> on(caller call, frame::mention_list request);
+  task<frame::reply> on(caller call, frame::thread_list request);
   task<frame::reply> on(caller call, frame::user_info request);
   task<frame::reply> on(caller call, frame::user_put request);
   task<frame::reply> on(caller call, frame::user_token request);

@@ -66,14 +66,16 @@ void describe(auto& d, const conv_entry& entry) {
   d.optional(
     "reply_to_user", message.reply_to_user,
     "The author of the `reply_to` message. The reply counts as a mention of "
-    "that user. Omitted if the sender replied to their own message.");
+    "that user. Omitted if the sender replied to their own message, or set "
+    "`in_thread`.");
   d.optional("thread", thread.root, "The seq of the thread's root message.");
   d.optional("reply_number", thread.reply_number, api::number(1));
   d.optional("thread_only", thread.is_thread_only,
              "If true, display the reply only in its thread.");
-  d.optional("participants", thread.participants,
-             "The thread's participants at the time of this reply. Present "
-             "only with `thread_only`.");
+  d.optional(
+    "participants", thread.participants,
+    "Up to 100 users who follow the thread or are mentioned in this reply. "
+    "Present only if the reply was sent with `thread_only` or `in_thread`.");
   d.optional("replies", thread.replies, api::number(1));
   d.either({"deleted"}, {"body"});
   d.either({"deleted"}, {"body", "edited", "mentions", "reactions", "pinned"});

@@ -139,8 +139,9 @@ void describe(auto& d, const authored_seq& mention) {
 }
 
 void describe(auto& d, const unread_reply& reply) {
-  d.object("UnreadReply",
-           "An unread reply in a thread that the caller participates in.");
+  d.object(
+    "UnreadReply",
+    "An unread reply in a thread that the caller follows or is mentioned in.");
   d.required("thread", reply.thread);
   d.required("seq", reply.message.seq);
   d.required("from", reply.message.from);
@@ -149,6 +150,9 @@ void describe(auto& d, const unread_reply& reply) {
              "mention, in which case `seq` identifies that edit.");
   d.optional("mention", reply.is_mention,
              "True if the reply mentions the caller.");
+  d.optional("omitted", reply.omitted,
+             "The number of the thread's unread replies that do not fit in the "
+             "list. Present only on the thread's first listed reply.");
 }
 
 void describe(auto& d, const password_reset& reset) {

@@ -14,6 +14,7 @@
 #include "support/version_marks.hpp"
 
 #include <concepts>
+#include <utility>
 
 namespace caucus {
 
@@ -33,14 +34,15 @@ struct thread_place {
   std::uint32_t reply_number = 0; // 1, 2, ... within the thread
   std::uint32_t replies = 0;      // includes deleted replies
   bool is_thread_only = false;    // the reply is hidden from the main timeline
-  /// The users who have posted or been mentioned in the thread so far. Set only
-  /// in the thread's first message and in replies that are hidden from the main
-  /// timeline.
+  /// In the root message, the users who have posted or been mentioned in the
+  /// thread so far. In a thread reply, the users that the reply notifies.
   std::vector<user_id> participants{};
+  bool is_in_thread = false; // the reply addresses the thread's followers
 
   static constexpr std::tuple added_fields{
     added_field{&thread_place::is_thread_only, 3},
-    added_field{&thread_place::participants, 3}};
+    added_field{&thread_place::participants, 3},
+    added_field{&thread_place::is_in_thread, 4}};
 
   bool operator==(const thread_place&) const = default;
 };
@@ -329,6 +331,16 @@ struct conv_entry {
     return {message->hook_creator, seq, true};
   }
 
+  /// Builds the record of an unread mention or reply. `cause` is the seq of the
+  /// event that made the message unread: the message itself, an edit, or the
+  /// end of its streaming.
+  [[nodiscard]] authored_seq news(message_seq cause) const {
+    auto record = author();
+    if (cause != seq)
+      record.target = std::exchange(record.seq, cause);
+    return record;
+  }
+
   /// Whether this is a streamed message whose text can still grow.
   [[nodiscard]] bool is_open() const noexcept {
     const auto* message = as<message_entry>();
@@ -369,6 +381,12 @@ struct conv_entry {
 
   [[nodiscard]] bool is_thread_only() const noexcept {
     return thread() != nullptr && thread()->is_thread_only;
+  }
+
+  /// Whether this reply is unread for its thread's followers. Other replies
+  /// only quote a message in the main timeline.
+  [[nodiscard]] bool is_thread_reply() const noexcept {
+    return is_thread_only() || (thread() != nullptr && thread()->is_in_thread);
   }
 
   /// Whether this conversation entry adds to unread counts. Only messages do,

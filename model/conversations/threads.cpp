@@ -1,17 +1,24 @@
 // Updates the size-limited lists declared in threads.hpp.
 #include "model/conversations/threads.hpp"
 
+#include "model/conversations/conv_rules.hpp"
+#include "model/conversations/entry.hpp"
+
 #include <algorithm>
 
 namespace caucus {
 
-void add_unread_reply(std::vector<unread_reply>& replies, unread_reply reply) {
-  replies.push_back(std::move(reply));
-  if (replies.size() <= limits::unread_replies_max)
-    return;
-  // Evict the oldest reply whose thread has a later unread reply. Prefer a
-  // later reply by the same author: the member may have blocked a different
-  // author, and the thread would then appear to be read.
+namespace {
+
+auto first_in_thread(std::vector<unread_reply>& replies, message_seq thread) {
+  return std::ranges::find(replies, thread, &unread_reply::thread);
+}
+
+/// Finds the oldest reply whose thread has a later unread reply. Prefers a
+/// later reply by the same author: the member may have blocked a different
+/// author, and the thread would then appear to be read.
+std::vector<unread_reply>::iterator
+find_evictable(std::vector<unread_reply>& replies, bool keeps_first) {
   for (const bool is_any_author : {false, true})
     for (auto old = replies.begin(); old != replies.end(); ++old) {
       const auto stands_in = [&](const unread_reply& later) {
@@ -19,13 +26,71 @@ void add_unread_reply(std::vector<unread_reply>& replies, unread_reply reply) {
                && (later.is_mention || !old->is_mention)
                && (is_any_author || later.message.from == old->message.from);
       };
-      if (std::any_of(old + 1, replies.end(), stands_in)) {
-        replies.erase(old);
-        return;
-      }
+      if (!(keeps_first && old == first_in_thread(replies, old->thread))
+          && std::any_of(old + 1, replies.end(), stands_in))
+        return old;
     }
-  replies.erase(
-    std::ranges::min_element(replies, {}, &unread_reply::is_mention));
+  return keeps_first
+           ? find_evictable(replies, false)
+           : std::ranges::min_element(replies, {}, &unread_reply::is_mention);
+}
+
+} // namespace
+
+void add_unread_reply(std::vector<unread_reply>& replies, unread_reply reply,
+                      version_number version) {
+  const auto later = std::ranges::find_if(replies, [&](const auto& listed) {
+    return listed.message.seq > reply.message.seq;
+  });
+  replies.insert(later, std::move(reply));
+  if (replies.size() <= limits::unread_replies_max)
+    return;
+  const auto old = find_evictable(replies, version >= version_1_1);
+  const auto evicted = std::move(*old);
+  replies.erase(old);
+  if (const auto first = first_in_thread(replies, evicted.thread);
+      version >= version_1_1 && first != replies.end())
+    first->omitted += 1 + evicted.omitted;
+}
+
+std::uint32_t set_omitted(std::vector<unread_reply>& replies,
+                          message_seq thread, message_seq read,
+                          std::uint32_t unread) {
+  std::uint32_t listed = 0;
+  for (auto& reply : replies)
+    if (reply.thread == thread) {
+      reply.omitted = 0;
+      // An edit or the end of a stream can list a reply that was already read.
+      listed += reply.message.message() > read ? 1 : 0;
+    }
+  unread = std::max(unread, listed);
+  if (const auto first = first_in_thread(replies, thread);
+      first != replies.end())
+    first->omitted = unread - listed;
+  return unread;
+}
+
+std::uint64_t count_replies(const std::vector<unread_reply>& replies) {
+  std::uint64_t count = replies.size();
+  for (const auto& reply : replies)
+    count += reply.omitted;
+  return count;
+}
+
+std::vector<unread_reply> replies_in(std::vector<unread_reply> replies,
+                                     message_seq thread,
+                                     message_seq first_seq) {
+  std::erase_if(replies, [&](const unread_reply& reply) {
+    return reply.thread != thread || reply.message.message() < first_seq;
+  });
+  return replies;
+}
+
+message_seq implied_read_position(const std::vector<unread_reply>& replies,
+                                  message_seq head) {
+  return replies.empty()
+           ? head
+           : std::min(head, previous_seq(replies.front().message.seq));
 }
 
 void add_participant(std::vector<user_id>& participants, const user_id& user) {
@@ -35,6 +100,33 @@ void add_participant(std::vector<user_id>& participants, const user_id& user) {
   if (participants.size() >= limits::participants_max)
     participants.erase(participants.begin());
   participants.push_back(user);
+}
+
+void add_people_of(std::vector<user_id>& participants,
+                   const conv_entry& message) {
+  if (const auto* content = message.as<message_entry>())
+    for (const auto& user : content->mentions)
+      add_participant(participants, user);
+  add_participant(participants, message.from);
+}
+
+void fill_participants(std::vector<user_id>& participants,
+                       const std::vector<user_id>& users) {
+  for (const auto& user : users)
+    if (participants.size() < limits::participants_max
+        && std::ranges::count(participants, user) == 0)
+      participants.insert(participants.begin(), user);
+}
+
+std::vector<user_id> find_participants(const conv_id& conv,
+                                       const conv_entry& root) {
+  std::vector<user_id> participants;
+  if (root.thread() != nullptr)
+    participants = root.thread()->participants;
+  for (const auto& user : people_in(conv))
+    add_participant(participants, user);
+  add_people_of(participants, root);
+  return participants;
 }
 
 void add_own_message(std::vector<own_messages>& sent, message_seq seq) {

@@ -63,6 +63,22 @@ struct preferences_event {
   }
 };
 
+/// Sent to the connections of the user who followed or unfollowed a thread.
+struct followed_event {
+  conv_id conv;
+  message_seq thread;
+  bool is_following = false;
+
+  void describe(auto& d) const {
+    d.event("thread.followed",
+            "The user called `thread.follow` or `thread.unfollow`.",
+            "This event may be lost. `thread.info` returns the current state.");
+    d.required("conv", conv);
+    d.required("thread", thread);
+    d.required("following", is_following);
+  }
+};
+
 /// Sent to the connections of the user who blocked or unblocked `user`.
 struct block_event {
   user_id user;
@@ -272,7 +288,7 @@ using event = large_variant<type_list<
   conv_added_event, heads_event, resync_event, goaway_event, error_event,
   conv_removed_event, presence_batch_event, user_changed_event,
   preferences_event, block_event, profile_event, conv_expired_event,
-  appended_event, conv_joined_event, group_level_event>>;
+  appended_event, conv_joined_event, group_level_event, followed_event>>;
 
 } // namespace caucus::frame
 

@@ -26,6 +26,7 @@
 #include "model/frames/search_ops.hpp"
 #include "model/frames/session_ops.hpp"
 #include "model/frames/stream_ops.hpp"
+#include "model/frames/thread_ops.hpp"
 #include "model/ids.hpp"
 #include "support/large_variant.hpp"
 
@@ -40,7 +41,7 @@ using op = large_variant<
   joined_lists<session_ops, message_ops, stream_ops, button_ops,
                conversation_ops, moderation_ops, presence_ops, preference_ops,
                directory_ops, search_ops, file_ops, invite_ops, hook_ops,
-               report_ops, removal_ops, back_end_ops, link_ops>>;
+               report_ops, removal_ops, back_end_ops, link_ops, thread_ops>>;
 
 [[nodiscard]] const declaration& declaration_of(const op& command);
 [[nodiscard]] quota_cost cost_of(const op& command);

@@ -40,6 +40,7 @@ struct msg_send {
   std::string card_code{};
   std::optional<link_card> card{}; // INTERNAL: from a valid `card_code`
   message_id reply_to_id{};        // if non-zero, the message must have this id
+  bool is_in_thread = false;
 
   static constexpr std::tuple added_fields{
     added_field{&msg_send::card_code, 3},
@@ -48,7 +49,8 @@ struct msg_send {
     added_field{&msg_send::mentions_all, 3},
     added_field{&msg_send::is_thread_only, 3},
     added_field{&msg_send::buttons, 3},
-    added_field{&msg_send::reply_to_id, 4}};
+    added_field{&msg_send::reply_to_id, 4},
+    added_field{&msg_send::is_in_thread, 4}};
 
   static constexpr declaration declared{.name = "msg.send",
                                         .where = runs_at::conversation,
@@ -82,9 +84,14 @@ struct msg_send {
             "`reply_to_id` requires `reply_to`");
     d.optional("thread_only", is_thread_only,
                "If true, the reply appears only in its thread, and counts as "
-               "unread only for the thread's participants.");
+               "unread only for the thread's followers.");
     d.check(!is_thread_only || reply_to != message_seq{},
             "`thread_only` requires `reply_to`");
+    d.optional("in_thread", is_in_thread,
+               "If true, the reply addresses the thread's followers, and does "
+               "not mention the author of `reply_to`.");
+    d.check(!is_in_thread || reply_to != message_seq{},
+            "`in_thread` requires `reply_to`");
     d.optional("files", files, api::files,
                "The files to attach. Each must be a completed upload to this "
                "conversation.");

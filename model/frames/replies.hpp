@@ -675,10 +675,10 @@ using reply_content = large_variant<type_list<
   sync_page, entry_made, conv_summary, presence_row, presence_list,
   contact_page, token_renewed, user_reply, user_page, token_made, event_page,
   import_done, reset_made, block_page, notification_state, profile,
-  profile_page, search_page, match_page, mention_page, group_page, invite_info,
-  invite_page, invite_accepted, file_status, file_page, file_links, report_page,
-  report_total, hook_info, hook_page, stream_reply, link_previewed, ban_page,
-  vote_page>>;
+  profile_page, search_page, match_page, mention_page, thread_status,
+  thread_page, group_page, invite_info, invite_page, invite_accepted,
+  file_status, file_page, file_links, report_page, report_total, hook_info,
+  hook_page, stream_reply, link_previewed, ban_page, vote_page>>;
 
 struct reply : reply_content {
   using reply_content::reply_content;

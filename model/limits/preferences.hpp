@@ -1,6 +1,8 @@
 // Limits for blocks, notification levels, drafts and unread state.
 #pragma once
 
+#include "support/version_marks.hpp"
+
 #include <cstddef>
 
 namespace caucus::limits {
@@ -22,9 +24,26 @@ inline constexpr std::size_t skipped_blockers_max = 1000;
 inline constexpr std::size_t listed_authors_max = 4;
 /// Maximum participants per thread. The least recently active is evicted first.
 inline constexpr std::size_t participants_max = 100;
-/// Maximum unread thread replies tracked per member. Above this limit, replies
-/// that are not the latest in their thread are evicted first.
+/// Maximum unread thread replies listed per member. Further replies are only
+/// counted (`unread_reply::omitted`).
 inline constexpr std::size_t unread_replies_max = 50;
+/// Maximum threads in that list. Further unread threads enter the list when
+/// others are read.
+inline constexpr changed_limit listed_threads_max{0, 4, 50};
+static_assert(listed_threads_max.after == unread_replies_max);
+/// Maximum followers per thread, which bounds the writes of a reply. Further
+/// users are notified only of mentions, and `thread.follow` returns
+/// `too_large`.
+inline constexpr changed_limit followers_max{0, 4, 1000};
+/// Maximum replies that one command reads to count what remains unread. If more
+/// remain, the read position advances, but the unread count stays unchanged.
+inline constexpr changed_limit recounted_replies_max{0, 4, 1000};
+/// Maximum threads that one `mark.thread` marks as read. Older ones stay
+/// unread.
+inline constexpr changed_limit marked_threads_max{0, 4, 1000};
+/// Up to this many followed threads of a departing member are deleted row by
+/// row. More take a range deletion, which slows down reads until compaction.
+inline constexpr changed_limit erased_follows_max{0, 4, 32};
 /// A member's own messages after their read position do not count as unread. At
 /// most this many are tracked individually, and older ones are merged into a
 /// count. If the read position then lands among the merged messages, those

@@ -201,7 +201,8 @@ struct append_message {
   /// dropped unless it is an upload by the sender that is not attached to
   /// anything yet.
   std::optional<link_card> card{};
-  message_id reply_to_id{}; // if non-zero, the message must have this id
+  message_id reply_to_id{};  // if non-zero, the message must have this id
+  bool is_in_thread = false; // only with `reply_to`
 
   static constexpr std::tuple added_fields{
     added_field{&append_message::card, 3},
@@ -209,7 +210,8 @@ struct append_message {
     added_field{&append_message::mentions_all, 3},
     added_field{&append_message::is_thread_only, 3},
     added_field{&append_message::buttons, 3},
-    added_field{&append_message::reply_to_id, 4}};
+    added_field{&append_message::reply_to_id, 4},
+    added_field{&append_message::is_in_thread, 4}};
 };
 
 /// Applies a read or delivery receipt: see `advance_marks`. Returns the
@@ -983,9 +985,9 @@ using command = large_variant<joined_lists<
   commands_of_accounts, commands_of_buttons, commands_of_control,
   commands_of_conversations, commands_of_directory, commands_of_files,
   commands_of_hooks, commands_of_invites, commands_of_jobs, commands_of_logins,
-  commands_of_messages, commands_of_preferences, commands_of_removals,
-  commands_of_reports, commands_of_retention, commands_of_streams,
-  commands_of_users>>;
+  commands_of_messages, commands_of_preferences, commands_of_threads,
+  commands_of_removals, commands_of_reports, commands_of_retention,
+  commands_of_streams, commands_of_users>>;
 extern template class large_variant<command::types>;
 
 /// Whether a replica accepts the command when its disk is nearly full. Such

@@ -118,6 +118,7 @@ struct full_disk_rules {
   bool operator()(const advance_mark_batch&) const { return false; }
   bool operator()(const set_unread&) const { return false; }
   bool operator()(const mark_replies&) const { return false; }
+  bool operator()(const set_following&) const { return false; }
   bool operator()(const set_notify&) const { return true; }
 
   // On a full disk, users can block others but not unblock them, so

@@ -110,8 +110,21 @@ struct mark_replies {
   message_seq thread{}; // 0: all threads
 };
 
+/// Follows or unfollows a thread. Returns the member's new state in
+/// `written_rows`.
+struct set_following {
+  static constexpr unsigned wire_id = 200;
+  static constexpr version_number added_in = 4;
+
+  conv_id conv{};
+  user_id user{};
+  message_seq thread{};
+  bool on = false;
+};
+
 using commands_of_preferences
   = type_list<set_block, note_block, set_notify, set_notifications, set_folder,
-              set_draft, set_unread, mark_replies>;
+              set_draft, set_unread>;
+using commands_of_threads = type_list<mark_replies, set_following>;
 
 } // namespace caucus

@@ -14,7 +14,7 @@ namespace caucus {
 enum class attention : std::uint8_t {
   none = 0,
   message = 1,
-  thread = 2, // the user participates in the message's thread
+  thread = 2, // the user follows the message's thread
   mention = 3,
   last = mention,
 };
@@ -26,23 +26,36 @@ enum class attention : std::uint8_t {
 [[nodiscard]] constexpr bool level_allows(notify_level level,
                                           attention reason) noexcept {
   return level == notify_level::all
-         || (level == notify_level::mentions && reason == attention::mention);
+         || (level == notify_level::mentions && reason >= attention::thread);
 }
 
-/// Returns why the message `entry` notifies `user`, or `none`. The caller must
-/// filter out messages from blocked users.
-[[nodiscard]] inline attention
-attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
+/// Whether `entry` is a reply in a thread that the member follows. A reply's
+/// `participants` do not include all followers of a large thread.
+[[nodiscard]] inline bool is_followed(const conv_entry& entry,
+                                      const member_row& member) {
+  return entry.is_thread_reply()
+         && (std::ranges::count(entry.thread()->participants, member.user) > 0
+             || std::ranges::count(member.unread_replies, entry.thread()->root,
+                                   &unread_reply::thread)
+                  > 0);
+}
+
+/// Returns why the message `entry` notifies `member`, or `none`. The caller
+/// must filter out messages from blocked users.
+[[nodiscard]] inline attention attention_of(const conv_entry& entry,
+                                            const member_row& member,
+                                            notify_level level) {
+  const auto& user = member.user;
   const auto* message = entry.as<message_entry>();
   if (message == nullptr || message->imported || entry.from == user)
     return attention::none;
   auto reason = attention::message;
   if (mentions_user(entry, user))
     reason = attention::mention;
+  else if (is_followed(entry, member))
+    reason = attention::thread;
   else if (entry.is_thread_only())
-    reason = std::ranges::count(message->thread->participants, user) > 0
-               ? attention::thread
-               : attention::none;
+    reason = attention::none;
   return level_allows(level, reason) ? reason : attention::none;
 }
 
@@ -53,10 +66,8 @@ attention_of(const conv_entry& entry, const user_id& user, notify_level level) {
   return (row.unread > 0 && level_allows(level, attention::message))
          || (!row.mentioned_by.empty()
              && level_allows(level, attention::mention))
-         || std::ranges::any_of(row.unread_replies, [level](const auto& reply) {
-              return level_allows(level, reply.is_mention ? attention::mention
-                                                          : attention::thread);
-            });
+         || (!row.unread_replies.empty()
+             && level_allows(level, attention::thread));
 }
 
 /// The stricter of the notification levels at send time and now, so that

@@ -37,8 +37,10 @@ struct job_commands : state_machine {
     const bool has_more = users.size() > limit;
     if (has_more)
       users.pop_back();
-    for (const auto& user : users)
+    for (const auto& user : users) {
       erase_draft(work.conv, user, job.started_ms);
+      erase_follows(work.conv, user);
+    }
     put_memberships(users, {.conv = work.conv,
                             .kind = is_direct(work.conv) ? conv_kind::direct
                                                          : conv_kind::group,

@@ -38,33 +38,14 @@ typed_mentions find_in_body(std::string_view body, version_number version) {
   return find_mentions(json_view::parse(body)["text"].text(), version);
 }
 
-/// Builds the record of an unread mention or reply. `cause` is the seq of the
-/// event that made the message unread: the message itself, an edit, or the end
-/// of its streaming.
-authored_seq news_of(const conv_entry& message, message_seq cause) {
-  auto news = message.author();
-  if (cause != message.seq)
-    news.target = std::exchange(news.seq, cause);
-  return news;
-}
-
-void put_unread_reply(member_row& member, const conv_entry& reply,
-                      const authored_seq& news) {
-  std::erase_if(member.unread_replies, [&](const auto& unread) {
-    return unread.message.message() == reply.seq;
-  });
-  add_unread_reply(member.unread_replies, {reply.thread()->root, news,
-                                           mentions_user(reply, member.user)});
-}
-
 struct message_mentions : state_machine {
   conversation_row& conv;
   const conv_entry& message;
 
   void add(const user_id& user, authored_seq mention) {
+    if (mention.is_edit() && user != all_members)
+      add_thread_mention(conv, message, user);
     if (message.is_thread_only() && user != all_members) {
-      if (mention.seq != message.seq)
-        add_edited_reply(user, mention);
       mention = {}; // tracked in `unread_replies` instead of `mentioned_by`
     } else if (user == all_members) {
       mention.is_here
@@ -86,47 +67,11 @@ struct message_mentions : state_machine {
       view_.put(key_of(user), mention_row{mention});
   }
 
-  void add_edited_reply(const user_id& user, const authored_seq& edit) {
-    auto* member = view_.member(keys_, conv.conv, user);
-    if (member == nullptr)
-      return;
-    put_unread_reply(member->row, message, edit);
-    view_.changed(*member);
-    const auto key = keys_.message(conv.conv, message.thread()->root);
-    conv_entry root;
-    if (auto* first
-        = view_.read(key, root) ? root.as<message_entry>() : nullptr;
-        first != nullptr && first->thread) {
-      add_participant(first->thread->participants, user);
-      view_.put(key, root);
-    }
-  }
-
-  /// Removes the user's mention from a thread reply. The reply itself stays
-  /// unread if the user participates in the thread.
-  void forget_in_thread(const user_id& user) {
-    auto* member = view_.member(keys_, conv.conv, user);
-    if (member == nullptr)
-      return;
-    auto& replies = member->row.unread_replies;
-    const auto reply
-      = std::ranges::find(replies, message.seq, [](const auto& unread) {
-          return unread.message.message();
-        });
-    if (reply == replies.end())
-      return;
-    if (std::ranges::count(message.thread()->participants, user) > 0)
-      reply->is_mention = false;
-    else
-      replies.erase(reply);
-    view_.changed(*member);
-  }
-
   void forget(const user_id& user) {
     if (user == all_members) {
       take_out(conv.mentioned_by, user);
     } else if (message.is_thread_only()) {
-      forget_in_thread(user);
+      remove_thread_mention(conv, message, user);
     } else if (auto* member = view_.member(keys_, conv.conv, user);
                member != nullptr && take_out(member->row.mentioned_by, user)) {
       drop_up_to(member->row.mentioned_by, member->row.read);
@@ -242,23 +187,8 @@ bool state_machine::change_mentions(conversation_row& conv,
       view_.erase(rows.key_of(user));
     }
   for (const auto& user : added)
-    rows.add(user, news_of(after, next_seq(conv.head)));
+    rows.add(user, after.news(next_seq(conv.head)));
   return !added.empty();
-}
-
-std::uint32_t state_machine::note_reply(const conv_id& conv,
-                                        const conv_entry& reply,
-                                        message_seq cause) {
-  std::uint32_t rows = 0;
-  for (const auto& user : reply.thread()->participants) {
-    auto* member = view_.member(keys_, conv, user);
-    if (member == nullptr || user == reply.from)
-      continue;
-    put_unread_reply(member->row, reply, news_of(reply, cause));
-    view_.changed(*member);
-    ++rows;
-  }
-  return rows;
 }
 
 void state_machine::forget_mentions(conversation_row& conv,

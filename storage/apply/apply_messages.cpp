@@ -91,14 +91,6 @@ std::optional<thread_place>& thread_of(conv_entry& message) {
                               : message.as<message_entry>()->thread;
 }
 
-void add_people_of(std::vector<user_id>& participants,
-                   const conv_entry& entry) {
-  if (const auto* message = entry.as<message_entry>())
-    for (const auto& user : message->mentions)
-      add_participant(participants, user);
-  add_participant(participants, entry.from);
-}
-
 apply_result no_original() {
   return refused(errc::message_not_found,
                  "`reply_to` does not refer to a message in this conversation");
@@ -201,7 +193,9 @@ struct message_commands : state_machine {
     const bool is_thread_only = command.is_thread_only && !message.mentions_all;
     auto entry = entry_of(command, std::move(message));
     if (original)
-      join_thread(conv, entry, std::move(*original), is_thread_only);
+      join_thread(conv, entry, std::move(*original),
+                  {.is_thread_only = is_thread_only,
+                   .is_in_thread = command.is_in_thread});
     return entry;
   }
 
@@ -229,9 +223,9 @@ struct message_commands : state_machine {
     if (sender != nullptr)
       mark_own(conv.row, *sender, entry, changes);
     note_mentions(conv.row, entry);
-    if (entry.is_thread_only())
-      target_bytes += note_reply(command.conv, entry, entry.seq)
-                      * bytes_per_unit / rows_per_unit;
+    if (entry.is_thread_reply())
+      target_bytes += note_reply(conv.row, entry, &changes) * bytes_per_unit
+                      / rows_per_unit;
     if (lacks_channel(conv.row)) { // migrate a large group created by rc.1
       outbox_rows += open_channel(conv, time_of_entry(command));
       changes.row = conv.row;
@@ -312,7 +306,7 @@ struct message_commands : state_machine {
     // changed its reply count.
     if (auto original = find_original(conv.row, message.reply_to))
       join_thread(conv.row, entry, std::move(*original),
-                  message.is_thread_only);
+                  {.is_thread_only = message.is_thread_only});
     if (message.pinned && conv.row.pins.size() < limits::pins_max) {
       entry.as<message_entry>()->pinned = true;
       conv.row.pins.push_back(next_seq(conv.row.head));
@@ -334,22 +328,23 @@ struct message_commands : state_machine {
   }
 
   /// Makes `entry`, the message about to be appended, a reply to `original`,
-  /// and updates the reply count in the thread's root message.
+  /// and updates the reply count in the thread's root message. `place` has the
+  /// sender's flags.
   void join_thread(const conversation_row& conv, conv_entry& entry,
-                   conv_entry original, bool is_thread_only) {
-    if (version_ >= version_1_0 && original.from != entry.from)
+                   conv_entry original, thread_place place) {
+    if (version_ >= version_1_0 && original.from != entry.from
+        && !place.is_in_thread)
       entry.as<message_entry>()->reply_to_user = original.from;
     const auto above = thread_of(original).value_or(thread_place{});
     const bool is_root = above.reply_number == 0;
-    thread_place place{.reply_to = original.seq,
-                       .root = is_root ? original.seq : above.root,
-                       .reply_number = above.reply_number + 1,
-                       .is_thread_only = is_thread_only};
+    place.reply_to = original.seq;
+    place.root = is_root ? original.seq : above.root;
+    place.reply_number = above.reply_number + 1;
     auto root
       = is_root ? std::optional{original} : find_original(conv, place.root);
     std::vector<user_id> participants;
     if (version_ >= version_1_0) {
-      participants = find_participants(conv, root ? *root : original);
+      participants = find_participants(conv.conv, root ? *root : original);
       add_participant(participants, original.from);
       add_people_of(participants, entry);
     }
@@ -362,22 +357,12 @@ struct message_commands : state_machine {
     }
     view_.put(keys_.reply(conv.conv, place.root, next_seq(conv.head)),
               reply_row{});
-    if (is_thread_only && !entry.as<message_entry>()->imported)
-      place.participants = std::move(participants);
     thread_of(entry) = std::move(place);
-  }
-
-  /// A thread's participants always include the root message's author and the
-  /// users that it mentions.
-  std::vector<user_id> find_participants(const conversation_row& conv,
-                                         const conv_entry& root) {
-    std::vector<user_id> participants;
-    if (root.thread() != nullptr)
-      participants = root.thread()->participants;
-    for (const auto& user : people_in(conv.conv))
-      add_participant(participants, user);
-    add_people_of(participants, root);
-    return participants;
+    if (entry.as<message_entry>()->imported)
+      return;
+    participants = follow_by_reply(conv, entry, std::move(participants));
+    if (entry.is_thread_reply())
+      thread_of(entry)->participants = std::move(participants);
   }
 
   /// A retry writes the message text to the Raft log again. If the message has
@@ -626,7 +611,7 @@ struct message_commands : state_machine {
     target.content
       = tombstone_entry{message->cid, message->imported,
                         date_after_edits(entry, *message), message->thread};
-    if (target.is_thread_only()) // the participants would reveal the mentions
+    if (target.is_thread_reply()) // the participants would reveal the mentions
       thread_of(target)->participants.clear();
     view_.put(keys_.message(command.conv, target.seq), target);
     if (target.is_counted())

@@ -187,23 +187,6 @@ struct preference_commands : state_machine {
     return put_member(*at.self);
   }
 
-  apply_result on(const mark_replies& command) {
-    const auto at = find_context(command.conv, command.user);
-    if (at.error != errc::none)
-      return {.error = at.error};
-    const auto is_read = [&](const unread_reply& reply) {
-      return reply.message.seq <= command.seq
-             && (command.thread == message_seq{}
-                 || command.thread == reply.thread);
-    };
-    if (std::erase_if(at.self->row.unread_replies, is_read) == 0)
-      return {};
-    const auto outbox_rows = check_notification(command.conv, at.self->row);
-    auto result = put_member(*at.self);
-    result.outbox_rows = outbox_rows;
-    return result;
-  }
-
   apply_result put_member(apply_view::cached_member& member) {
     member.row.changed_at = stamp();
     view_.changed(member);

@@ -167,10 +167,9 @@ struct stream_commands : state_machine {
     result.units
       = static_cast<std::uint32_t>(mention_units + 2 * chunk_units(length)
                                    + message.body.size() / bytes_per_unit);
-    if (target.is_thread_only())
-      result.units
-        += note_reply(command.conv, target, at.conv->row.head) / rows_per_unit;
-    else if (version_ >= version_1_0)
+    if (target.is_thread_reply())
+      result.units += note_reply(at.conv->row, target) / rows_per_unit;
+    if (!target.is_thread_only() && version_ >= version_1_0)
       note_close(*at.conv);
     if (at.conv->row.reachable > 0) {
       result.outbox_rows = put_unpushed(

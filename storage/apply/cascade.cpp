@@ -160,6 +160,10 @@ struct owner_cascade : state_machine {
         view_.erase(keys_.reply(gone.row.conv, thread->root, entry.seq));
   }
 
+  void on(rows_of<data_table::thread>, const gone_messages& gone) {
+    remove_from_threads(gone);
+  }
+
   /// Each row of the `deleted` table is a bitmap for a block of consecutive
   /// messages. Delete the row when the block's last message expires.
   void on(rows_of<data_table::deleted>, const gone_messages& gone) {

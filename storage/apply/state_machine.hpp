@@ -314,11 +314,6 @@ protected:
   /// adds a mention.
   bool change_mentions(conversation_row& conv, const conv_entry& before,
                        const conv_entry& after, edit_entry& edit);
-  /// Marks a reply that appears only in its thread as unread for the thread's
-  /// participants. `cause` is the seq of the event that makes it unread.
-  /// Returns the number of member rows changed.
-  std::uint32_t note_reply(const conv_id& conv, const conv_entry& reply,
-                           message_seq cause);
   /// Removes a message from all unread mention lists (`mentioned_by`).
   void forget_mentions(conversation_row& conv, const conv_entry& message);
   /// Removes a message from the `mention` table.
@@ -408,6 +403,30 @@ protected:
   void cascade(const expired_messages& expired);
   void cascade(const start_sweep& person);
 
+  // The thread functions below are in apply_threads.cpp.
+  //
+  /// Makes the author of a reply that is about to be appended, and the users
+  /// that it mentions, follow its thread. Takes the thread's participants, and
+  /// returns the reply's.
+  std::vector<user_id> follow_by_reply(const conversation_row& conv,
+                                       const conv_entry& reply,
+                                       std::vector<user_id> participants);
+  /// Marks a thread reply as unread, after the reply or the end of its stream
+  /// was appended. Adds to `changes` the followers whose clients cannot derive
+  /// this from the reply. Returns the number of rows changed.
+  std::uint32_t note_reply(const conversation_row& conv,
+                           const conv_entry& reply,
+                           written_rows* changes = nullptr);
+  /// Handles a mention that is added by an edit that is about to be appended.
+  void add_thread_mention(const conversation_row& conv,
+                          const conv_entry& message, const user_id& user);
+  /// Removes the user's mention from a thread-only reply. The reply itself
+  /// stays unread for a follower.
+  void remove_thread_mention(const conversation_row& conv,
+                             const conv_entry& reply, const user_id& user);
+  void remove_from_threads(const gone_messages& gone);
+  void erase_follows(const conv_id& conv, const user_id& user);
+
   /// Runs a background job's first step immediately. If work remains, queues
   /// the job behind the shard's other jobs.
   void start_job(job_row job);
@@ -452,6 +471,7 @@ private:
   apply_result handle(command_view<commands_of_reports> command);
   apply_result handle(command_view<commands_of_retention> command);
   apply_result handle(command_view<commands_of_streams> command);
+  apply_result handle(command_view<commands_of_threads> command);
   apply_result handle(command_view<commands_of_users> command);
 };
 

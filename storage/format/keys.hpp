@@ -52,7 +52,10 @@ constexpr auto added_values(data_table) {
                     added_value{data_table::logins, 3},
                     added_value{data_table::last_edit, 3},
                     added_value{data_table::large_group, 3},
-                    added_value{data_table::authors, 4}};
+                    added_value{data_table::authors, 4},
+                    added_value{data_table::thread, 4},
+                    added_value{data_table::follow, 4},
+                    added_value{data_table::follow_index, 4}};
 }
 
 /// The rows that the search for users and chat groups covers, as pairs of a

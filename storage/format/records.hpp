@@ -316,6 +316,34 @@ struct mention_row {
 /// Indexes the replies of a thread. All information is in the key.
 struct reply_row {};
 
+/// The users to update for a reply. A listed user without a `follow_row` has
+/// unfollowed or left, and is removed by the next reply.
+struct thread_row {
+  static constexpr version_number added_in = 4;
+
+  std::vector<user_id> followers{};
+};
+
+/// A member's state in a followed thread.
+struct follow_row {
+  static constexpr version_number added_in = 4;
+
+  message_seq read{};
+  std::uint32_t unread = 0; // other users' thread replies after `read`
+  // The next two fields locate the thread's row in `follow_index`.
+  bool is_unread = false;
+  /// The conversation's newest id at the thread's latest activity. 0 keeps an
+  /// automatically followed thread out of `thread.list` until it gets a reply.
+  message_id active_id{};
+
+  [[nodiscard]] bool is_indexed() const { return active_id != message_id{}; }
+};
+
+/// Sorts a member's followed threads. All information is in the key.
+struct follow_index_row {
+  static constexpr version_number added_in = 4;
+};
+
 struct draft_row {
   static constexpr version_number added_in = 3;
 

@@ -58,6 +58,26 @@ CAUCUS_TABLE(33, reply, reply_row,
   .deleted_message = kept("a tombstone stays in its thread"),
   .expired_message = by_handler.except("newer replies to the message"),
   .purge = purged::never)
+// Must come after `reply`, because the handler checks which replies remain.
+CAUCUS_TABLE(104, thread, thread_row, (conv_id conv, message_seq root),
+  .conversation = erased.since(version_1_1),
+  .deleted_message = by_handler.since(version_1_1).except("while the thread has replies"),
+  .expired_message = by_handler.since(version_1_1).except("while the thread has replies"),
+  .person = kept("the user id, until the next reply"),
+  .purge = purged::when_erased)
+CAUCUS_TABLE(105, follow, follow_row,
+  (conv_id conv, user_id user, message_seq root),
+  .conversation = with(data_table::member),
+  .deleted_message = with(data_table::thread),
+  .expired_message = with(data_table::thread),
+  .person = with(data_table::member).except("in direct conversations"),
+  .purge = purged::never)
+// `position` sorts a user's threads unread first (see follow_position.hpp).
+CAUCUS_TABLE(106, follow_index, follow_index_row,
+  (conv_id conv, user_id user, key_text position),
+  .conversation = with(data_table::follow),
+  .person = with(data_table::follow).except("in direct conversations"),
+  .purge = purged::never)
 // `position` sorts a user's mentions newest first (see mention_position.hpp).
 CAUCUS_TABLE(88, mention, mention_row,
   (conv_id conv, user_id user, key_text position),

@@ -224,6 +224,16 @@ std::string state_store::draft(const conv_id& conv, const user_id& user) {
     .json;
 }
 
+std::optional<follow_row> state_store::follow(const conv_id& conv,
+                                              const user_id& user,
+                                              message_seq root) {
+  return find<data_table::follow>(shard_of(conv), conv, user, root);
+}
+
+bool state_store::has_followers(const conv_id& conv, message_seq root) {
+  return find<data_table::thread>(shard_of(conv), conv, root).has_value();
+}
+
 std::optional<mute_row> state_store::mute(const conv_id& conv,
                                           const user_id& user) {
   return find<data_table::mute>(shard_of(conv), conv, user);

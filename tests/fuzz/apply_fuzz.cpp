@@ -44,6 +44,9 @@ command make(const std::uint8_t* bytes, std::uint64_t index) {
   SET_FIELD(on, (bytes[3] & 2) != 0);
   SET_FIELD(hidden, (bytes[3] & 2) != 0);
   SET_FIELD(is_thread_only, (bytes[3] & 2) != 0);
+  SET_FIELD(is_in_thread, (bytes[3] & 8) != 0);
+  SET_FIELD(thread, seq);
+  SET_FIELD(seq, message_seq{bytes[3]});
   SET_FIELD(reply_to, (bytes[3] & 4) != 0 ? seq : message_seq{});
   SET_FIELD(role,
             (bytes[3] & 2) != 0 ? member_role::owner : member_role::member);
@@ -51,11 +54,12 @@ command make(const std::uint8_t* bytes, std::uint64_t index) {
   return made;
 }
 
-constexpr decltype(&make<append_message>) makers[] = {
-  make<create_conversation>, make<append_message>, make<edit_message>,
-  make<delete_message>,      make<react_message>,  make<pin_message>,
-  make<advance_mark>,        make<add_people>,     make<remove_people>,
-  make<set_roles>,           make<expire_entries>, make<delete_conversation>};
+constexpr decltype(&make<append_message>) makers[]
+  = {make<create_conversation>, make<append_message>, make<edit_message>,
+     make<delete_message>,      make<react_message>,  make<pin_message>,
+     make<advance_mark>,        make<add_people>,     make<remove_people>,
+     make<set_roles>,           make<expire_entries>, make<delete_conversation>,
+     make<mark_replies>,        make<set_following>};
 
 } // namespace
 

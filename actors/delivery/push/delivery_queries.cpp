@@ -24,24 +24,30 @@ member_attention validate_member(const conversation_row& conv,
                                  const member_row& member, unix_ms now) {
   const auto level = push_level(
     member, entry.seq, snowflake::display_time(entry.id, entry.ts), now);
-  const auto reason = attention_of(entry, member.user, level);
+  const auto reason = attention_of(entry, member, level);
   auto unread = unread_mentions(conv, member);
-  for (const auto& reply : member.unread_replies)
+  for (const auto& reply : member.unread_replies) {
     unread.push_back(reply.message);
+    if (reply.omitted > 0 && reply.message.seq < entry.seq
+        && entry.from != member.user && entry.is_thread_reply()
+        && entry.thread()->root == reply.thread)
+      unread.push_back(entry.author());
+  }
   const bool is_listed
     = std::ranges::any_of(unread, [&entry](const auto& listed) {
         return listed.seq == entry.seq || listed.target == entry.seq;
       });
   const bool was_listed
     = entry.is_thread_only()
-      && attention_of(entry, member.user, notify_level::all) != attention::none;
+      && attention_of(entry, member, notify_level::all) != attention::none;
   return {.reason = reason,
           .is_read = !is_listed
                      && (was_listed || member.read >= entry.seq
                          || member.user == entry.from),
-          .is_worth_push = reason != attention::none
-                           && (level == notify_level::all
-                               || !is_only_here(entry, member.user))};
+          .is_worth_push
+          = reason != attention::none
+            && (level == notify_level::all || is_followed(entry, member)
+                || !is_only_here(entry, member.user))};
 }
 
 recipient_facts load_recipient(storage::state_store& store,

@@ -43,11 +43,11 @@ outbound::notice make_notice(const user_id& user,
                           .title = row.conv.title,
                           .seq = row.news->cause,
                           .unread = std::max<std::uint64_t>(
-                            row.unread + row.unread_replies.size(), 1),
+                            row.unread + count_replies(row.unread_replies), 1),
                           .reason = row.news->reason,
                           .cause = row.news->cause};
   notice.quiet_unread = std::max<std::uint64_t>(
-    row.mentioned_by.size() + row.unread_replies.size(), 1);
+    row.mentioned_by.size() + count_replies(row.unread_replies), 1);
   const auto* message = row.last ? row.last->as<message_entry>() : nullptr;
   if (message == nullptr)
     return notice;
@@ -55,7 +55,7 @@ outbound::notice make_notice(const user_id& user,
   notice.from = row.last->from;
   if (!message->hook.empty())
     notice.from_name = "(bot) " + message->hook;
-  if (row.last->is_thread_only())
+  if (row.last->is_thread_reply())
     notice.thread = message->thread->root;
   if (shows_text)
     notice.preview = preview_of(*message);

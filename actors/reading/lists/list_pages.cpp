@@ -256,6 +256,8 @@ std::vector<shard_id> shards_to_ask(const read_list& request) {
     return shards_of_ids(messages->convs);
   if (const auto* mentions = get_if<mentions_query>(&request.query))
     return shards_of_ids(mentions->convs);
+  if (const auto* threads = get_if<threads_query>(&request.query))
+    return shards_of_ids(threads->convs);
   if (const auto* wanted = get_if<files_query>(&request.query))
     return shards_of_ids(wanted->ids);
   std::vector<shard_id> all;

@@ -104,6 +104,15 @@ std::optional<frame::listed_message> load_row(list_source source,
                                               const mentions_query& query,
                                               const std::string& position);
 
+// -- followed threads: thread_loaders.cpp -------------------------------------
+
+list_ranges ranges_of(const threads_query& query);
+std::vector<std::string> find_positions(list_source source,
+                                        const threads_query& query);
+std::optional<frame::listed_thread> load_row(list_source source,
+                                             const threads_query& query,
+                                             const std::string& position);
+
 // -- reports: report_loaders.cpp ----------------------------------------------
 
 list_ranges ranges_of(const reports_query& query);

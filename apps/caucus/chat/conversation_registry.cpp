@@ -47,10 +47,11 @@ void conversation::follow(const entry& one, const std::string& me) {
   if (one.kind == entry_kind::message) {
     active_at = std::max(active_at, one.ts);
     const bool is_news = one.from != me && !counted && !one.imported;
+    if (is_news && std::ranges::count(one.participants, me) > 0
+        && unread_replies.size() < limits::unread_replies_max)
+      unread_replies.insert(one.seq);
     if (one.thread_only) {
-      if (is_news && std::ranges::count(one.participants, me) > 0
-          && unread_replies.size() < limits::unread_replies_max)
-        unread_replies.insert(one.seq);
+      // The reply does not affect the main timeline.
     } else if (one.from == me && one.seq == read + 1) {
       // As on the server, the user's own message advances their read position
       // if they have read all earlier messages.
@@ -75,7 +76,12 @@ void conversation::follow(const entry& one, const std::string& me) {
   const auto was_not_counted = [&](const entry& line) {
     return line.seq == one.target && (line.thread_only || line.from == me);
   };
-  if (one.kind == entry_kind::deleted && unread_replies.erase(one.target) == 0
+  const auto is_target
+    = [&](const entry& line) { return line.seq == one.target; };
+  // An unread reply that is not loaded is assumed to be thread-only.
+  if (one.kind == entry_kind::deleted
+      && (unread_replies.erase(one.target) == 0
+          || std::ranges::any_of(log.lines(), is_target))
       && one.target > read && unread > 0
       && std::ranges::none_of(log.lines(), was_not_counted))
     --unread;

@@ -63,7 +63,7 @@ struct conversation {
   std::uint64_t read = 0;
   std::uint64_t delivered = 0;
   std::uint64_t unread = 0;
-  std::set<std::uint64_t> unread_replies; // seqs of thread-only replies
+  std::set<std::uint64_t> unread_replies; // seqs of thread replies
   std::uint64_t peer_read = 0;            // the other user's read position
   std::int64_t active_at = 0; // time of the newest message; 0: there is none
   bool filling = false;       // missed events are being fetched

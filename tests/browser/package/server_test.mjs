@@ -176,6 +176,7 @@ describe("an invalid argument to the backend client", () => {
             "setNotifications",
             "countReports",
             "listMentions",
+            "listThreads",
             "testPush",
             "users",
             "events",

@@ -127,6 +127,13 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::thread_list& request) const {
+    json result{{"op", "thread.list"}};
+    put(result, "before", request.before);
+    put(result, "limit", request.limit);
+    return result;
+  }
+
   json operator()(const frame::msg_get& request) const {
     auto result = common(request);
     for (const auto seq : request.seqs)
@@ -404,6 +411,24 @@ struct meaning {
     return {{"op", "mark.thread"},
             {"conv", request.conv.value()},
             {"seq", request.seq.value()},
+            {"thread", request.thread.value()}};
+  }
+
+  json operator()(const frame::thread_follow& request) const {
+    return {{"op", "thread.follow"},
+            {"conv", request.conv.value()},
+            {"thread", request.thread.value()}};
+  }
+
+  json operator()(const frame::thread_unfollow& request) const {
+    return {{"op", "thread.unfollow"},
+            {"conv", request.conv.value()},
+            {"thread", request.thread.value()}};
+  }
+
+  json operator()(const frame::thread_info& request) const {
+    return {{"op", "thread.info"},
+            {"conv", request.conv.value()},
             {"thread", request.thread.value()}};
   }
 

@@ -293,6 +293,9 @@ frame::event event_of(const json& from) {
     return frame::rights_event{.rights = rights_of(from)};
   if (ev == "notifications.changed")
     return frame::group_level_event{notify_level::mentions};
+  if (ev == "thread.followed")
+    return frame::followed_event{conv(from), seq(from, "thread"),
+                                 from.at("following")};
   if (ev == "block")
     return frame::block_event{user(from, "user"), from.at("on")};
   if (ev == "conv.preferences")
@@ -485,6 +488,11 @@ std::optional<frame::reply> file_reply(const std::string& op,
   return reply;
 }
 
+frame::thread_status thread_status_of(const json& from) {
+  return {conv(from),        seq(from, "thread"),    from.at("following"),
+          seq(from, "read"), number(from, "unread"), from.contains("mention")};
+}
+
 std::optional<frame::reply> directory_reply(const std::string& op,
                                             const json& from) {
   std::vector<frame::profile> profiles;
@@ -507,6 +515,12 @@ std::optional<frame::reply> directory_reply(const std::string& op,
   }
   if (from.contains("profiles_unchanged_ms"))
     return frame::presence_list{{}, from.value("profiles_unchanged_ms", 0U)};
+  if (op == "thread.info")
+    return thread_status_of(from);
+  if (op == "thread.list")
+    return frame::thread_page{
+      {frame::listed_thread{thread_status_of(from.at("threads").at(0))}},
+      text(from, "next")};
   if (op == "mention.list")
     return frame::mention_page{{}, text(from, "next")};
   if (op != "group.list")

@@ -92,3 +92,60 @@ test("the end of a streamed reply is unread in its thread, and only there", asyn
   await ann.ask("mark.thread", { conv, seq: 3 });
   assert.equal(await repliesOf(ann, conv), "");
 });
+
+const IN_THREAD = { in_thread: true };
+
+test("80 replies count as 80 and are no mentions, and the read position precedes the first", async () => {
+  const conv = await newGroup();
+  await ann.send(conv, "1");
+  await Promise.all(Array.from({ length: 80 }, () => reply(bob, conv, 1, IN_THREAD)));
+  const status = { conv, thread: 1, following: true };
+  const check = async (read, unread) => {
+    assert.deepEqual(await ann.ask("thread.info", { conv, thread: 1 }), { ...status, read, unread });
+    const listed = (await rowOf(ann, conv)).unread_replies;
+    assert.deepEqual([listed[0].seq, listed.length + listed[0].omitted], [read + 1, unread]);
+  };
+  await check(1, 80);
+  assert.ok((await ann.ask("mention.list")).messages.every(message => message.conv !== conv));
+  await ann.ask("mark.thread", { conv, thread: 1, seq: 11 });
+  await check(11, 70);
+});
+
+test("threads are listed unread first across conversations, and follow changes reach other devices", async () => {
+  await node.register("dan");
+  const [dan, phone] = await Promise.all([1, 2].map(() => Client.open(node, mint(node, "dan"))));
+  const convs = [];
+  for (let i = 0; i < 3; i++) {
+    const { conv } = await dan.ask("conv.create", { kind: "group", members: ["cat"] });
+    convs.push(conv);
+    await cat.send(conv, "1");
+    assert.equal((await cat.ask("thread.info", { conv, thread: 1 })).following, true);
+    await dan.ask("thread.follow", { conv, thread: 1 });
+    await reply(cat, conv, 1, IN_THREAD);
+  }
+  await dan.ask("mark.thread", { conv: convs[2], thread: 1, seq: 2 });
+  const rowsOf = page =>
+    page.threads.map(row => [convs.indexOf(row.conv), row.unread, row.root.seq, row.last.seq].join());
+  const first = await dan.ask("thread.list", { limit: 2 });
+  assert.deepEqual(rowsOf(first), ["1,1,1,2", "0,1,1,2"]);
+  assert.deepEqual(rowsOf(await dan.ask("thread.list", { before: first.next })), ["2,0,1,2"]);
+  await dan.ask("thread.unfollow", { conv: convs[0], thread: 1 });
+  await phone.event("the change", ({ ev, following }) => ev === "thread.followed" && !following);
+  await dan.ask("conv.leave", { conv: convs[1] });
+  assert.deepEqual(rowsOf(await dan.ask("thread.list")), ["2,0,1,2"]);
+});
+
+test("`sync` and `conv.list` do not grow with read threads", async () => {
+  const conv = await newGroup();
+  const countFields = async threads => {
+    const { cursor } = await ann.ask("sync");
+    for (let i = 0; i < threads; i++) {
+      const { seq } = await reply(cat, conv, (await ann.send(conv, "root")).seq, IN_THREAD);
+      await ann.ask("mark.thread", { conv, seq });
+    }
+    const pages = [await ann.ask("sync", { cursor }), await ann.ask("conv.list")];
+    return pages.map(page => JSON.stringify(page.conversations.find(row => row.conv === conv)).split(",").length);
+  };
+  await countFields(1);
+  assert.deepEqual(await countFields(1), await countFields(20));
+});

@@ -104,6 +104,7 @@ const actions = {
     );
     if (!message) return;
     message.mentions = [...message.mentions, user];
+    message.root.participants.add(user);
     await ask(message.from, "msg.edit", {
       conv,
       seq: message.seq,

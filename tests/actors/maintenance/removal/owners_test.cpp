@@ -218,7 +218,8 @@ struct full_tables : node_tables {
                              .files = {{attached}}});
     run(shard, edit_message{group, alice, first, body + ' ', {}, "edit"});
     run(shard, pin_message{group, alice, first});
-    const auto reply = send({.from = bruno, .body = "{}", .reply_to = first});
+    const auto reply = send(
+      {.from = bruno, .body = "{}", .reply_to = first, .is_in_thread = true});
     for (const auto seq : {first, reply})
       run(shard, react_message{group, alice, seq, "secret-message"});
     run(shard, report_message{group, alice, reply, "secret-message", now});

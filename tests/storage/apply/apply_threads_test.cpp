@@ -1,0 +1,210 @@
+// Tests followed threads: who follows, unread counts, and the rows written.
+#include "model/limits.hpp"
+#include "tests/fixtures/map_rows.hpp"
+
+#include <doctest/doctest.h>
+
+#include <random>
+#include <set>
+
+namespace apply_threads_test {
+
+using namespace caucus;
+using namespace caucus::storage;
+
+namespace {
+
+const user_id ann{"ann"};
+const user_id bob{"bob"};
+const user_id cat{"cat"};
+const conv_id group{"g:1"};
+
+struct threaded_group : test::machine_fixture {
+  threaded_group() : machine_fixture(shard_of(group)) {
+    run(create_conversation{
+      group, conv_kind::group, ann, "", {ann, bob, cat}, 5});
+    root = send({.from = ann});
+  }
+
+  message_seq send(append_message message) {
+    message.conv = group;
+    message.cid = std::to_string(index);
+    message.body = "{}";
+    message.id = message_id{index};
+    const auto result = run(message);
+    REQUIRE(result.error == errc::none);
+    last = *result.as<entry_result>();
+    return last.entry.seq;
+  }
+
+  message_seq reply(const user_id& from, message_seq to,
+                    std::vector<user_id> mentions = {}) {
+    return send({.from = from,
+                 .mentions = std::move(mentions),
+                 .reply_to = to,
+                 .is_thread_only = true,
+                 .is_in_thread = cluster_version >= version_1_1});
+  }
+
+  std::vector<user_id> add_members(std::size_t count) {
+    std::vector<user_id> users;
+    for (std::size_t i = 0; i < count; ++i)
+      run(
+        add_people{group, ann, {users.emplace_back("u" + std::to_string(i))}});
+    return users;
+  }
+
+  std::vector<unread_reply> listed(const user_id& user) {
+    return row<member_row>(keys.member(group, user)).value().unread_replies;
+  }
+
+  std::uint64_t unread(const user_id& user) {
+    return count_replies(listed(user));
+  }
+
+  std::size_t thread_rows() {
+    std::size_t count = 0;
+    for (const auto table :
+         {data_table::thread, data_table::follow, data_table::follow_index})
+      count
+        += view.keys_in(keys.begin_of(table), keys.end_of_table(table)).size();
+    return count;
+  }
+
+  message_seq root;
+  entry_result last;
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(
+  threaded_group,
+  "threads: unfollowing lasts until a reply or a mention by name") {
+  run(set_following{group, ann, root, false});
+  reply(bob, root);
+  CHECK(last.entry.thread()->participants == std::vector{bob});
+  send({.from = bob,
+        .reply_to = root,
+        .mentions_all = mention_scope::everyone,
+        .is_in_thread = true});
+  CHECK(unread(ann) + unread(cat) == 0);
+  send({.from = bob, .reply_to = root, .is_thread_only = true});
+  reply(bob, root);
+  CHECK(unread(ann) == 1); // only the reply with `reply_to_user`
+  reply(bob, root, {ann});
+  reply(bob, root);
+  CHECK(unread(ann) == 3);
+  run(set_following{group, ann, root, false});
+  reply(ann, root);
+  const auto seq = reply(bob, root);
+  CHECK(unread(ann) == 1);
+  CHECK(run(set_following{group, cat, seq, true}).error
+        == errc::message_not_found);
+}
+
+TEST_CASE_FIXTURE(
+  threaded_group,
+  "threads: a reply writes only for followers, whose number is limited") {
+  const auto count_writes = [&] {
+    reply(bob, root);
+    const auto before = rows.writes;
+    reply(bob, root);
+    return rows.writes - before;
+  };
+  const auto few = count_writes();
+  const auto users = add_members(limits::followers_max.after - 2);
+  CHECK(count_writes() == few);
+  for (auto next = users.begin(); next != users.end();) {
+    const auto first
+      = std::exchange(next, std::ranges::next(next, 50, users.end()));
+    reply(bob, root, {first, next});
+  }
+  CHECK(run(set_following{group, cat, root, true}).error == errc::too_large);
+  CHECK(count_writes() == few + 3 * users.size());
+  run(mark_replies{group, users.front(), last.entry.seq});
+  reply(bob, root, {cat});
+  CHECK(unread(cat) == 1);
+  CHECK(unread(users.front()) == 1);
+  CHECK(last.entry.thread()->participants.size() == limits::participants_max);
+  REQUIRE(last.changes.members.size() == 2);
+  CHECK(last.changes.members.back().user == users.front());
+}
+
+TEST_CASE_FIXTURE(
+  threaded_group,
+  "threads: counts stay exact through receipts, deletions and expiry") {
+  std::mt19937 random{64};
+  const std::array roots{root, send({.from = ann}), send({.from = ann})};
+  std::map<message_seq, std::set<message_seq>> expected;
+  std::map<message_seq, message_seq> newest;
+  for (const auto thread : roots)
+    newest[thread] = reply(ann, thread);
+  for (int step = 0; step < 1500; ++step) {
+    const auto thread = roots[random() % roots.size()];
+    auto& seqs = expected[thread];
+    const auto action = seqs.empty() ? 99 : random() % 100;
+    const auto some
+      = seqs.empty()
+          ? thread
+          : *std::next(seqs.begin(), static_cast<int>(random() % seqs.size()));
+    if (action < 2) {
+      run(mark_replies{group, ann, some, thread});
+      seqs.erase(seqs.begin(), seqs.upper_bound(some));
+    } else if (action < 20) {
+      run(delete_message{group, bob, some});
+      seqs.erase(some);
+    } else if (action < 21) {
+      for (auto& [other, rest] : expected) {
+        newest[other] = reply(ann, newest[other]);
+        rest.erase(rest.begin(), rest.lower_bound(some));
+      }
+      run(expire_entries{group, some, 5});
+    } else {
+      seqs.insert(reply(bob, newest[thread]));
+    }
+    for (const auto one : roots)
+      REQUIRE(count_replies(replies_in(listed(ann), one, {}))
+              == expected[one].size());
+  }
+  run(expire_entries{group, next_seq(last.entry.seq), 5});
+  CHECK(thread_rows() == 0);
+  CHECK(listed(ann).empty());
+}
+
+TEST_CASE_FIXTURE(threaded_group,
+                  "threads: unread threads that did not fit are listed later") {
+  constexpr auto count = limits::unread_replies_max + 10;
+  for (std::size_t i = 0; i < count; ++i)
+    reply(bob, send({.from = ann}));
+  for (std::size_t i = 0; i < count; ++i)
+    run(mark_replies{group, ann, last.entry.seq, listed(ann).at(0).thread});
+  CHECK(listed(ann).empty());
+  const auto before = thread_rows();
+  run(remove_people{group, bob, {bob}});
+  CHECK(thread_rows() == before - 2 * count);
+}
+
+TEST_CASE_FIXTURE(threaded_group,
+                  "threads: a returning member follows nothing") {
+  reply(bob, root);
+  run(remove_people{group, bob, {bob}});
+  run(add_people{group, ann, {bob}});
+  reply(cat, root);
+  CHECK(unread(bob) == 0);
+}
+
+TEST_CASE_FIXTURE(
+  threaded_group,
+  "threads: participants and unread replies survive the upgrade to 1.1") {
+  cluster_version = version_1_0;
+  reply(cat, root);
+  for (std::size_t i = 0; i < limits::unread_replies_max + 5; ++i)
+    reply(bob, root);
+  CHECK(thread_rows() == 0);
+  CHECK(unread(cat) == limits::unread_replies_max);
+  cluster_version = version_1_1;
+  reply(bob, root);
+  CHECK(unread(cat) == limits::unread_replies_max + 1);
+}
+
+} // namespace apply_threads_test
