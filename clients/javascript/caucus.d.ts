@@ -60,6 +60,7 @@ export interface Unsent<B = Body> {
   mentions_all?: "here" | "everyone";
   reply_to?: number;
   thread_only?: boolean;
+  in_thread?: boolean;
   files?: FileRef[];
   buttons?: ButtonOptions;
   link_preview?: string | Answer<"link.preview">;
@@ -177,8 +178,18 @@ export interface Conversation<B = Body> {
   readonly read: number;
   readonly delivered: number;
   readonly unread: number;
-  /** Unread replies in the threads that the user participates in. `unread` does not count them. */
-  readonly unreadReplies: { thread: number; seq: number; from: string; target?: number; mention?: boolean }[];
+  /**
+   * Unread replies in the threads that the user follows. `unread` does not count thread-only replies. A thread's first
+   * item has `omitted` if that many more replies are unread but not listed.
+   */
+  readonly unreadReplies: {
+    thread: number;
+    seq: number;
+    from: string;
+    target?: number;
+    mention?: boolean;
+    omitted?: number;
+  }[];
   readonly unreadFrom: number | null;
   readonly firstUnread: number;
   readonly mentioned: { seq: number; from: string; target?: number }[];
@@ -217,7 +228,10 @@ export interface Conversation<B = Body> {
 }
 
 export interface ClientEvents<B = Body>
-  extends Pick<Events, "mark" | "presence" | "presence.batch" | "typing" | "profile" | "block" | "heads" | "goaway"> {
+  extends Pick<
+    Events,
+    "mark" | "presence" | "presence.batch" | "typing" | "profile" | "block" | "thread.followed" | "heads" | "goaway"
+  > {
   state: { state: "connecting" | "online" | "waiting" | "stopped"; retryMs?: number; error?: CaucusError };
   ready: { resumed: boolean };
   /** The client may have missed other members' read or delivery receipts. Call `members` to reload them. */
@@ -312,6 +326,8 @@ export class CaucusClient<B extends object = Body> {
       reply_to?: number;
       reply_to_id?: string;
       thread_only?: boolean;
+      /** Notifies the thread's followers, and does not mention the author of `reply_to`. Requires server 1.1. */
+      in_thread?: boolean;
       mentions_all?: "here" | "everyone";
       files?: FileRef[];
       /** The result of `previewLink`, its `code`, or its promise, for which the message waits up to 3 s. */

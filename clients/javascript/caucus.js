@@ -23,7 +23,7 @@
 //   removed       the user is no longer a member of this Conversation
 //   rights        {conv?, rights}: the user's permissions, server-wide or in `conv` (see `loadRights`)
 //   outbox        {conv, cid}: an unsent message was added, removed or changed
-//   mark, presence, presence.batch, profile, block   forwarded unchanged from the server
+//   mark, presence, presence.batch, profile, block, thread.followed   forwarded unchanged from the server
 //   typing        forwarded too. The client also emits `on: false` when the user's message arrives, or after 7 s
 //   marks.changed {conv}: other members' receipts may have been missed. Call `members` to reload them
 //   heads         the server skipped events, so profiles and presence may be stale
@@ -50,7 +50,7 @@ import { Sender } from "./client/sender.js";
 import { Choice, Status } from "./client/status.js";
 import { writeStream } from "./client/streams/stream_writer.js";
 import { randomId, realTimers } from "./client/timers.js";
-import { ALL_THREADS, raiseThreadMark } from "./client/threads.js";
+import { ALL_THREADS, findRepliesReadInTimeline, findThreadMark, raiseThreadMark } from "./client/threads.js";
 import { TokenManager } from "./client/token_manager.js";
 import { Typists } from "./client/typists.js";
 import { Upload } from "./client/upload.js";
@@ -349,6 +349,7 @@ export class CaucusClient extends BatchCommands {
       "mentions_all",
       "reply_to",
       "thread_only",
+      "in_thread",
       "files",
       "reply_to_id",
       "link_preview",
@@ -373,6 +374,7 @@ export class CaucusClient extends BatchCommands {
         reply_to,
         reply_to_id: options.reply_to_id,
         thread_only: options.thread_only || undefined,
+        in_thread: options.in_thread || undefined,
         mentions_all: options.mentions_all,
         link_preview: isPreviewPending ? undefined : options.link_preview,
         buttons: (options.actions || options.once || options.for) && {
@@ -402,6 +404,7 @@ export class CaucusClient extends BatchCommands {
       "mentions_all",
       "reply_to",
       "thread_only",
+      "in_thread",
       "resume",
       "actions",
       "once",
@@ -504,16 +507,22 @@ export class CaucusClient extends BatchCommands {
     const read = seq >= one?.last?.seq ? Math.max(seq, one.unreadClose) : seq;
     if (one?.raiseMarks({ read: one.passOwnMessages(read) }) || wasMarked) {
       this.#inbox.marks.owe(one, "read");
+      for (const reply of findRepliesReadInTimeline(one)) this._markThreadAt(one, reply.thread, reply.seq);
       this.emit("conversation", one);
     }
   }
 
   markThreadRead(conv, thread, seq = Infinity) {
     const one = this.conversations.get(conv);
-    if (one && raiseThreadMark(one, thread ?? ALL_THREADS, seq)) {
-      this.#inbox.marks.owe(one, "thread");
-      this.emit("conversation", one);
-    }
+    const read = one && findThreadMark(one, thread ?? ALL_THREADS, seq);
+    if (read) this._markThreadAt(one, thread ?? ALL_THREADS, read);
+  }
+
+  /** Advances a thread's read position even if `unreadReplies` lists no reply up to `seq`. Not public API. */
+  _markThreadAt(one, thread, seq) {
+    raiseThreadMark(one, thread, seq);
+    this.#inbox.marks.owe(one, "thread");
+    this.emit("conversation", one);
   }
 
   markUnread(conv, seq) {

@@ -116,6 +116,7 @@ export class CaucusServer extends BatchCommands {
       "from",
       "reply_to",
       "thread_only",
+      "in_thread",
       "resume",
       "actions",
       "once",

@@ -65,6 +65,7 @@ export interface StreamOptions<B = Body> extends ButtonOptions {
   mentions_all?: "here" | "everyone";
   reply_to?: number;
   thread_only?: boolean;
+  in_thread?: boolean;
   cid?: string;
 }
 

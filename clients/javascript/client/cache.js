@@ -4,6 +4,7 @@
 
 import { claimsOf } from "./claims.js";
 import { Conversation, withoutLinesBefore } from "./conversation.js";
+import { isDeletion } from "./entries.js";
 
 /** A cache in any other format is discarded. Increment the number when the output of a `save` method changes. */
 const FORMAT = `2 ${Object.keys(new Conversation())}`;
@@ -28,10 +29,6 @@ const CHANGES = ["ready", "rights", "conversation", "entries", "older"];
 const REMOVALS = ["restarted", "expired", "removed"];
 /** Events that prove that data arrived from the server. The state "online" does not: the socket may be dead. */
 const NEWS = ["ready", "entries", ...REMOVALS];
-
-function isDeletion({ ev, deleted }) {
-  return ev === "message.deleted" || deleted !== undefined;
-}
 
 const mayBeImportant = one => one.hasUnread || one.folder === "favourites" || one.draft !== null;
 

@@ -136,7 +136,7 @@ export class Conversation {
 
   /** Returns why a message should notify the user, or null if it should not. Does not check for blocked users. */
   attentionOf(message, ms) {
-    return attentionOf(message, this.#user, this.levelAt(ms));
+    return attentionOf(message, this.#user, this.levelAt(ms), this.unreadReplies);
   }
 
   /** The number of unread messages, counted from `firstUnread`. Deleted messages and system messages do not count. */

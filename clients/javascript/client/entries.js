@@ -13,6 +13,11 @@ export function isChange(entry) {
   return entry.ev?.startsWith("message.") ?? false;
 }
 
+/** Whether this is a deleted message, or an event that deletes a message. */
+export function isDeletion({ ev, deleted }) {
+  return ev === "message.deleted" || deleted !== undefined;
+}
+
 /** Whether a message is still streaming. */
 export function isOpen(message) {
   return message?.stream === "open" && message.deleted === undefined;

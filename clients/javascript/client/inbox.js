@@ -7,7 +7,7 @@ import { Holes } from "./holes.js";
 import { Marks } from "./marks.js";
 import { mayChangeMentions, unreadMentions } from "./mentions.js";
 import { StreamReader } from "./streams/stream_reader.js";
-import { mayHideClosedReply } from "./threads.js";
+import { hasOmittedReplies, mayChangeReplies } from "./threads.js";
 
 const ROW_RETRY_MS = 1500;
 const HISTORY_PAGE_MAX = 100;
@@ -221,7 +221,7 @@ export class Inbox {
     const one = this.conversations.get(event.conv);
     if (!one) return;
     this.#takeFirstSeq(one, event);
-    if (one.wantsRow && one.firstUnread < event.first_seq) this.#reloadRow(one.conv);
+    if (one.wantsRow && (one.firstUnread < event.first_seq || hasOmittedReplies(one))) this.#reloadRow(one.conv);
   }
 
   /** Removes a conversation that the user is no longer in. */
@@ -348,7 +348,7 @@ export class Inbox {
     this.#settle(messages);
     if (
       [...changed, ...joined.filter(({ target }) => target)].some(entry => mayChangeMentions(one, entry, this.me)) ||
-      [...changed, ...joined].some(entry => mayHideClosedReply(one, entry, this.me))
+      [...changed, ...joined].some(entry => mayChangeReplies(one, entry, this.me))
     )
       this.#reloadRow(one.conv);
     for (const entry of joined) one.follow(entry, this.me);

@@ -4,7 +4,19 @@
 import { CaucusError } from "./errors.js";
 
 /** Returns the fields of an outbox entry that are sent to the server. */
-function contentOf({ conv, cid, body, mentions, mentions_all, reply_to, thread_only, files, buttons, link_preview }) {
+function contentOf({
+  conv,
+  cid,
+  body,
+  mentions,
+  mentions_all,
+  reply_to,
+  thread_only,
+  in_thread,
+  files,
+  buttons,
+  link_preview,
+}) {
   return {
     conv,
     cid,
@@ -14,6 +26,7 @@ function contentOf({ conv, cid, body, mentions, mentions_all, reply_to, thread_o
     ...(reply_to !== undefined && { reply_to }),
     ...(files && { files }),
     ...(thread_only && { thread_only }),
+    ...(in_thread && { in_thread }),
     ...(buttons && { buttons }),
     ...(link_preview && { link_preview }),
   };

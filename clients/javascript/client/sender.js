@@ -96,6 +96,7 @@ export class Sender {
     mentions_all,
     reply_to,
     thread_only,
+    in_thread,
     files,
     reply_to_id,
     link_preview,
@@ -116,6 +117,7 @@ export class Sender {
       ...(files && { files: fileRefsOf(files) }),
       link_preview: typeof link_preview === "string" ? link_preview : link_preview?.code,
       ...(thread_only && { thread_only }),
+      ...(in_thread && { in_thread }),
       ...(reply_to !== undefined && { reply_to, reply_to_id }),
     });
   }

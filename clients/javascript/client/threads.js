@@ -1,22 +1,57 @@
-// Maintains a conversation's `unreadReplies`: the unread replies that appear only in their thread (`thread_only`), for
-// threads that the user participates in.
+// Maintains a conversation's `unreadReplies`: the unread replies in the threads that the user follows. The list has a
+// size limit, so a thread's first item counts the thread's unlisted replies in `omitted`.
 
-import { isOpen } from "./entries.js";
+import { isDeletion, isOpen } from "./entries.js";
 import { mentionsUser, messageSeqOf } from "./mentions.js";
 
-/**
- * Maximum length of `unreadReplies`; the oldest are dropped. The server keeps fewer, so a refetch shortens the list.
- */
+/** Maximum length of `unreadReplies`. The server lists fewer, so a refetch shortens the list. */
 const REPLIES_MAX = 500;
+/** A reply names at most this many followers in `participants`. */
+const PARTICIPANTS_MAX = 100;
 /** The `threadMarks` key for a read position that applies to all threads. */
 export const ALL_THREADS = 0;
 
-export function dropReplies(conversation, isDropped) {
-  conversation.unreadReplies = conversation.unreadReplies.filter(reply => !isDropped(reply));
+/** Counts items of `unreadReplies`, including the omitted replies. */
+export function countReplies(replies) {
+  return replies.reduce((sum, { omitted = 0 }) => sum + 1 + omitted, 0);
 }
 
-function takesPart(reply, me) {
-  return reply?.participants?.includes(me) === true && reply.from !== me;
+export function hasOmittedReplies({ unreadReplies }, thread = ALL_THREADS) {
+  return unreadReplies.some(reply => reply.omitted && (thread === ALL_THREADS || thread === reply.thread));
+}
+
+function addOmitted(replies, thread, count) {
+  const first = replies.findIndex(reply => reply.thread === thread);
+  if (first >= 0) replies[first] = { ...replies[first], omitted: (replies[first].omitted ?? 0) + count };
+}
+
+/** Filters a list of unread replies. A dropped item's `omitted` count moves to the next item of its thread. */
+export function withoutReplies(replies, isDropped) {
+  const kept = replies.filter(reply => !isDropped(reply));
+  for (const reply of replies) if (reply.omitted && isDropped(reply)) addOmitted(kept, reply.thread, reply.omitted);
+  return kept;
+}
+
+export function dropReplies(conversation, isDropped) {
+  conversation.unreadReplies = withoutReplies(conversation.unreadReplies, isDropped);
+}
+
+/** Shortens the list by one reply. Prefers to keep mentions, and each thread's first and latest reply. */
+function omitOne(replies) {
+  const lasts = new Map(replies.map(reply => [reply.thread, reply]));
+  const firsts = new Map([...replies].reverse().map(reply => [reply.thread, reply]));
+  const isBetween = reply => !reply.mention && reply !== firsts.get(reply.thread) && reply !== lasts.get(reply.thread);
+  const removed = replies.splice(Math.max(0, replies.findIndex(isBetween)), 1);
+  addOmitted(replies, removed[0].thread, countReplies(removed));
+}
+
+/** Whether a message is another user's reply in a thread that `me` follows. */
+export function isFollowedReply({ participants = [], thread, from }, me, unreadReplies = []) {
+  return (
+    from !== me &&
+    (participants.includes(me) ||
+      (participants.length >= PARTICIPANTS_MAX && unreadReplies.some(reply => reply.thread === thread)))
+  );
 }
 
 function dropMarkedReplies(conversation) {
@@ -36,43 +71,65 @@ export function takeListedReplies(conversation, { head, unread_replies: listed =
 /** Updates `unreadReplies` for a newly appended conversation event or a refetched older message. */
 export function followReplies(conversation, entry, me) {
   const isAbout = reply => messageSeqOf(reply) === messageSeqOf(entry);
-  if (entry.ev === "message.deleted" || entry.deleted !== undefined) return dropReplies(conversation, isAbout);
+  if (isDeletion(entry)) return dropReplies(conversation, isAbout);
   const { seq, target } = entry;
   // A streamed reply becomes unread again when it finishes, even if the user has read its beginning.
   const reply = entry.ev === "message.closed" ? conversation.log.at(target) : entry;
-  if (!takesPart(reply, me) || seq <= conversation.repliesAsOf) return;
-  dropReplies(conversation, isAbout);
-  conversation.unreadReplies = [
-    ...conversation.unreadReplies,
-    {
-      thread: reply.thread,
-      seq,
-      from: reply.hook_creator ?? reply.from,
-      ...(target && { target }),
-      ...(mentionsUser(reply, me) && { mention: true }),
-    },
-  ].slice(-REPLIES_MAX);
+  if (!reply || !isFollowedReply(reply, me, conversation.unreadReplies) || seq <= conversation.repliesAsOf) return;
+  const added = {
+    thread: reply.thread,
+    seq,
+    from: reply.hook_creator ?? reply.from,
+    ...(target && { target }),
+    ...(reply.thread_only && mentionsUser(reply, me) && { mention: true }),
+  };
+  const replies = withoutReplies([...conversation.unreadReplies, added], old => old !== added && isAbout(old));
+  if (replies.length > REPLIES_MAX) omitOne(replies);
+  conversation.unreadReplies = replies;
 }
 
 /**
- * Whether the client may have missed that a streamed reply in one of the user's threads has finished. Fetched history
- * omits the `message.closed` event that ends a stream, and the reply itself may not be loaded.
+ * Whether `unreadReplies` must be refetched after a conversation event or a refetched message. An omitted reply may
+ * have been deleted, or a streamed reply may have finished: fetched history omits the `message.closed` event that ends
+ * a stream, and the reply itself may not be loaded.
  */
-export function mayHideClosedReply(conversation, entry, me) {
-  return entry.ev === "message.closed"
-    ? !conversation.log.at(entry.target)
-    : entry.stream !== undefined && !isOpen(entry) && takesPart(entry, me);
+export function mayChangeReplies(conversation, entry, me) {
+  const message = entry.target ? conversation.log.at(entry.target) : entry;
+  if (isDeletion(entry))
+    return hasOmittedReplies(conversation, message ? (message.thread ?? message.seq) : ALL_THREADS);
+  if (entry.ev === "message.closed") return !message;
+  return entry.stream !== undefined && !isOpen(entry) && isFollowedReply(entry, me, conversation.unreadReplies);
 }
 
-/** Marks a thread as read up to seq `upTo`. Returns whether that covered any unread reply. */
-export function raiseThreadMark(conversation, thread, upTo) {
+/** Returns the read position that marks a thread as read up to seq `upTo`, or undefined if no listed reply is affected. */
+export function findThreadMark(conversation, thread, upTo) {
   const newest = conversation.unreadReplies.findLast(
     reply => reply.seq <= upTo && (thread === ALL_THREADS || thread === reply.thread),
   );
-  if (!newest) return false;
-  conversation.threadMarks[thread] = newest.seq;
+  const mayBeUnlisted = thread === ALL_THREADS || hasOmittedReplies(conversation, thread);
+  return newest && mayBeUnlisted ? Math.max(newest.seq, Math.min(upTo, conversation.log.seen)) : newest?.seq;
+}
+
+export function raiseThreadMark(conversation, thread, seq) {
+  conversation.threadMarks[thread] = Math.max(seq, conversation.threadMarks[thread] ?? 0);
   dropMarkedReplies(conversation);
-  return true;
+}
+
+/** Whether an unread reply is known to appear in the main timeline too. */
+export function isInTimeline({ log, last }, reply) {
+  const seq = messageSeqOf(reply);
+  const message = last?.seq === seq ? last : log.at(seq);
+  return Boolean(message) && !message.thread_only;
+}
+
+/** Returns the unread replies that the user has read in the main timeline, up to each thread's first other one. */
+export function findRepliesReadInTimeline(conversation) {
+  const stillUnread = new Set();
+  return conversation.unreadReplies.filter(reply => {
+    if (reply.omitted || reply.seq > conversation.read || !isInTimeline(conversation, reply))
+      stillUnread.add(reply.thread);
+    return !stillUnread.has(reply.thread);
+  });
 }
 
 /** Sends the unacknowledged thread read receipts. Rejects if any of them fails. */

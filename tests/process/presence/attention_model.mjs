@@ -39,8 +39,9 @@ export class Model {
   reasonOf(message, user, level = this.levelOf(user, message.conv)) {
     if (message.from === user || message.isDeleted || level === "nothing") return null;
     if (message.all || this.#names(message, user)) return "mention";
-    if (level === "mentions" || !message.audience.has(user)) return null;
-    return message.threadOnly ? "thread" : "message";
+    if (!message.audience.has(user)) return null;
+    if (message.threadOnly) return "thread";
+    return level === "all" ? "message" : null;
   }
 
   #names = (message, user) => message.mentions.includes(user) || message.replyTo?.from === user;
