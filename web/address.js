@@ -2,7 +2,7 @@
 // (`#/c/CONV/thread/SEQ`).
 
 import { changeHistory, goBack } from "./ui/history.js";
-import { convOf, hashOf, seqOf, threadHashOf, threadOf } from "./ui/names.js";
+import { convOf, hashOf, seqOf, threadHashOf } from "./ui/names.js";
 
 /** Pushes a thread's history entry on top of its conversation's, so Back closes the thread even after a deep link. */
 function writeAddress({ openConv, reading: { thread } }) {
@@ -17,11 +17,7 @@ function writeAddress({ openConv, reading: { thread } }) {
 /** Opens the view that the URL refers to, and follows URL changes until `signal` aborts. */
 export function followAddress(store, signal) {
   const write = () => changeHistory(() => writeAddress(store));
-  const open = () => {
-    const { hash } = location;
-    store.open(convOf(hash), seqOf(hash));
-    if (threadOf(hash) !== store.reading.thread && !seqOf(hash)) store.reading.openThread(threadOf(hash));
-  };
+  const open = () => store.openHash(location.hash);
   addEventListener("hashchange", open, { signal });
   store.on("navigate", hash => {
     location.hash = hash;

@@ -23,7 +23,7 @@ import { t } from "./i18n/i18n.js";
 import { applyLanguage } from "./i18n/page.js";
 import { Store } from "./state/store.js";
 import { h } from "./ui/dom.js";
-import { convOf, seqOf, userIn } from "./ui/names.js";
+import { convOf, userIn } from "./ui/names.js";
 import { applyTheme } from "./ui/theme.js";
 import { LONGEST_HOLE, shellView } from "./views/shell.js";
 import { Written } from "./state/written.js";
@@ -155,7 +155,7 @@ function setOptions(fresh) {
 /** Handles in-app navigation without changing the URL, which would add entries to the host page's history. */
 function followLinks(store, signal) {
   store.on("navigate", hash => {
-    if (!IS_ALONE || convOf(hash) === options.conv) store.open(convOf(hash), seqOf(hash));
+    if (!IS_ALONE || convOf(hash) === options.conv) store.openHash(hash);
   });
   addEventListener(
     "click",
@@ -171,7 +171,7 @@ function followLinks(store, signal) {
 
 function countUnread(store) {
   const one = store.current;
-  return !IS_ALONE ? store.totalUnread : one ? one.unread + store.unreadRepliesOf(one).length : 0;
+  return !IS_ALONE ? store.totalUnread : one ? store.countUnread(one) : 0;
 }
 
 /** The last `unread` message posted to the host page. */

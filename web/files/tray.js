@@ -149,6 +149,7 @@ export class Tray {
           conv,
           cid: key,
           thread_only: message.thread_only,
+          in_thread: message.in_thread,
           link_preview: message.link_preview,
           files: attachments.map(({ uploaded }) => uploaded),
         });

@@ -68,7 +68,7 @@ function stateOf(one, store) {
     hasDraft: Boolean(draft),
     preview: draft ? { text: draft } : previewOf(one, store),
     when: one.activeAt ? listTime(one.activeAt, now) : "",
-    unread: one.unread + store.unreadRepliesOf(one).length,
+    unread: store.countUnread(one),
     isMentioned: store.countMentions(one) > 0,
     silenced: store.levelOf(one) !== "all" && levelText(one, now),
     status: store.presenceOf(one.peer)?.status,

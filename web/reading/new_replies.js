@@ -1,6 +1,7 @@
 // A bar above the timeline that links to a thread with unread replies or, failing that, with a draft. The thread's root
 // message may be far out of view.
 
+import { countReplies } from "../client/threads.js";
 import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { newRepliesText, quoteOf } from "./quote.js";
@@ -11,7 +12,7 @@ function findNextThread(store) {
   const replies = store.unreadRepliesOf(store.current).filter(isElsewhere);
   if (replies.length > 0) {
     const { thread } = replies.find(({ mention }) => mention) ?? replies[0];
-    return { thread, label: newRepliesText(replies.length), text: quoteOf(thread, store).text };
+    return { thread, label: newRepliesText(countReplies(replies)), text: quoteOf(thread, store).text };
   }
   const draft = store.drafts.allIn(store.openConv).find(isElsewhere);
   return draft && { ...draft, label: t("Draft") };

@@ -57,7 +57,7 @@ export function newRepliesText(count) {
 }
 
 export function repliesButton({ seq, replies }, store, onOpen) {
-  const unread = store.reading.unreadIn(seq).length;
+  const unread = store.reading.countUnreadIn(seq);
   return h(
     "button",
     { type: "button", class: "replies", onClick: () => onOpen(seq) },

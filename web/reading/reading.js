@@ -1,8 +1,9 @@
 // Navigation state within the open conversation: the displayed part of its history, the open thread, and any pending
 // jump. A new instance is created each time a conversation is opened.
 
-import { messageSeqOf } from "../client/mentions.js";
+import { countReplies } from "../client/threads.js";
 import { t } from "../i18n/i18n.js";
+import { ThreadState } from "../threads/thread_state.js";
 import { Excerpt, LINES_MAX } from "./excerpt.js";
 import { Originals } from "./originals.js";
 
@@ -15,6 +16,10 @@ export class Reading {
   excerpt = null;
   /** The seq of the open thread's root message, or null. */
   thread = null;
+  /** The user's state in the open thread, or null. */
+  threadState = null;
+  /** Whether the user opened the thread from the Threads view. */
+  isFromThreadsView = false;
   /** The seq of the reply to scroll to when the thread opens, or null. */
   reply = null;
   /** The loaded replies of the open thread, as an Excerpt. Null until the conversation is loaded. */
@@ -111,6 +116,10 @@ export class Reading {
    * or Infinity for the latest reply. It defaults to the first unread reply.
    */
   openThread(thread, reply = null) {
+    if (thread !== this.thread) {
+      this.threadState = thread ? new ThreadState(this.#store, thread) : null;
+      this.isFromThreadsView = false;
+    }
     Object.assign(this, { thread, reply, replies: null });
     this.#store.emit("thread");
     this.#store.changed();
@@ -121,26 +130,25 @@ export class Reading {
     const store = this.#store;
     const { current: one } = store;
     if (!this.thread || !one || one.unknown) return null;
-    const place = this.reply ?? this.firstUnreadReply ?? Infinity;
+    const { threadState } = this;
+    threadState.load(() => {
+      if (threadState === this.threadState) this.replies = null; // reopens the list at the first unread reply
+    });
+    const place = this.reply ?? threadState.firstUnread ?? Infinity;
     return (this.replies ??=
       place > one.log.base
         ? Excerpt.ofLog(store, one, place, this.thread)
         : new Excerpt(store, one, place - 1, this.thread));
   }
 
-  unreadIn(thread) {
-    return this.#store.unreadRepliesOf(this.#store.current).filter(reply => reply.thread === thread);
-  }
-
-  /** The seq of the open thread's first unread reply, or undefined. */
-  get firstUnreadReply() {
-    const [first] = this.unreadIn(this.thread);
-    return first && messageSeqOf(first);
+  countUnreadIn(thread) {
+    return countReplies(this.#store.unreadRepliesOf(this.#store.current, thread));
   }
 
   /** Applies new conversation events and refetched messages to all message ranges that this view has loaded. */
   follow(entries) {
     for (const copies of [this.excerpt, this.target?.excerpt, this.replies, this.#originals]) copies?.follow(entries);
+    this.threadState?.takeEntries(entries);
   }
 
   /** Discards this view's loaded messages after the SDK has skipped missed events, which may have changed them. */

@@ -1,12 +1,12 @@
 // The thread panel beside a conversation: the root message, its replies and a composer.
 
 import { BASE } from "../base_url.js";
-import { messageSeqOf } from "../client/mentions.js";
 import { t } from "../i18n/i18n.js";
 import { copyText } from "../ui/clipboard.js";
+import { textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
-import { threadHashOf } from "../ui/names.js";
+import { THREADS_HASH, threadHashOf } from "../ui/names.js";
 import { Composer, sentBelowText } from "../views/composer.js";
 import { MessageList } from "../views/message_list.js";
 import { repliesText } from "./quote.js";
@@ -15,6 +15,8 @@ export class ThreadPanel {
   #store;
   #list;
   #count = h("p", { class: "thread-count" });
+  #back = iconButton("back", t("Back to threads"), () => this.#store.emit("navigate", THREADS_HASH));
+  #follow = textButton("", () => this.#store.reading.threadState.toggleFollowing());
   #replies = null;
   /** The seq that the list must still scroll to, if any. */
   #target;
@@ -36,7 +38,7 @@ export class ThreadPanel {
       label: t("Reply in thread"),
       placeholder: t("Write a reply"),
       onSent: () =>
-        store.reading.firstUnreadReply ? store.emit("problem", { text: sentBelowText() }) : this.#goToNewest(),
+        store.reading.threadState.firstUnread ? store.emit("problem", { text: sentBelowText() }) : this.#goToNewest(),
       onLeave: () => this.#close(),
     });
     this.#list = new MessageList(store, {
@@ -57,7 +59,9 @@ export class ThreadPanel {
     this.head = h(
       "header",
       { class: "chat-head" },
+      this.#back,
       h("div", { class: "chat-names" }, h("h2", {}, t("Thread")), this.#count),
+      this.#follow,
       parent === window && iconButton("link", t("Copy link to thread"), () => this.#copyLink()),
       iconButton("close", t("Close thread"), () => this.#close()),
     );
@@ -71,6 +75,7 @@ export class ThreadPanel {
     const { thread, lines, hasOlder, hasNewer, isLoading } = replies;
     const first = reading.messageAt(thread);
     this.#count.textContent = first ? repliesText(first.replies ?? 0) : "";
+    this.#drawButtons();
     this.composer.open(one.conv, thread);
     this.#returnToUnseen();
     this.#list.draw({
@@ -87,18 +92,28 @@ export class ThreadPanel {
     this.#afterMove();
   }
 
+  #drawButtons() {
+    const { reading, client } = this.#store;
+    const { isFollowing } = reading.threadState;
+    const label = isFollowing ? t("Unfollow") : t("Follow");
+    this.#back.hidden = !reading.isFromThreadsView;
+    this.#follow.hidden = isFollowing === undefined;
+    this.#follow.disabled = client.state !== "online";
+    if (this.#follow.textContent !== label) this.#follow.textContent = label;
+  }
+
   /**
    * Scrolls back to the first unread reply when the user returns, because the list auto-scrolls while they are away.
    */
   #returnToUnseen() {
     const { isLooking, reading } = this.#store;
-    if (isLooking && !this.#wasLooking && this.#list.position.follows && reading.firstUnreadReply)
+    if (isLooking && !this.#wasLooking && this.#list.position.follows && reading.threadState.firstUnread)
       this.#aimAt(this.#target);
     this.#wasLooking = isLooking;
   }
 
   #aimAt(seq) {
-    const first = this.#store.reading.firstUnreadReply;
+    const first = this.#store.reading.threadState.firstUnread;
     this.#readUpTo = first ? first - 1 : null;
     this.#target = seq ?? first;
     this.#isReadingOn = seq === Infinity;
@@ -114,16 +129,14 @@ export class ThreadPanel {
 
   #afterMove() {
     const { current: one, reading, isLooking } = this.#store;
-    if (!one || !this.#replies || this.#replies !== reading.replies) return;
+    if (!one || !this.#replies || this.#replies !== reading.replies || reading.threadState.isLoading) return;
     this.#list.extend(this.#replies);
-    if (!this.#target && isLooking && this.#wasLooking) this.#markSeen(one);
+    if (!this.#target && isLooking && this.#wasLooking) this.#markSeen(reading.threadState);
   }
 
-  #markSeen({ conv }) {
-    const { reading, client } = this.#store;
+  #markSeen(state) {
     const { inView, lastSeen = 0, position } = this.#list;
-    const unread = reading.unreadIn(reading.thread);
-    const hasSkipped = unread.some(({ seq, target }) => !target && seq < inView[0]?.seq);
+    const hasSkipped = state.hasUnreadBefore(inView[0]?.seq, this.#replies);
     if (hasSkipped && this.#wasAtEnd && position.follows) {
       // A burst of replies, as after a reconnect, has pushed unread ones out of view. Scroll back to them.
       this.#aimAt();
@@ -131,8 +144,7 @@ export class ThreadPanel {
     }
     this.#isReadingOn ||= !hasSkipped;
     this.#wasAtEnd = this.#isReadingOn && position.follows;
-    const unseen = unread.find(reply => messageSeqOf(reply) > lastSeen);
-    if (this.#isReadingOn) client.markThreadRead(conv, reading.thread, unseen && unseen.seq - 1);
+    if (this.#isReadingOn) state.markSeen(lastSeen, position.follows);
   }
 
   /** Opens a failed reply for editing in its thread. The main composer would post it to the whole conversation. */

@@ -2,10 +2,13 @@
 // divider, and the actions that views can trigger.
 
 import { isOpen, textChangeOf, usersOf } from "../client/entries.js";
+import { countReplies, isInTimeline, withoutReplies } from "../client/threads.js";
+import { hasVersion11 } from "../client/versions.js";
 import { WaitingFiles } from "../files/waiting_files.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { Reading } from "../reading/reading.js";
+import { convOf, seqOf, THREADS_HASH, threadOf } from "../ui/names.js";
 import { Drafts } from "./drafts.js";
 import { People } from "./people.js";
 import { Pins } from "./pins.js";
@@ -28,6 +31,8 @@ const GROWTH_DRAW_MS = 80;
 export class Store extends People {
   /** The id of the open conversation, or null. */
   openConv = null;
+  /** Whether the Threads view is shown in place of a conversation. */
+  showsThreads = false;
   connection = { state: "stopped", retryMs: 0 };
   /** The pinned messages of the open conversation. */
   pins;
@@ -71,6 +76,8 @@ export class Store extends People {
       this.#prepareCurrent();
     });
     for (const name of ["ready", "marks.changed"]) client.on(name, () => this.#prepareCurrent());
+    client.on("thread.followed", event => this.reading.threadState?.takeFollowed(event));
+    for (const name of ["ready", "heads"]) client.on(name, () => this.reading.threadState?.invalidate());
     client.on("state", state => {
       this.connection = state;
       if (state.state === "waiting") this.#prepareCurrent();
@@ -91,6 +98,11 @@ export class Store extends People {
 
   get hasFocus() {
     return document.hasFocus();
+  }
+
+  /** Whether the server supports following threads. */
+  get hasFollowedThreads() {
+    return hasVersion11(this.client) && this.client.knows("thread.list");
   }
 
   /** Whether the user has a permission in the open conversation. Falls back to the account-wide
@@ -122,10 +134,18 @@ export class Store extends People {
   /** The unread badge of a conversation, according to its notification level. There can be more mentions
    * than unread messages, because an edit can add a mention to a message that was already read. */
   badgeOf(one) {
-    const mentions = this.countMentions(one);
-    return { all: Math.max(mentions, one.unread + this.unreadRepliesOf(one).length), mentions, nothing: 0 }[
-      this.levelOf(one)
-    ];
+    const mentioned = this.mentionsOf(one);
+    const isMention = reply => mentioned.some(({ seq }) => seq === reply.seq);
+    const replies = this.unreadRepliesOf(one);
+    const mentions = mentioned.length + countReplies(replies) - replies.filter(isMention).length;
+    return { all: Math.max(mentions, this.countUnread(one)), mentions, nothing: 0 }[this.levelOf(one)];
+  }
+
+  /** Counts the unread messages in the main timeline and in followed threads. A reply can be in both. */
+  countUnread(one) {
+    const replies = this.unreadRepliesOf(one);
+    const inBoth = replies.filter(reply => reply.seq >= one.firstUnread && isInTimeline(one, reply));
+    return Math.max(0, one.unread - inBoth.length) + countReplies(replies);
   }
 
   levelOf(one) {
@@ -143,9 +163,12 @@ export class Store extends People {
     return one.mentioned.filter(({ from }) => !this.blocks.has(from));
   }
 
-  /** The user's unread thread replies, except those from blocked users. */
-  unreadRepliesOf(one) {
-    return one.unreadReplies.filter(({ from }) => !this.blocks.has(from));
+  /** The user's unread replies in one thread or in all threads, except those from blocked users. */
+  unreadRepliesOf(one, thread) {
+    return withoutReplies(
+      one.unreadReplies,
+      reply => (thread && reply.thread !== thread) || this.blocks.has(reply.from),
+    );
   }
 
   /** Like `Conversation.hasUnread`, but ignores replies and mentions from blocked users. */
@@ -179,8 +202,19 @@ export class Store extends People {
 
   // -- actions that the views call --------------------------------------------
 
+  /** Opens the conversation, message, thread or view that a URL hash refers to. */
+  openHash(hash) {
+    const { showsThreads } = this;
+    this.open(convOf(hash), seqOf(hash));
+    this.showsThreads = hash === THREADS_HASH;
+    if (threadOf(hash) === this.reading.thread || seqOf(hash)) return;
+    this.reading.openThread(threadOf(hash));
+    this.reading.isFromThreadsView = showsThreads;
+  }
+
   /** Opens a conversation, or closes the current one if `conv` is null. With `seq`, jumps to that message. */
   open(conv, seq) {
+    this.showsThreads = false;
     if (this.openConv !== conv) {
       this.drafts?.upload();
       this.openConv = conv;

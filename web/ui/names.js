@@ -79,6 +79,8 @@ export function hashOf(conv, seq) {
   return `#/c/${encodeURIComponent(conv)}${seq ? `/${seq}` : ""}`;
 }
 
+export const THREADS_HASH = "#/threads";
+
 export function threadHashOf(conv, thread) {
   return `${hashOf(conv)}/thread/${thread}`;
 }

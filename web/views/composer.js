@@ -372,6 +372,7 @@ export class Composer {
     // Send before the draft is deleted, so that an error does not lose the text.
     const sender = this.#tray.hasFiles ? this.#tray : this.#store;
     sender.send(text, this.#replyTo ?? this.#findThreadMessage(), {
+      in_thread: Boolean(this.#thread) && this.#store.hasFollowedThreads,
       thread_only: !this.alsoToConversationRow.hidden && !this.alsoToConversation.checked,
       link_preview: takePreview(this.cardBar, this.#store),
     });

@@ -38,6 +38,7 @@ export class MessageActions {
   #build() {
     this.react = iconButton("smile", t("React"), () => this.openPalette(), { "aria-haspopup": "true" });
     this.reply = iconButton("reply", t("Reply"), () => this.#composer.reply(this.#message));
+    this.thread = iconButton("thread", t("Reply in thread"), () => this.#replyInThread());
     this.edit = iconButton("edit", t("Edit"), () => this.#edit());
     this.pin = iconButton("pin", t("Pin"), () => this.#store.togglePin(this.#message));
     this.erase = iconButton("trash", t("Delete"), () => this.#delete());
@@ -61,6 +62,7 @@ export class MessageActions {
         },
         this.react,
         this.reply,
+        this.thread,
         this.edit,
         this.pin,
         this.erase,
@@ -93,6 +95,7 @@ export class MessageActions {
     const { kind, role } = this.#store.current;
     this.react.hidden = !this.#store.mayHere("react");
     this.reply.hidden = !this.#store.client.knows("msg.get") || !this.#store.mayHere("send");
+    this.thread.hidden = this.reply.hidden || (message.thread ?? message.seq) === this.#store.reading.thread;
     this.edit.hidden = !this.#store.mayEdit(message);
     this.pin.hidden = !this.#store.mayPin;
     this.pin.title = this.#store.pins.has(message.seq) ? t("Unpin") : t("Pin");
@@ -179,6 +182,10 @@ export class MessageActions {
     this.#node?.focus();
     const message = this.#store.reading.messageAt(this.#paletteSeq);
     if (message) this.#store.toggleReaction(message, reaction);
+  }
+
+  #replyInThread() {
+    this.#store.reading.openThread(this.#message.thread ?? this.#message.seq);
   }
 
   #edit() {

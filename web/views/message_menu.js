@@ -19,11 +19,12 @@ export function menuItemsOf(message, store, button) {
   const isOwn = message.from === store.me;
   const isInConversation = !message.thread_only;
   return [
-    store.client.knows("msg.get") && {
-      icon: "thread",
-      label: t("Open thread"),
-      run: () => store.reading.openThread(message.thread ?? seq),
-    },
+    store.client.knows("msg.get") &&
+      (message.thread || !store.mayHere("send")) && {
+        icon: "thread",
+        label: t("Open thread"),
+        run: () => store.reading.openThread(message.thread ?? seq),
+      },
     message.reply_to && {
       icon: "up",
       label: t("Go to original message"),

@@ -330,7 +330,7 @@ function messageRow(row, context) {
       !buttons +
       peopleVersionOf(message, context.store) +
       (message.reactions ? context.store.mayHere("react") : "") +
-      (message.replies && context.store.reading.unreadIn(message.seq).length) +
+      (message.replies && context.store.reading.countUnreadIn(message.seq)) +
       quoteVersionOf(message, context),
   };
 }

@@ -2,6 +2,7 @@
 
 import { followKeys } from "../keyboard/shortcuts.js";
 import { showCard } from "../people/card.js";
+import { threadsPane } from "../threads/loader.js";
 import { h } from "../ui/dom.js";
 import { hashOf } from "../ui/names.js";
 import { announcer } from "./announcer.js";
@@ -53,7 +54,7 @@ export function shellView(store, { title, written, signal, isAlone, bell, offer,
     onBack,
   });
   const banner = bannerView(store);
-  const panes = [inbox, settings, chat].filter(Boolean);
+  const panes = [inbox, settings, inbox && threadsPane(store), chat].filter(Boolean);
   const shell = h(
     "main",
     { class: isAlone ? "shell alone" : "shell" },
@@ -63,7 +64,7 @@ export function shellView(store, { title, written, signal, isAlone, bell, offer,
   store.on("person", user => showCard(store, user, inbox?.onTalk));
   store.on("change", () => {
     if (signal.aborted) return;
-    shell.classList.toggle("in-chat", store.openConv !== null || settings?.isOpen() === true);
+    shell.classList.toggle("in-chat", store.openConv !== null || store.showsThreads || settings?.isOpen() === true);
     shell.classList.toggle("offline", store.connection.state !== "online");
     for (const view of [banner, ...panes]) // the chat is last, because it measures the resulting layout
       view.draw();

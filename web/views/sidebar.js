@@ -8,6 +8,7 @@ import { ConversationList } from "../list/conversation_list.js";
 import { foundPeople } from "../people/found_people.js";
 import { searchResults } from "../search/results.js";
 import { accountMenu } from "../settings/account_menu.js";
+import { threadsLink } from "../threads/loader.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { foldName } from "../ui/names.js";
 
@@ -49,6 +50,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
       start,
     ),
     h("div", { class: "filter-box" }, icon("search"), filter),
+    h("div", { class: "sidebar-links" }, threadsLink(store)),
     account && reportsLink(store, signal),
     list.toolbar,
     h(

@@ -105,7 +105,7 @@ withNode(
       await shop("PUT", `users/${anna.name}`, { restricted: true });
       await page.getByRole("button", { name: "Attach files" }).waitFor({ state: "hidden" });
       await anna.message("I promise").hover();
-      assert.deepEqual(await buttonsIn(page.locator(".message-actions")), ["Reply", "More"]);
+      assert.deepEqual(await buttonsIn(page.locator(".message-actions")), ["Reply", "Reply in thread", "More"]);
       await page.getByTitle("Account and status").click();
       assert.doesNotMatch(String(await buttonsIn(page)), /New conversation|contact|Invite/i);
       await page.getByRole("menuitem", { name: "Settings" }).click();
