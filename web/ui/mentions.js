@@ -20,7 +20,7 @@ const UNSPACED =
   "[\\p{sc=Han}\\p{sc=Hira}\\p{sc=Kana}ー\\p{sc=Hang}\\p{sc=Thai}\\p{sc=Laoo}" + "\\p{sc=Khmr}\\p{sc=Mymr}]";
 const LETTER = `(?!${UNSPACED})[\\p{L}\\p{M}\\p{N}](?<!\\ufe0f)`;
 /** Matches the @ that starts a mention, but not an @ inside a word, email address or URL. */
-const BEGIN = `(?<!(?:${LETTER})[_.|+=~-]?|[@/])[@＠]`;
+const BEGIN = `(?<!(?:${LETTER})[_.|+=~-]?|[@/])[@＠](?<!://[!-(*-=?-_a-~]{1,200})`;
 const NAMED = new RegExp(`${BEGIN}((?:${LETTER}|[_.@|+=~-])+)`, "gu");
 const SIGN = new RegExp(`${BEGIN}(?=[\\p{L}\\p{N}])`, "gu");
 const STARTS_WITH_LETTER = new RegExp(`^${LETTER}`, "u");
@@ -28,15 +28,23 @@ const FIRST_WORDS = new RegExp(`^${UNSPACED}{1,2}|^((?:${LETTER})+)( (?:${LETTER
 const BEGUN = new RegExp(`${BEGIN}([\\p{L}\\p{M}\\p{N}_.@|+=~-]{0,64})$`, "iu");
 /** Punctuation at which a username may end, although it is also valid inside one, as in "@ann." or "@ann+1". */
 const BEHIND = /[._-]*(?:[@|+=~]|$)/y;
+/** Matches the text after a package scope or a directory name, as in "@bob/pkg". */
+const PATH = /^(?:\/(?!@)|\\_?[a-z\d])/i;
+/** Matches the text after a group-wide keyword that is part of code, as in "@all=1", "@All()" or "@here:registry". */
+const CODE = /^[._@|+=~-]*(?:\(|:?[a-z\d])/i;
 
-/** Returns the user id at the start of `text`, or null. A trailing dot is ambiguous, so the longest known id wins. */
-function userOf(text, isUser) {
+/**
+ * Returns the user id at the start of the word `text`, or null. A trailing dot is ambiguous, so the longest known id
+ * wins. `after` holds the characters that follow the word.
+ */
+function userOf(text, after, isUser) {
+  if (PATH.test(after)) return null;
   for (let end = Math.min(text.length, NAME_MAX); end > 0; --end) {
     BEHIND.lastIndex = end;
     if (!BEHIND.test(text)) continue;
     const typed = text.slice(0, end);
     const name = [typed, typed.toLowerCase()].find(isUser);
-    if (name !== undefined) return name;
+    if (name !== undefined) return MENTION_SCOPES.has(name) && CODE.test(text.slice(end) + after) ? null : name;
   }
   return null;
 }
@@ -46,7 +54,8 @@ export function mentionParts(text, isUser) {
   const parts = [];
   let end = 0;
   for (const { index, 1: word } of text.matchAll(NAMED)) {
-    const user = userOf(word, isUser);
+    const wordEnd = index + 1 + word.length;
+    const user = userOf(word, text.slice(wordEnd, wordEnd + 3), isUser);
     if (user === null) continue;
     if (index > end) parts.push({ text: text.slice(end, index) });
     end = index + 1 + user.length;

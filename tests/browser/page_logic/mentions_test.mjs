@@ -45,6 +45,15 @@ describe("a mention", () => {
       assert.deepEqual(mentionsIn(text, isUser), users, text);
   });
 
+  it("is not found in package names, code or URLs", () => {
+    const found = text => mentionsIn(text, id => ["here", "all", "ben"].includes(id));
+    for (const text of `@here/maps-api @all/* @ben/pkg @here-foo @here.com a@here @here@1.2 @all=1 @All() @here\\x
+      @here:registry --scope=@here https://x.org/?@here redis://:@here`.split(/\s+/))
+      assert.deepEqual(found(`npm i ${text}`), [], text);
+    for (const text of ["@here: go", "_@here_", "(@here)", "@here...", "https://x.org @here", "@here请看"])
+      assert.deepEqual(found(text), ["here"], text);
+  });
+
   it("can name users whose ids come from an embedding application", () => {
     assert.deepEqual(
       mentionsIn("@Bob, @_x", name => ["bob", "Bob", "_x"].includes(name)),
@@ -86,6 +95,7 @@ describe("a mention", () => {
       ["@Ben!", "@ben!"],
       ["@ben look"],
       ["@Annabel"],
+      ["@Anna/pkg"],
       ["`@Anna` x.org/@Anna @Anna", "`@Anna` x.org/@Anna @u1"],
       ["@Jörg?", undefined, "Jörg"],
     ])
