@@ -66,6 +66,8 @@ export interface Unsent<B = Body> {
   link_preview?: string | Answer<"link.preview">;
   at: number;
   user?: string;
+  /** True if the server has certainly not stored the message. */
+  isLocalOnly?: boolean;
   refusal?: { code: ErrorCode; text: string; retry: boolean };
 }
 
@@ -133,7 +135,15 @@ export interface ClientOptions<B = Body> {
     protocol: string,
   ) => unknown;
   /** Persists unsent messages across restarts. */
-  outboxStore?: { load(): Unsent<B>[]; save(messages: Unsent<B>[]): void };
+  outboxStore?: {
+    load(): Unsent<B>[];
+    save(messages: Unsent<B>[]): void;
+    /**
+     * Needed only if several clients, such as browser tabs, share the store. Returns the saved copy of a message, null
+     * if another client has removed it, or undefined if it could not be saved.
+     */
+    reread?(message: Unsent<B>): Unsent<B> | null | undefined;
+  };
   /** Caches the most recent conversations and messages, so that the client can start offline. */
   storage?: ClientStorage;
   /**
@@ -364,8 +374,11 @@ export class CaucusClient<B extends object = Body> {
   fileLinks(ids: string[]): Promise<{ links: FileUrl[] }>;
   /** Retries a failed message with the same idempotency key (`cid`). */
   retry(cid: string, conv?: string): void;
-  /** Drops a message from the outbox. Its `send` rejects with `discarded`. */
-  discard(cid: string, conv?: string): void;
+  /**
+   * Drops a message from the outbox. Its `send` rejects with `discarded`. Returns true if the server has certainly not
+   * stored the message, and false if the message may still appear in the conversation.
+   */
+  discard(cid: string, conv?: string): boolean;
   /**
    * Adopts and sends the unsent messages that another client of this user saved, such as a closed tab. They keep their
    * idempotency keys (`cid`), so a message is stored only once even if both clients send it.

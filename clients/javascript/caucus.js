@@ -444,9 +444,11 @@ export class CaucusClient extends BatchCommands {
 
   discard(cid, conv) {
     const entry = this.outbox.get(cid, conv);
-    if (!entry) return;
+    if (!entry) return false;
+    this.outbox.refresh(entry);
     this.outbox.discard(entry);
     this.emit("outbox", { conv: entry.conv, cid });
+    return entry.isLocalOnly === true;
   }
 
   async create(options) {

@@ -14,11 +14,14 @@ const DRAFT_MAX = 100_000;
 /** Another tab takes over an unsent message of this age, because the original tab may have been closed. */
 const LEFT_AFTER_MS = 5000;
 
+/** An unsent message is saved again whenever this value changes. */
+const versionOf = ({ refusal, isLocalOnly }) => [!refusal, !isLocalOnly].join();
+
 export class Written {
   #storage;
   #unsent;
   #drafts;
-  /** Idempotency key (`cid`) -> {order, refused} for this tab's messages. Other stored messages belong to
+  /** Idempotency key (`cid`) -> {order, version, isSaved} for this tab's messages. Other stored messages belong to
    * other tabs. */
   #own = new Map();
   #lastOrder = 0;
@@ -31,7 +34,7 @@ export class Written {
     this.#drafts = `${keyOf("draft")}/${user}/`;
   }
 
-  // -- unsent messages; `load` and `save` implement the SDK's `outboxStore` ----
+  // -- unsent messages; `load`, `save` and `reread` are the SDK's `outboxStore` --
 
   load() {
     return this.#adopt(() => true);
@@ -48,9 +51,10 @@ export class Written {
       .map(([, entry]) => entry)
       .filter(entry => !this.#own.has(entry.cid) && isWanted(entry))
       .sort((a, b) => a.order - b.order);
-    for (const { cid, order, refusal } of wanted) {
+    for (const entry of wanted) {
+      const { cid, order } = entry;
       this.#lastOrder = Math.max(this.#lastOrder, order);
-      this.#own.set(cid, { order, refused: refusal !== undefined });
+      this.#own.set(cid, { order, version: versionOf(entry), isSaved: true });
     }
     return wanted;
   }
@@ -68,12 +72,18 @@ export class Written {
   }
 
   #saveOne(entry) {
-    const refused = entry.refusal !== undefined;
+    const version = versionOf(entry);
     const known = this.#own.get(entry.cid);
-    if (known?.refused === refused) return;
+    if (known?.version === version || this.reread(entry) === null) return;
     const order = known?.order ?? (this.#lastOrder = Math.max(Date.now(), this.#lastOrder + 1));
-    this.#own.set(entry.cid, { order, refused });
-    this.#write(this.#unsent + entry.cid, { ...entry, order });
+    const key = this.#unsent + entry.cid;
+    this.#write(key, { ...entry, order });
+    this.#own.set(entry.cid, { order, version, isSaved: this.#storage.getItem(key) !== null });
+  }
+
+  /** Reads the storage directly, because a suspended tab receives `storage` events late or never. */
+  reread({ cid }) {
+    return this.#own.get(cid)?.isSaved ? this.#read(this.#unsent + cid) : undefined;
   }
 
   get isFull() {

@@ -41,6 +41,7 @@ const isSameUser = (a, b) => !a || !b || a === b;
  *   sending  in flight; the server may have received it
  *   acked    stored by the server, but not in the local conversation log yet
  *   failed   abandoned; the user can retry or discard it
+ * In every state, `isLocalOnly` means that the server has certainly not stored the message.
  */
 export class Outbox {
   /** The current user. Other users' messages are neither shown nor sent until their author logs in again. */
@@ -48,7 +49,7 @@ export class Outbox {
   #entries = new Set();
   #store;
 
-  /** `store` is {load() -> entries, save(entries)}. It persists the outbox entries across page reloads. */
+  /** `store` is {load() -> entries, save(entries), reread?(entry)}. It persists the outbox across page reloads. */
   constructor(store = null) {
     this.#store = store;
     this.adopt(store?.load() ?? []);
@@ -79,7 +80,8 @@ export class Outbox {
     let entry = this.get(message.cid, message.conv);
     if (!entry || entry.state === "failed") {
       this.#entries.delete(entry);
-      this.#entries.add((entry = { ...message, user: this.user, state: "queued" }));
+      const isLocalOnly = !entry || entry.isLocalOnly;
+      this.#entries.add((entry = { ...message, user: this.user, state: "queued", isLocalOnly }));
       this.#save();
     } else if (JSON.stringify(contentOf(entry)) !== JSON.stringify(contentOf(message))) {
       throw new CaucusError("conflict", "Another message with this cid is being sent.");
@@ -122,6 +124,18 @@ export class Outbox {
     return entries.find(entry => entry.state === "queued") ?? null;
   }
 
+  /** Applies what other clients that share the store did to an entry. Returns false if one of them removed it. */
+  refresh(entry) {
+    const saved = this.#store?.reread?.(entry);
+    if (saved !== undefined && !saved?.isLocalOnly) entry.isLocalOnly = false;
+    return saved !== null;
+  }
+
+  setLocalOnly(entry, isLocalOnly) {
+    entry.isLocalOnly = isLocalOnly;
+    this.#save();
+  }
+
   setState(entry, state, outcome = null) {
     if (!this.#entries.has(entry)) return;
     const wasFailed = entry.state === "failed";
@@ -157,13 +171,14 @@ export class Outbox {
   #save() {
     this.#store?.save(
       [...this.#entries].map(entry => {
-        const { at, user, reply_to_id, hasChosenCid, state, outcome } = entry;
+        const { at, user, reply_to_id, hasChosenCid, isLocalOnly, state, outcome } = entry;
         return {
           ...contentOf(entry),
           at,
           ...(user && { user }),
           ...(reply_to_id && { reply_to_id }),
           ...(hasChosenCid && { hasChosenCid }),
+          ...(isLocalOnly && { isLocalOnly }),
           ...(state === "failed" && {
             refusal: {
               code: outcome.code,

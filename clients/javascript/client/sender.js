@@ -19,6 +19,9 @@ const APART_MS = 300;
 /** After waiting this long for its link preview, a message is sent without it. */
 const PREVIEW_WAIT_MS = 3000;
 
+/** Whether the error proves that the attempt stored nothing. A timeout, for example, does not. */
+const isRejection = ({ code, retry }) => code === "rate_limited" || (retry === false && !FAULTS.includes(code));
+
 export class Sender {
   #outbox;
   #socket;
@@ -75,13 +78,20 @@ export class Sender {
     const entry = online || failure ? this.#outbox.next(conv) : null;
     if (!entry || entry.awaitsPreview) return;
     const { cid } = entry;
+    if (!this.#outbox.refresh(entry)) {
+      this.#outbox.discard(entry);
+      return this.#handlers.onChange(conv, cid);
+    }
+    const wasLocalOnly = entry.isLocalOnly;
     this.#outbox.setState(entry, "sending");
     try {
+      if (wasLocalOnly) this.#outbox.setLocalOnly(entry, false); // saved first, in case the page closes
       const ack = await this.#send(entry);
       this.#outbox.setState(entry, "acked", ack);
       this.#handlers.onChange(conv, cid);
       this.#handlers.onAck(entry, ack);
     } catch (error) {
+      if (wasLocalOnly && isRejection(error)) this.#outbox.setLocalOnly(entry, true);
       this.#onFailure(entry, error);
     }
     this.pump(conv);

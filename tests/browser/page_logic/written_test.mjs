@@ -74,6 +74,25 @@ describe("unsent messages", () => {
     assert.deepEqual(cids(new Written("anna", storage).load()), ["new"]);
   });
 
+  it("count as discarded only if no tab has transmitted them, also after a reload", async () => {
+    const storage = new Storage();
+    const node = oneConversation();
+    const openTab = () => connected(node, { outboxStore: new Written("anna", storage) });
+    node.intercept = ({ op }) => op === "msg.send"; // no response
+    const { client } = await openTab();
+    client.close();
+    for (const cid of ["in flight", "wrong room", "kept"]) client.send("c", { text: cid }, [], { cid }).catch(() => {});
+    const other = await openTab();
+    await settled();
+    assert.deepEqual([client.discard("in flight"), client.discard("wrong room")], [false, true]);
+    node.intercept = () => false;
+    node.drop();
+    await reconnect(node, other.timers); // this tab has received no `storage` event
+    assert.deepEqual(cids(node.conversations.get("c").log), ["kept"]);
+    assert.equal(client.discard("kept"), false);
+    assert.equal(storage.length, 0);
+  });
+
   it("that the node rejected are not sent again after a reload", async () => {
     const storage = new Storage();
     const node = oneConversation();
@@ -88,6 +107,7 @@ describe("unsent messages", () => {
     const [kept] = client.outbox.all();
     assert.deepEqual([kept.state, kept.outcome.message], ["failed", "No."]);
     assert.equal(node.conversations.get("c").log.length, 0);
+    assert(kept.isLocalOnly);
     client.retry(kept.cid);
     await settled();
     assert.equal(node.conversations.get("c").log.length, 1);
