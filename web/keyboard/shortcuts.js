@@ -1,13 +1,13 @@
 // Global keyboard shortcuts, and the dialog that lists them.
 
+import { FORMATS } from "../editing/formatting.js";
 import { t } from "../i18n/i18n.js";
 import { showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
-import { isComposing } from "../ui/keys.js";
+import { isApple, isComposing, letterOf } from "../ui/keys.js";
 import { Switcher } from "./switcher.js";
 
-const IS_APPLE = /Mac|iPhone|iPad/.test(navigator.platform);
-const [CTRL, ALT] = IS_APPLE ? ["⌘", "⌥"] : ["Ctrl", "Alt"];
+const [CTRL, ALT] = isApple() ? ["⌘", "⌥"] : ["Ctrl", "Alt"];
 
 const listKeys = () => [
   [t("Go to a conversation or a person"), CTRL, "K"],
@@ -17,6 +17,10 @@ const listKeys = () => [
   [t("Next unread conversation"), ALT, "Shift", "↓"],
   [t("Edit your last message"), "↑"],
   [t("Start a new line"), "Shift", "Enter"],
+  [t("Send from inside a code block"), CTRL, "Enter"],
+  ...FORMATS.map(({ label, keys }) => [label(), CTRL, ...keys.replace("Alt", ALT).split("+")]),
+  [t("Undo"), CTRL, "Z"],
+  [t("Redo"), CTRL, "Shift", "Z"],
   [t("Cancel, close, or leave the message box"), "Esc"],
   [t("Move between messages"), "↑", "↓"],
   [t("Show a message's actions"), "Enter"],
@@ -44,9 +48,9 @@ export function showKeys() {
 
 /** Listens until `signal` aborts. `list` is the ConversationList. `onOpen(conversation)` handles a selection. */
 export function followKeys(store, { list, onOpen }, signal) {
-  const actionOf = ({ key, ctrlKey, metaKey, altKey, shiftKey, target }) => {
+  const actionOf = ({ key, code, ctrlKey, metaKey, altKey, shiftKey, target }) => {
     const hasCtrl = (ctrlKey || metaKey) && !altKey;
-    if (hasCtrl && !shiftKey && key.toLowerCase() === "k") return () => new Switcher(store, onOpen).open();
+    if (hasCtrl && !shiftKey && letterOf({ key, code }) === "K") return () => new Switcher(store, onOpen).open();
     const step = { ArrowUp: -1, ArrowDown: 1 }[key];
     if (altKey && step) return () => (shiftKey ? list.openNextUnread(step) : list.openNext(step));
     // In a text input, "?" must type the character, even if the input is empty.

@@ -20,3 +20,18 @@ export function logicalKey({ key }) {
 export function isTouchScreen() {
   return matchMedia("(hover: none) and (pointer: coarse)").matches;
 }
+
+export const isApple = () => /Mac|iPhone|iPad/.test(navigator.platform);
+
+/** Returns a key event's letter in upper case. In a non-Latin layout, that is the letter of the same key in QWERTY. */
+export function letterOf({ key = "", code, altKey }) {
+  // On a Mac, Option changes the character: Option+C is "ç".
+  const isLatin = /^[ -~\p{sc=Latin}]+$/u.test(key) && !(altKey && isApple());
+  return isLatin ? key.toUpperCase() : /^Key(.)$/.exec(code)?.[1];
+}
+
+/** Names the keys that are pressed with Ctrl, or with Cmd on a Mac, such as "Shift+X". Null without that modifier. */
+export function shortcutOf(event) {
+  if (!(isApple() ? event.metaKey : event.ctrlKey)) return null;
+  return `${event.altKey ? "Alt+" : ""}${event.shiftKey ? "Shift+" : ""}${letterOf(event)}`;
+}

@@ -1,8 +1,9 @@
 // The message composer. Enter sends and Shift+Enter inserts a new line, except on touch screens, which use the Send
-// button. Every change is saved as a draft (state/drafts.js).
+// button, and inside code blocks. Every change is saved as a draft (state/drafts.js).
 
 import { openPollDialog } from "../buttons/loader.js";
 import { isMessage } from "../client/entries.js";
+import { TextEditor } from "../editing/text_editor.js";
 import { emojiSource } from "../emoji/emoji_source.js";
 import { EmojiPicker } from "../emoji/picker.js";
 import { acceptFiles, fileInput, knowsUploads } from "../files/sources.js";
@@ -14,6 +15,7 @@ import { quoteOf } from "../reading/quote.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { textOf } from "../ui/format.js";
 import { isComposing, isTouchScreen } from "../ui/keys.js";
+import { codeBlockAt } from "../ui/markdown/code_blocks.js";
 import { SuggestionBox } from "./suggestion_box.js";
 
 /** How often the typing indicator is refreshed, and the idle time after which it stops. */
@@ -38,6 +40,7 @@ export class Composer {
   #pauseTimer = null;
   #edited = null; // the message that is being edited
   #below = ""; // the draft to restore when the edit ends
+  #editor;
   #suggestions;
   #tray;
 
@@ -80,6 +83,7 @@ export class Composer {
     this.#tray = new Tray(this.#store, id, {
       onChange: () => this.#drawSendButton(),
       onBlur: () => this.input.focus(),
+      onTakeBack: entry => this.takeBack(entry),
       onReturn: (draftKey, text) => this.#returnToDraft(draftKey, text),
     });
     this.fileInput = fileInput({ multiple: true }, files => this.#addFiles(files));
@@ -96,9 +100,9 @@ export class Composer {
       "aria-label": label,
       dir: "auto",
       enterkeyhint: isTouchScreen() ? "enter" : "send",
-      onInput: () => this.#onInput(),
       onKeydown: e => this.#onKey(e),
     });
+    this.#editor = new TextEditor(this.input, change => this.#onInput(change));
     this.#buildSuggestions();
     this.pollButton = iconButton("poll", t("New poll"), () => openPollDialog(this.#store));
     this.sendButton = h(
@@ -158,20 +162,13 @@ export class Composer {
     const update = () => this.#suggestions.update({ mayReplace: true });
     this.#suggestions = new SuggestionBox(this.input, {
       sources: [mentionSource(this.#store, () => this.#conv, update), emojiSource(update)],
-      onPick: () => this.#onInput(),
+      editor: this.#editor,
     });
   }
 
   #buildEmojiPicker() {
-    const { input } = this;
     const button = iconButton("smile", t("Emoji"));
-    const picker = new EmojiPicker(button, {
-      onPick: emoji => {
-        input.setRangeText(emoji, input.selectionStart, input.selectionEnd, "end");
-        input.focus();
-        this.#onInput();
-      },
-    });
+    const picker = new EmojiPicker(button, { onPick: insert => this.#editor.replace({ insert }) });
     return [button, picker.element];
   }
 
@@ -250,7 +247,7 @@ export class Composer {
     this.#edited = edited?.message ?? null;
     this.editBar.hidden = !edited;
     this.editedText.textContent = edited ? this.#store.summaryOf(edited.message) : "";
-    this.input.value = edited?.text ?? text;
+    this.#editor.load([this.#draftKey, this.#edited?.seq].join(), edited?.text ?? text);
     this.#drawReply();
     this.#fit();
   }
@@ -291,17 +288,19 @@ export class Composer {
   }
 
   #endEdit() {
+    this.#editor.forget();
     this.#show(this.#below);
     this.#keep();
     this.input.focus();
   }
 
-  /** Moves a failed message back into the composer, in front of the current draft. */
+  /** Moves an unsent message back into the composer, in front of the current draft. */
   takeBack(entry) {
     const begun = this.#edited ? this.#below : this.input.value;
-    this.#replyTo = entry.reply_to ?? this.#replyTo;
+    if (entry.reply_to !== this.#thread) this.#replyTo = entry.reply_to ?? this.#replyTo;
+    this.alsoToConversation.checked = !entry.thread_only;
     this.#show([textOf(entry), begun].filter(Boolean).join("\n"));
-    if (entry.files) this.#addFiles(entry.files);
+    if (entry.files?.length) this.#addFiles(entry.files);
     this.#keep();
     this.input.focus();
   }
@@ -317,16 +316,17 @@ export class Composer {
   }
 
   #onKey(event) {
-    // Ignore keys that an input method (IME) or the autocomplete list handles.
-    if (isComposing(event) || this.#suggestions.onKey(event)) return;
+    // Ignore keys that an input method (IME), the autocomplete list or the editor handles.
+    if (isComposing(event) || this.#suggestions.onKey(event) || this.#editor.onKey(event)) return;
     if (event.key === "Escape") {
       event.preventDefault();
       this.#cancel();
     } else if (event.key === "ArrowUp" && !this.input.value && this.#editLast()) {
       event.preventDefault();
     }
-    const sends = !event.shiftKey && !event.altKey && (!isTouchScreen() || event.ctrlKey || event.metaKey);
-    if (event.key !== "Enter" || !sends) return;
+    if (event.key !== "Enter" || event.shiftKey || event.altKey) return;
+    const startsLine = isTouchScreen() || codeBlockAt(this.input.value, this.input.selectionStart);
+    if (startsLine && !event.ctrlKey && !event.metaKey) return;
     event.preventDefault();
     this.#send();
   }
@@ -337,11 +337,13 @@ export class Composer {
     else this.#onLeave();
   }
 
-  #onInput() {
+  #onInput({ isTyped }) {
     this.#hasTyped = true;
     this.#fit();
     this.#keep();
-    this.#suggestions.update({ mayReplace: true });
+    // After an undo, autocomplete would immediately replace the restored ":tada:" again.
+    if (isTyped) this.#suggestions.update({ mayReplace: true });
+    else this.#suggestions.close();
     if (this.#edited || !this.input.value.trim()) return this.#stopTyping();
     clearTimeout(this.#pauseTimer);
     this.#pauseTimer = setTimeout(() => this.#stopTyping(), TYPING_PAUSE_MS);
@@ -378,6 +380,7 @@ export class Composer {
     });
     this.alsoToConversation.checked = false;
     this.#replyTo = undefined;
+    this.#editor.forget();
     this.#show("");
     this.#keep();
     this.#onSent();

@@ -4,11 +4,12 @@
 import { uniqueId } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { isComposing, isTouchScreen } from "../ui/keys.js";
+import { codeBlockAt } from "../ui/markdown/code_blocks.js";
 
 export class SuggestionBox {
   #input;
   #sources;
-  #onPick;
+  #editor;
   #start = 0;
   #typed = "";
   #options = [];
@@ -18,12 +19,12 @@ export class SuggestionBox {
   /**
    * Each source is a function of (text, caret) that returns null or
    * {start, options: [{text, label, onPick?}], title, summary, isComplete?}. If `isComplete` is set, the first option
-   * is inserted automatically. `onPick()` is called after an insertion.
+   * is inserted automatically. `editor` is the input's TextEditor.
    */
-  constructor(input, { sources, onPick }) {
+  constructor(input, { sources, editor }) {
     this.#input = input;
     this.#sources = sources;
-    this.#onPick = onPick;
+    this.#editor = editor;
     this.list = h("ul", { id: uniqueId(), class: "mention-list", role: "listbox" });
     this.count = h("span", { class: "visually-hidden", role: "status" });
     this.element = h("div", { class: "mention-box", hidden: true }, this.list);
@@ -45,7 +46,7 @@ export class SuggestionBox {
   update({ mayReplace = false } = {}) {
     const { value, selectionStart: caret, selectionEnd } = this.#input;
     const found =
-      caret === selectionEnd && document.activeElement === this.#input
+      caret === selectionEnd && document.activeElement === this.#input && !codeBlockAt(value, caret)
         ? this.#sources.map(source => source(value, caret)).find(Boolean)
         : null;
     if (found?.start !== this.#dismissed) this.#dismissed = null;
@@ -130,10 +131,8 @@ export class SuggestionBox {
   #pick({ text, onPick }, separator = " ") {
     const { value, selectionStart: caret } = this.#input;
     const end = /^\s/.test(value.slice(caret)) ? "" : separator;
-    this.#input.setRangeText(text + end, this.#start, caret, "end");
     this.close();
-    this.#input.focus();
+    this.#editor.replace({ from: this.#start, to: caret, insert: text + end });
     onPick?.();
-    this.#onPick();
   }
 }

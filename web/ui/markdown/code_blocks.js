@@ -19,7 +19,7 @@ const OPENING = /(?<!`)(?:(`{3,})|(``?)(?!`).*?(?<!`)\2(?!`))/g;
 /** Matches a closing fence. Also matches quoted backticks, so that a string literal does not end the block. */
 const CLOSING = /(["'])`+\1|(`{3,})/g;
 /** Matches the indentation and the blockquote and list markers at the start of a line. */
-const MARGIN = /^(?:[ >]|[-+*] |\d{1,9}[.)] )*/;
+export const MARGIN = /^(?:[ >]|[-+*] |\d{1,9}[.)] )*/;
 
 /** The next fence from `start` on with at least `length` backticks, or null. */
 function findClosing(text, start, length) {
@@ -33,7 +33,7 @@ function isHeader(line) {
 }
 
 /** Strips a block's language tag and margin. `typed` is the text between the fences, and `before` precedes it. */
-function readCode(typed, before) {
+export function readCode(typed, before) {
   const [first, ...lines] = typed.split("\n");
   const margin = MARGIN.exec(before.slice(before.lastIndexOf("\n") + 1))[0].replace(/[^>]/g, " ");
   const emptyLine = margin.trimEnd();
@@ -43,24 +43,36 @@ function readCode(typed, before) {
   return (isHeader(first) && rest.length > 0 ? rest : [first, ...rest]).join("\n");
 }
 
+/** Yields each code block's range including its fences, and the text between them, which begins at `start`. */
+function* findBlocks(text) {
+  OPENING.lastIndex = 0;
+  for (let match; (match = OPENING.exec(text)); ) {
+    const { 1: fence, index: from } = match;
+    if (!fence) continue;
+    const start = from + fence.length;
+    const closing = findClosing(text, start, fence.length);
+    const to = (OPENING.lastIndex = closing ? closing.index + closing[0].length : text.length);
+    yield { from, to, start, typed: text.slice(start, closing?.index), isClosed: closing !== null };
+  }
+}
+
+/** Returns the code block, closed or not, whose content contains the caret. */
+export function codeBlockAt(text, caret) {
+  return [...findBlocks(text)].find(({ start, typed }) => start <= caret && caret <= start + typed.length);
+}
+
 /** Returns {prose, blocks}: the text with each code block replaced by BLOCK_MARK, and the blocks' contents. */
 export function takeCodeBlocks(text) {
   const blocks = [];
   let prose = "";
   let end = 0;
-  OPENING.lastIndex = 0;
-  for (let match; (match = OPENING.exec(text)); ) {
-    const { 1: fence, index } = match;
-    if (!fence) continue;
-    const start = index + fence.length;
-    const closing = findClosing(text, start, fence.length);
-    const typed = text.slice(start, closing?.index);
+  for (const { from, to, typed, isClosed } of findBlocks(text)) {
     // A streaming message has no closing fence yet. Accept that if the opening line is a regular fence.
-    if (!closing && !(typed.includes("\n") && isHeader(typed.split("\n", 1)[0]))) break;
-    const before = text.slice(end, index);
+    if (!isClosed && !(typed.includes("\n") && isHeader(typed.split("\n", 1)[0]))) break;
+    const before = text.slice(end, from);
     const code = readCode(typed, before);
-    end = OPENING.lastIndex = closing ? closing.index + closing[0].length : text.length;
-    prose += before + (code.trim() ? BLOCK_MARK : text.slice(index, end));
+    end = to;
+    prose += before + (code.trim() ? BLOCK_MARK : text.slice(from, to));
     if (code.trim()) blocks.push(code);
   }
   return { prose: prose + text.slice(end), blocks };
