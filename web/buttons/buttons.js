@@ -2,7 +2,9 @@
 
 import { click } from "../client/buttons.js";
 import { bodyTextOf, isOpen } from "../client/entries.js";
+import { hasVersion11 } from "../client/versions.js";
 import { numberText, t, tn } from "../i18n/i18n.js";
+import { textButton } from "../ui/dialog.js";
 import { h, icon } from "../ui/dom.js";
 import { listNames } from "../ui/format.js";
 import "./buttons.css";
@@ -64,6 +66,7 @@ class ButtonsView {
   #status;
   #approved = h("blockquote", { dir: "auto" });
   #original = h("details", {}, h("summary", {}, t("Text at the time of the decision")), this.#approved);
+  #viewVotes = textButton(t("View votes"), () => this.#openVotes(), "view-votes");
   #isBusy = false;
   #pause; // the timer that re-enables the buttons
 
@@ -84,7 +87,7 @@ class ButtonsView {
       "div",
       { class: once ? "choices once" : "choices poll" },
       h("div", {}, this.#buttons),
-      this.#status,
+      h("footer", {}, this.#status, !once && this.#viewVotes),
       this.#original,
     );
   }
@@ -108,8 +111,15 @@ class ButtonsView {
     });
     const text = statusText(message, this.#store);
     if (this.#status.textContent !== text) this.#status.textContent = text;
+    const { client } = this.#store;
+    // An import has the vote counts, but not the voters.
+    this.#viewVotes.hidden = sum(counts) === 0 || Boolean(message.imported) || !(client.hello && hasVersion11(client));
     this.#original.hidden = !decided?.body;
     if (decided?.body) this.#approved.textContent ||= bodyTextOf(decided) || JSON.stringify(decided.body);
+  }
+
+  #openVotes() {
+    this.#store.attempt(async () => (await import("../reading/responders.js")).showVotes(this.#message, this.#store));
   }
 
   #isEnabled() {

@@ -15,6 +15,9 @@ const FILES_MAX = 10;
 /** Maximum number of attachments across all drafts and all messages that are waiting for their uploads. */
 const TRAY_FILES_MAX = 100;
 
+const tooManyFilesText = () =>
+  tn("You can attach up to {count} file.", "You can attach up to {count} files.", FILES_MAX);
+
 function canBeOriginal({ source }) {
   return source instanceof Blob && mayHaveCameraData(source);
 }
@@ -49,13 +52,14 @@ export class Tray {
 
   /**
    * `onChange()` is called when `hasFiles` may have changed. `onReturn(draftKey, text)` returns the text of a cancelled
-   * message to the composer. `onBlur()` is called when the focused element was removed.
+   * message to the composer. `onBlur()` is called when the focused element was removed. `onTakeBack(entry)` moves a
+   * waiting message, without its files, back into the composer.
    */
   constructor(store, composerId, handlers) {
     this.#store = store;
     this.#composerId = composerId;
     this.#handlers = handlers;
-    store.client.on("state", ({ state }) => state === "stopped" && this.#stop());
+    store.client.on("state", ({ state }) => (state === "stopped" ? this.#stop() : this.#draw()));
     store.client.on("removed", ({ conv }) => this.#drop(batch => batch.conv === conv));
     store.client.on("ready", () => this.#adopt());
     this.#adopt();
@@ -90,8 +94,7 @@ export class Tray {
       });
     const room = FILES_MAX - this.#draft.attachments.length;
     this.#attach(this.#draft, sources.slice(0, room));
-    if (sources.length > room)
-      throw new Error(tn("You can attach up to {count} file.", "You can attach up to {count} files.", FILES_MAX));
+    if (sources.length > room) throw new Error(tooManyFilesText());
   }
 
   #attach({ conv, attachments, isOriginal }, sources) {
@@ -136,6 +139,22 @@ export class Tray {
     for (const batch of this.#batches.filter(isDropped))
       batch.attachments.splice(0).forEach(attachment => attachment.cancel());
     this.#update();
+  }
+
+  /** Turns a waiting message into the draft again. Its uploads continue. */
+  #takeBack(batch) {
+    const { conv, draftKey, isOriginal, attachments, message } = batch;
+    if (attachments.length + (this.#draft?.attachments.length ?? 0) > FILES_MAX)
+      return this.#store.emit("problem", { text: tooManyFilesText() });
+    if (!this.#draft) this.#batches.push({ key: randomId(), conv, draftKey, attachments: [], isOriginal });
+    this.#draft.attachments.push(...attachments.splice(0));
+    this.#discard(batch);
+    this.#handlers.onTakeBack({ ...message, body: { text: message.text }, reply_to: message.replyTo, files: [] });
+  }
+
+  #discard(batch) {
+    batch.message = undefined; // otherwise its text would return to the composer
+    this.#drop(other => other === batch);
   }
 
   #update() {
@@ -236,6 +255,7 @@ export class Tray {
 
   #footOf(batch) {
     const { key, message, attachments } = batch;
+    const isOnline = this.#store.client.state === "online";
     const hasChoice = attachments.some(canBeOriginal);
     const state = message && (attachments.some(({ error }) => error) ? t("Not sent") : t("Sends after the upload"));
     const onChange = ({ target }) => {
@@ -258,9 +278,14 @@ export class Tray {
             "div",
             { class: "tray-message" },
             h("p", { role: "status" }, h("strong", {}, state), message.text && ": ", h("bdi", {}, message.text)),
-            textButton(t("Cancel"), () => this.#drop(other => other === batch)),
+            isOnline
+              ? textButton(t("Cancel"), () => this.#drop(other => other === batch))
+              : [
+                  textButton(t("Edit"), () => this.#takeBack(batch)),
+                  textButton(t("Discard"), () => this.#discard(batch)),
+                ],
           ),
       );
-    return { key, build, version: [hasChoice, state].join() };
+    return { key, build, version: [hasChoice, state, isOnline].join() };
   }
 }

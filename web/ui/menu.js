@@ -1,6 +1,6 @@
 // Menus and popovers anchored to a button. Escape or a click outside closes them.
 
-import { direction } from "../i18n/i18n.js";
+import { direction, t } from "../i18n/i18n.js";
 import { arrowKeys } from "./arrow_keys.js";
 import { h, icon } from "./dom.js";
 
@@ -39,7 +39,7 @@ export function openPopover(anchor, element) {
   observer.observe(document.body);
 }
 
-function menuItem({ icon: name, label, checked, run }) {
+function menuItem({ icon: name, label, checked, run }, close) {
   const isChoice = checked !== undefined;
   return h(
     "button",
@@ -48,12 +48,12 @@ function menuItem({ icon: name, label, checked, run }) {
       class: "menu-item",
       role: isChoice ? "menuitemradio" : "menuitem",
       "aria-checked": isChoice && String(checked),
-      onClick: ({ currentTarget }) => {
-        currentTarget.parentElement.hidePopover();
+      onClick: () => {
+        close();
         run();
       },
     },
-    name && icon(name),
+    typeof name === "string" ? icon(name) : name,
     label,
     isChoice && icon("check"),
   );
@@ -73,9 +73,41 @@ export function openMenu(anchor, label, items) {
         },
         onKeydown: ({ key }) => key === "Tab" && menu.hidePopover(),
       },
-      items.map(item => (item === "-" ? h("hr") : item && menuItem(item))),
+      items.map(item => (item === "-" ? h("hr") : item && menuItem(item, () => menu.hidePopover()))),
     ),
   );
   openPopover(anchor, menu);
   menu.querySelector("button").focus();
+}
+
+/**
+ * Opens a menu at the bottom of the screen, below the elements in `header`, and returns its dialog. A popover would not
+ * work after a long press, because lifting the finger would dismiss it.
+ */
+export function openSheet(label, header, items) {
+  const close = () => sheet.close();
+  const menu = h(
+    "div",
+    { role: "menu", "aria-label": label },
+    items.map(item => item && menuItem(item, close)),
+  );
+  const sheet = h(
+    "dialog",
+    {
+      class: "dialog sheet",
+      "aria-label": label,
+      onClose: () => sheet.remove(),
+      onClick: ({ target }) => target === sheet && close(), // a tap on the backdrop
+    },
+    h(
+      "div",
+      { tabindex: -1, autofocus: true },
+      header,
+      arrowKeys(menu),
+      h("button", { type: "button", class: "quiet", onClick: close }, t("Cancel")),
+    ),
+  );
+  document.getElementById("app").append(sheet);
+  sheet.showModal();
+  return sheet;
 }

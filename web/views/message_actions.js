@@ -7,7 +7,7 @@ import { direction, t } from "../i18n/i18n.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { ask } from "../ui/ask.js";
 import { h, iconButton } from "../ui/dom.js";
-import { openMenu } from "../ui/menu.js";
+import { openMenu, openSheet } from "../ui/menu.js";
 import { menuItemsOf } from "./message_menu.js";
 
 /** The quick reactions, with labels for screen readers. */
@@ -26,6 +26,7 @@ export class MessageActions {
   #composer;
   #node = null; // the message element that the toolbar is attached to
   #message = null;
+  #sheet = null; // the menu that a long press opened
   #paletteSeq = null; // the message for which the palette was opened
 
   /** `composer` handles the Edit and Reply actions. */
@@ -90,7 +91,7 @@ export class MessageActions {
     this.#node = usable ? node : null;
     this.#message = usable ? message : null;
     this.element.hidden = !usable;
-    if (!usable) return;
+    if (!usable) return this.#sheet?.close();
     const own = message.from === this.#store.me;
     const { kind, role } = this.#store.current;
     this.react.hidden = !this.#store.mayHere("react");
@@ -112,6 +113,7 @@ export class MessageActions {
   get busy() {
     return (
       this.element.matches(":has(:focus-visible)") ||
+      this.#sheet?.open ||
       this.more.ariaExpanded === "true" ||
       this.palette.matches(":popover-open")
     );
@@ -145,28 +147,53 @@ export class MessageActions {
     element.style.top = `${top + (beside ? 1 : 4 - element.offsetHeight)}px`;
   }
 
-  openPalette() {
+  /** Opens a menu for touch screens, with the quick reactions, the toolbar's actions and the "More" menu. */
+  openSheet() {
+    const message = this.#message;
+    if (!message) return;
+    const items = [...this.element.children]
+      .filter(button => !button.hidden && button !== this.react && button !== this.more)
+      .map(button => ({ icon: button.firstChild.cloneNode(true), label: button.title, run: () => button.click() }));
+    const moreEmoji = iconButton("smile", t("More emoji"), () => {
+      this.#sheet.close();
+      this.openPalette();
+      this.moreEmoji.click();
+    });
+    this.#sheet = openSheet(
+      t("Message actions"),
+      [
+        h("p", { dir: "auto" }, this.#store.summaryOf(message)),
+        !this.react.hidden &&
+          h("div", { class: "palette" }, this.#reactionButtons().slice(0, paletteEmoji().length), moreEmoji),
+      ],
+      [...items, ...menuItemsOf(message, this.#store, this.more)],
+    );
+    this.#sheet.addEventListener("close", () => this.busy || this.show(null));
+  }
+
+  #reactionButtons() {
     const { reactions = {}, seq } = this.#message;
     this.#paletteSeq = seq;
     const names = new Map(paletteEmoji());
     const shown = new Map(this.#store.blocks.shownReactionsOf(this.#message));
     const all = new Set([...names.keys(), ...shown.keys()]);
-    this.palette.replaceChildren(
-      ...[...all].map(reaction =>
-        h(
-          "button",
-          {
-            type: "button",
-            "aria-label": names.get(reaction) ?? reaction,
-            "data-reaction": reaction,
-            "aria-pressed": String(usersOf(reactions, reaction).includes(this.#store.me)),
-            onClick: () => this.#toggleReaction(reaction),
-          },
-          reaction,
-        ),
+    return [...all].map(reaction =>
+      h(
+        "button",
+        {
+          type: "button",
+          "aria-label": names.get(reaction) ?? reaction,
+          "data-reaction": reaction,
+          "aria-pressed": String(usersOf(reactions, reaction).includes(this.#store.me)),
+          onClick: () => this.#toggleReaction(reaction),
+        },
+        reaction,
       ),
-      this.moreEmoji,
     );
+  }
+
+  openPalette() {
+    this.palette.replaceChildren(...this.#reactionButtons(), this.moreEmoji);
     this.palette.showPopover();
     const anchor = this.react.getBoundingClientRect();
     const { offsetWidth, offsetHeight } = this.palette;
@@ -178,7 +205,8 @@ export class MessageActions {
   }
 
   #toggleReaction(reaction) {
-    this.palette.hidePopover();
+    if (this.#sheet?.open) this.#sheet.close();
+    else this.palette.hidePopover();
     this.#node?.focus();
     const message = this.#store.reading.messageAt(this.#paletteSeq);
     if (message) this.#store.toggleReaction(message, reaction);

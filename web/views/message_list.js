@@ -6,9 +6,11 @@ import { receiptsOf, showReaders } from "../reading/readers.js";
 import { ScrollPosition } from "../reading/scroll_position.js";
 import { uniqueId } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
+import { onLongPress } from "../ui/long_press.js";
 import { rowsOf, tickOf } from "../ui/rows.js";
 import { WindowedList } from "../ui/windowed_list.js";
 import { MessageActions } from "./message_actions.js";
+import { openReactions } from "./message_menu.js";
 import { drawnRow, keyOf, stopRows } from "./message_row.js";
 
 /** How long a message stays highlighted after a jump to it. */
@@ -42,17 +44,19 @@ export class MessageList {
     this.#rowActions = {
       retry: cid => store.client.retry(cid),
       takeBack: entry => {
-        if (entry.thread_only && !this.#context.thread) store.emit("unsentReply", entry);
+        if ((entry.thread_only || entry.in_thread) && !this.#context.thread) store.emit("unsentReply", entry);
         else composer.takeBack(entry);
-        store.client.discard(entry.cid);
+        this.#discard(entry);
       },
-      discard: cid => store.client.discard(cid),
+      discard: entry => this.#discard(entry),
+      showReactions: (message, reaction) => openReactions(message, store, reaction),
       react: (message, reaction) => store.toggleReaction(message, reaction),
       goTo: onGoTo,
       openThread: seq => store.reading.openThread(seq),
       showReaders: (tick, seq) => showReaders(tick, seq, store),
     };
     this.#build(label);
+    onLongPress(this.#list, target => this.#findPressAction(target));
     this.position = new ScrollPosition(this.scroller, this.#list, () => {
       this.#rows.followView();
       onMove();
@@ -215,6 +219,9 @@ export class MessageList {
       me,
       thread,
       actions: this.#rowActions,
+      isStalled:
+        store.client.state !== "online" ||
+        store.client.outbox.of(store.openConv).some(({ state, tries }) => state === "sending" && tries),
       now: store.client.nodeTime(),
       tickOf: seq => tickOf(seq, receiptsOf(store), me),
       animate: ({ message, entry }) => entry || message.seq > this.#drawnSeen,
@@ -235,6 +242,26 @@ export class MessageList {
   #pointAt(target) {
     const node = target.closest?.(".message[data-seq]");
     if (node?.isConnected && !this.#actions.busy) this.#showActions(node);
+  }
+
+  /** Returns what a long press on `target` does. Links in the text and media players keep the browser's own menu. */
+  #findPressAction(target) {
+    const seq = Number(target.closest(".message")?.dataset.seq);
+    if (!seq || target.closest(".text a, video, audio")) return null;
+    const reaction = target.closest(".reaction")?.value;
+    if (reaction) return () => openReactions(this.#store.reading.messageAt(seq), this.#store, reaction);
+    return () => {
+      this.#showActions(this.nodeOf(seq));
+      this.#actions.openSheet();
+    };
+  }
+
+  #discard({ cid, conv }) {
+    if (!this.#store.client.discard(cid, conv))
+      this.#store.emit("problem", {
+        text: t("The message may already have been sent. If it appears, you can edit or delete it."),
+      });
+    if (document.activeElement.closest(".message")) this.scroller.focus({ preventScroll: true });
   }
 
   #onClick({ target }) {

@@ -13,6 +13,11 @@ async function copy(store, text) {
   if (await copyText(text)) store.emit("problem", { text: t("Copied.") });
 }
 
+/** Opens the list of users who reacted. `first` is the reaction to list first, if any. */
+export function openReactions(message, store, first) {
+  store.attempt(async () => (await import("../reading/responders.js")).showReactions(message, store, first));
+}
+
 /** Returns a message's menu items for `openMenu`. `button` is the element at which the menu opens. */
 export function menuItemsOf(message, store, button) {
   const { conv, seq } = message;
@@ -29,6 +34,11 @@ export function menuItemsOf(message, store, button) {
       icon: "up",
       label: t("Go to original message"),
       run: () => store.reading.goTo(message.reply_to),
+    },
+    store.blocks.shownReactionsOf(message).length > 0 && {
+      icon: "smile",
+      label: t("View reactions"),
+      run: () => openReactions(message, store),
     },
     isOwn &&
       isInConversation && { icon: "checks", label: t("Read receipts"), run: () => showReaders(button, seq, store) },

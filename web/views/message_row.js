@@ -99,6 +99,20 @@ function tick(state, seq, actions) {
   return h("span", { class: `tick ${state}`, role: "img", "aria-label": label, title: label }, icon(name));
 }
 
+function unsentButtons(entry, actions) {
+  return [
+    // The composer cannot hold a poll's options.
+    !entry.buttons && h("button", { type: "button", onClick: () => actions.takeBack(entry) }, t("Edit")),
+    h("button", { type: "button", onClick: () => actions.discard(entry) }, t("Discard")),
+  ];
+}
+
+/** Returns the status of an outbox message that cannot be sent at the moment, or "" for any other message. */
+function delayTextOf(entry, { isStalled }) {
+  if (!isStalled || !["queued", "sending"].includes(entry?.state)) return "";
+  return entry.isLocalOnly ? t("Not sent yet") : t("May have been sent");
+}
+
 function failure(entry, actions) {
   return h(
     "div",
@@ -114,8 +128,7 @@ function failure(entry, actions) {
         },
         t("Try again"),
       ),
-    h("button", { type: "button", onClick: () => actions.takeBack(entry) }, t("Edit")),
-    h("button", { type: "button", onClick: () => actions.discard(entry.cid) }, t("Discard")),
+    unsentButtons(entry, actions),
   );
 }
 
@@ -164,12 +177,17 @@ function reactions(message, { store, me, actions }) {
             // Excluded from the tab order. Keyboard users react through the reaction palette.
             type: "button",
             class: "reaction",
+            value: reaction,
             tabindex: -1,
             disabled: !store.mayHere("react"),
             "aria-pressed": String(users.includes(me)),
             "aria-label": `${reaction} ${users.length}: ${reactorsOf(users, store)}`,
             title: reactorsOf(users, store),
             onClick: () => actions.react(message, reaction),
+            onContextmenu: event => {
+              event.preventDefault();
+              actions.showReactions(message, reaction);
+            },
           },
           reaction,
           h("span", {}, users.length),
@@ -207,7 +225,7 @@ function stripeOf({ hook, body }) {
   );
 }
 
-function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons }) {
+function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons, delay }) {
   const { message, own, first, last, entry } = row;
   const failed = entry?.state === "failed";
   const inGroup = kind === "group" && !own;
@@ -250,6 +268,7 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons 
     ),
     reactions(message, { store, me, actions }),
     failed && failure(entry, actions),
+    delay && h("div", { class: "delayed" }, h("span", {}, delay), unsentButtons(entry, actions)),
   );
 }
 
@@ -318,8 +337,9 @@ function messageRow(row, context) {
         ? "sent"
         : "waiting";
   const buttons = buttonsOf(message, context);
+  const delay = delayTextOf(entry, context);
   const build = oldRow => {
-    const node = bubble(row, { ...context, ticks, oldRow, buttons });
+    const node = bubble(row, { ...context, ticks, oldRow, buttons, delay });
     node.classList.toggle("arrives", !oldRow && context.animate(row));
     return node;
   };
@@ -328,6 +348,7 @@ function messageRow(row, context) {
     version:
       versionOf(row, ticks) +
       !buttons +
+      delay +
       peopleVersionOf(message, context.store) +
       (message.reactions ? context.store.mayHere("react") : "") +
       (message.replies && context.store.reading.countUnreadIn(message.seq)) +

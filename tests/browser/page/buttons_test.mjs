@@ -22,7 +22,7 @@ const showsChoices = (page, expected) =>
     async () =>
       expected ===
       (await page
-        .locator(".choices button")
+        .locator(".choices > div button")
         .evaluateAll(buttons =>
           buttons
             .map(one => one.innerText.replace(/\s+/g, " ").trim() + (one.ariaPressed === "true" ? "*" : ""))
@@ -65,6 +65,11 @@ withClub("buttons", [], club => {
     await showsChoices(ben, "Tea 1*, Coffee 1");
     await checkScreen(ben, "poll");
     await checkScreen(ann, "poll_own");
+    await button(ann, "View votes").press("Enter");
+    await ann.getByRole("list", { name: "Tea" }).getByText("Ben Ott").waitFor();
+    await ann.getByRole("list", { name: "Coffee" }).getByText("Émile Zola").waitFor();
+    await checkScreen(ann, "poll_votes");
+    await ann.keyboard.press("Escape");
     await button(ben, "Tea 1").click();
     await showsChoices(ben, "Tea 0, Coffee 1");
     await ann.getByText("1 vote", { exact: true }).waitFor();

@@ -252,3 +252,21 @@ test("waitForDecision ends with the winner, with a deletion, or with its signal"
     });
   }
 });
+
+test("a poll's votes are listed in pages, and only for users who can read the poll", async () => {
+  const conv = await newGroup();
+  await shop.command("conv.update", { conv, history: "joined" });
+  const { seq } = await shop.command("msg.send", { conv, cid: "poll", body: question, actions });
+  await ann.act(conv, seq, "yes");
+  await bob.act(conv, seq, "no");
+  const { votes, next } = await ann.votes(conv, seq, { limit: 1 });
+  assert.deepEqual(votes, [{ user: "ann", action: "yes" }]);
+  for (const options of [{ after: next }, { action: "no" }])
+    assert.deepEqual(await ann.votes(conv, seq, options), { votes: [{ user: "bob", action: "no" }] });
+  await shop.putUser("late");
+  await assert.rejects(shop.asUser("late").votes(conv, seq), { code: "conv_not_found" });
+  await shop.command("conv.add", { conv, members: ["late"] });
+  assert.deepEqual(await shop.asUser("late").votes(conv, seq), { votes: [] });
+  await shop.command("msg.delete", { conv, seq });
+  assert.deepEqual(await ann.votes(conv, seq), { votes: [] });
+});
