@@ -143,14 +143,15 @@ export interface MessageEvent<B = Body> {
    * its conversation. */
   reply_to?: number;
   /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
-   * if the sender replied to their own message. */
+   * if the sender replied to their own message, or set `in_thread`. */
   reply_to_user?: string;
   /** The seq of the thread's root message. */
   thread?: number;
   reply_number?: number;
   /** If true, display the reply only in its thread. */
   thread_only?: true;
-  /** The thread's participants at the time of this reply. Present only with `thread_only`. */
+  /** Up to 100 users who follow the thread or are mentioned in this reply. Present only if the
+   * reply was sent with `thread_only` or `in_thread`. */
   participants?: string[];
   replies?: number;
   /** May be present in groups, so that members can display the message without `profile.get`.
@@ -712,7 +713,7 @@ export interface Notify {
   then?: NotifyLevel;
 }
 
-/** An unread reply in a thread that the caller participates in. */
+/** An unread reply in a thread that the caller follows or is mentioned in. */
 export interface UnreadReply {
   /** A sequence number: the position of a message or other stored event, such as an edit, in
    * its conversation. */
@@ -727,6 +728,9 @@ export interface UnreadReply {
   target?: number;
   /** True if the reply mentions the caller. */
   mention?: true;
+  /** The number of the thread's unread replies that do not fit in the list. Present only on the
+   * thread's first listed reply. */
+  omitted?: number;
 }
 
 /** The user changed a conversation's notification level, folder, draft or unread marker. */
@@ -744,6 +748,9 @@ export interface ConvPreferencesEvent {
   /** A conversation's notification setting. `level` applies until the time `until`, and `then`
    * applies afterwards. */
   notify?: Notify;
+  /** True if the user chose `all` as this group's permanent level. Otherwise the user's
+   * `group_level` applies in place of a permanent `all`. */
+  notify_all?: true;
   /** A sequence number: the position of a message or other stored event, such as an edit, in
    * its conversation. */
   unread_from?: number;
@@ -821,8 +828,30 @@ export interface ConvJoinedEvent {
   members: string[];
 }
 
+/** The user changed their default notification level for groups. */
+export interface NotificationsChangedEvent {
+  ev: "notifications.changed";
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
+  cursor?: string;
+  /** Which messages trigger a notification for the user. */
+  group_level: NotifyLevel;
+}
+
+/** The user called `thread.follow` or `thread.unfollow`. */
+export interface ThreadFollowedEvent {
+  ev: "thread.followed";
+  /** A position in the event feed. Only events delivered through the feed have a cursor. */
+  cursor?: string;
+  /** A conversation id. Clients must treat it as opaque. */
+  conv: string;
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
+  thread: number;
+  following: boolean;
+}
+
 /** Any event. `ev` holds the event type. */
-export type Event<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B> | MarkEvent | RightsChangedEvent | PresenceEvent | TypingEvent | ConvAddedEvent | HeadsEvent | ResyncEvent | GoawayEvent | ErrorEvent | ConvRemovedEvent | PresenceBatchEvent | UserChangedEvent | ConvPreferencesEvent | BlockEvent | ProfileEvent | ConvExpiredEvent | MsgAppendedEvent | ConvJoinedEvent;
+export type Event<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B> | MarkEvent | RightsChangedEvent | PresenceEvent | TypingEvent | ConvAddedEvent | HeadsEvent | ResyncEvent | GoawayEvent | ErrorEvent | ConvRemovedEvent | PresenceBatchEvent | UserChangedEvent | ConvPreferencesEvent | BlockEvent | ProfileEvent | ConvExpiredEvent | MsgAppendedEvent | ConvJoinedEvent | NotificationsChangedEvent | ThreadFollowedEvent;
 
 /** The presence status that a user sets. Other users see `invisible` as `offline`. */
 export type OwnStatus = "online" | "away" | "busy" | "invisible";
@@ -927,6 +956,8 @@ export interface Hello {
   /** The groups that new users join automatically. Present only if the user has the `find`
    * permission. */
   default_groups?: string[];
+  /** The user's default notification level for groups. Omitted if `all`. */
+  group_level?: NotifyLevel;
   /** The server's upload limits. If uploads are disabled, the `off` field gives the reason. */
   uploads?: UploadTerms;
   /** True if message search (`msg.search`) is enabled. */
@@ -1046,14 +1077,15 @@ export interface Message<B = Body> {
    * its conversation. */
   reply_to?: number;
   /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
-   * if the sender replied to their own message. */
+   * if the sender replied to their own message, or set `in_thread`. */
   reply_to_user?: string;
   /** The seq of the thread's root message. */
   thread?: number;
   reply_number?: number;
   /** If true, display the reply only in its thread. */
   thread_only?: true;
-  /** The thread's participants at the time of this reply. Present only with `thread_only`. */
+  /** Up to 100 users who follow the thread or are mentioned in this reply. Present only if the
+   * reply was sent with `thread_only` or `in_thread`. */
   participants?: string[];
   replies?: number;
 }
@@ -1106,6 +1138,9 @@ export interface SyncRow<B = Body> {
   /** A conversation's notification setting. `level` applies until the time `until`, and `then`
    * applies afterwards. */
   notify?: Notify;
+  /** True if the user chose `all` as this group's permanent level. Otherwise the user's
+   * `group_level` applies in place of a permanent `all`. */
+  notify_all?: true;
   /** The seq of the first message that the caller marked as unread with `mark.unread`. */
   unread_from?: number;
   /** The latest unread mention from each of the last few users who mentioned the caller. */
@@ -1201,6 +1236,8 @@ export interface NotificationSettings {
   quiet_hours?: QuietHours;
   /** If true, notifications omit the message text. */
   hide_text?: true;
+  /** The user's default notification level for groups. Omitted if `all`. */
+  group_level?: NotifyLevel;
   /** True if notifications are currently paused by quiet hours or the `busy` status. */
   paused?: true;
 }
@@ -1211,6 +1248,8 @@ export interface NotificationsSetFields {
   quiet_hours?: QuietHours;
   /** If true, notifications omit the message text. */
   hide_text?: boolean;
+  /** The default notification level for groups. Unchanged if omitted. */
+  group_level?: NotifyLevel;
 }
 
 /** The push service that delivers notifications to the device. */
@@ -1287,8 +1326,11 @@ export interface MsgSendFields<B = Body> {
    * `message_not_found`. Requires cluster version 4. */
   reply_to_id?: string;
   /** If true, the reply appears only in its thread, and counts as unread only for the thread's
-   * participants. */
+   * followers. */
   thread_only?: boolean;
+  /** If true, the reply addresses the thread's followers, and does not mention the author of
+   * `reply_to`. */
+  in_thread?: boolean;
   /** The files to attach. Each must be a completed upload to this conversation. */
   files?: FileRef[];
   /** The `code` returned by `link.preview`. Ignored if `body.text` does not contain the URL, or
@@ -1568,6 +1610,37 @@ export interface MsgActFields {
   edited?: number;
 }
 
+/** Lists the votes in a poll, ordered by user id. */
+export interface MsgVotesFields {
+  /** A conversation id. Clients must treat it as opaque. */
+  conv: string;
+  /** A sequence number: the position of a message or other stored event, such as an edit, in
+   * its conversation. */
+  seq: number;
+  /** Returns only the votes for the button with this `id`. */
+  action?: string;
+  /** The pagination cursor: the `next` value from the previous page. */
+  after?: string;
+  /** The maximum number of results per page. 0 selects the default. Values above 100 are
+   * treated as 100. */
+  limit?: number;
+}
+
+/** A user's current vote in a poll. */
+export interface Vote {
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
+  user: string;
+  /** The `id` of a button. An empty string retracts the caller's vote in a poll. */
+  action: string;
+}
+
+/** The response to `msg.votes`. */
+export interface VotePage {
+  votes: Vote[];
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
+  next?: string;
+}
+
 /** Creates a conversation. */
 export interface ConvCreateFields {
   /** The conversation type. */
@@ -1694,6 +1767,9 @@ export interface ConversationRow<B = Body> {
   /** A conversation's notification setting. `level` applies until the time `until`, and `then`
    * applies afterwards. */
   notify?: Notify;
+  /** True if the user chose `all` as this group's permanent level. Otherwise the user's
+   * `group_level` applies in place of a permanent `all`. */
+  notify_all?: true;
   /** The seq of the first message that the caller marked as unread with `mark.unread`. */
   unread_from?: number;
   /** The latest unread mention from each of the last few users who mentioned the caller. */
@@ -1829,7 +1905,7 @@ export interface ConvBansFields {
   limit?: number;
 }
 
-/** A banned user, who cannot rejoin the group unless an admin adds them. */
+/** A banned user, who cannot rejoin the group until an admin adds them or lifts the ban. */
 export interface Ban {
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
@@ -1845,6 +1921,14 @@ export interface BanPage {
   bans: Ban[];
   /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
+}
+
+/** Lifts a user's ban from a group, without adding the user. */
+export interface ConvUnbanFields {
+  /** A conversation id. Clients must treat it as opaque. */
+  conv: string;
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
+  user: string;
 }
 
 /** Sets the caller's presence status. */
@@ -1947,8 +2031,9 @@ export interface BlockPage {
 export interface ConvNotifyFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
-  /** Which messages trigger a notification for the user. */
-  level: NotifyLevel;
+  /** Which messages trigger a notification. `default` selects the caller's `group_level` in a
+   * group, and `all` in a direct conversation. */
+  level: "all" | "mentions" | "nothing" | "default";
   /** When the notification level expires, in Unix milliseconds. */
   until?: number;
 }
@@ -2166,14 +2251,15 @@ export interface MatchedMessage<B = Body> {
    * its conversation. */
   reply_to?: number;
   /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
-   * if the sender replied to their own message. */
+   * if the sender replied to their own message, or set `in_thread`. */
   reply_to_user?: string;
   /** The seq of the thread's root message. */
   thread?: number;
   reply_number?: number;
   /** If true, display the reply only in its thread. */
   thread_only?: true;
-  /** The thread's participants at the time of this reply. Present only with `thread_only`. */
+  /** Up to 100 users who follow the thread or are mentioned in this reply. Present only if the
+   * reply was sent with `thread_only` or `in_thread`. */
   participants?: string[];
   replies?: number;
   /** The positions of up to 32 matches. A search without `text` has none. */
@@ -2256,14 +2342,15 @@ export interface ListedMessage<B = Body> {
    * its conversation. */
   reply_to?: number;
   /** The author of the `reply_to` message. The reply counts as a mention of that user. Omitted
-   * if the sender replied to their own message. */
+   * if the sender replied to their own message, or set `in_thread`. */
   reply_to_user?: string;
   /** The seq of the thread's root message. */
   thread?: number;
   reply_number?: number;
   /** If true, display the reply only in its thread. */
   thread_only?: true;
-  /** The thread's participants at the time of this reply. Present only with `thread_only`. */
+  /** Up to 100 users who follow the thread or are mentioned in this reply. Present only if the
+   * reply was sent with `thread_only` or `in_thread`. */
   participants?: string[];
   replies?: number;
 }
@@ -2885,6 +2972,80 @@ export interface LinkPreviewed {
   code?: string;
 }
 
+/** Follows a thread, so that later replies are unread for the caller. */
+export interface ThreadFollowFields {
+  /** A conversation id. Clients must treat it as opaque. */
+  conv: string;
+  /** The seq of the thread's root message. */
+  thread: number;
+}
+
+/** Unfollows a thread, and clears its unread replies. */
+export interface ThreadUnfollowFields {
+  /** A conversation id. Clients must treat it as opaque. */
+  conv: string;
+  /** The seq of the thread's root message. */
+  thread: number;
+}
+
+/** Returns whether the caller follows a thread, and the read position in it. */
+export interface ThreadInfoFields {
+  /** A conversation id. Clients must treat it as opaque. */
+  conv: string;
+  /** The seq of the thread's root message. */
+  thread: number;
+}
+
+/** The caller's state in a thread. */
+export interface Thread {
+  /** A conversation id. Clients must treat it as opaque. */
+  conv: string;
+  /** The seq of the thread's root message. */
+  thread: number;
+  following: boolean;
+  /** The caller's read position in the thread. */
+  read: number;
+  /** The number of unread replies. */
+  unread: number;
+  /** True if one of the thread's `unread_replies` mentions the caller. */
+  mention?: true;
+}
+
+/** Lists the caller's followed threads in all conversations. */
+export interface ThreadListFields {
+  /** The pagination cursor: the `next` value from the previous page. */
+  before?: string;
+  /** The maximum number of results per page. Defaults to 20. */
+  limit?: number;
+}
+
+/** A thread in the response to `thread.list`. */
+export interface ListedThread<B = Body> {
+  /** A conversation id. Clients must treat it as opaque. */
+  conv: string;
+  /** The seq of the thread's root message. */
+  thread: number;
+  following: boolean;
+  /** The caller's read position in the thread. */
+  read: number;
+  /** The number of unread replies. */
+  unread: number;
+  /** True if one of the thread's `unread_replies` mentions the caller. */
+  mention?: true;
+  /** The root message. Omitted if it has expired or is hidden from the caller. */
+  root?: Message<B>;
+  /** The newest reply. */
+  last?: Message<B>;
+}
+
+/** The response to `thread.list`. */
+export interface ThreadPage<B = Body> {
+  /** Unread threads first, and then by latest activity. */
+  threads: ListedThread<B>[];
+  /** The cursor for the next page, to pass as `before`. Omitted on the last page. */
+  next?: string;
+}
+
 /** Retrieves the server's registration and login options. */
 export interface RegistrationInfoFields {
 }
@@ -3261,6 +3422,55 @@ export interface NodeOption {
   value: string;
 }
 
+/** A setting's value and its label. */
+export interface SettingChoice {
+  value: string;
+  label: string;
+}
+
+/** A unit in which a numeric setting can be given. */
+export interface SettingUnit {
+  suffix: string;
+  /** The size of the unit in seconds or bytes. */
+  factor: number;
+}
+
+/** A `name=value` field of a structured setting. */
+export interface SettingField {
+  name: string;
+  label: string;
+  /** A record needs exactly one of its `alternative` fields. An `advanced` field is optional
+   * and rarely needed. */
+  use: "required" | "alternative" | "optional" | "advanced";
+  /** The content of a `secret` or `file` is sent in `files`. */
+  kind: "text" | "switch" | "choice" | "checklist" | "number" | "duration" | "size" | "list" | "groups" | "records" | "secret" | "file";
+  default?: string;
+}
+
+/** The form control that edits a setting. */
+export interface SettingControl {
+  kind: "text" | "switch" | "choice" | "checklist" | "number" | "duration" | "size" | "list" | "groups" | "records" | "secret" | "file";
+  /** The allowed values. For a numeric setting, the values with a special meaning, such as
+   * `forever`. */
+  choices: SettingChoice[];
+  /** The units, largest first. */
+  units: SettingUnit[];
+  /** The minimum. Durations are in seconds. */
+  min?: number;
+  /** The maximum, or the maximum number of items. */
+  max?: number;
+  fields: SettingField[];
+}
+
+/** How a form presents a setting, in English. */
+export interface SettingForm {
+  section: string;
+  label: string;
+  description: string;
+  /** The form control that edits a setting. */
+  control: SettingControl;
+}
+
 /** A cluster-wide setting. */
 export interface Setting {
   name: string;
@@ -3275,6 +3485,10 @@ export interface Setting {
   options: NodeOption[];
   /** Why this node cannot use the setting's value. */
   problem?: string;
+  /** Absent if the node runs 1.0.0. */
+  form?: SettingForm;
+  /** True if the setting cannot be changed until the cluster upgrade is finished. */
+  upgrade_pending?: true;
 }
 
 /** The current cluster-wide settings. */
@@ -3292,7 +3506,8 @@ export interface SettingPutFields {
   name: string;
   /** The new value, in the same format as the corresponding caucusd option. */
   value: string;
-  /** The files that `value` refers to, in order of appearance. */
+  /** The files that `value` refers to, in order of appearance. To keep a stored file, omit it
+   * here and give `STORED` as its path, as in `secret=STORED`. The `issuer` must be unchanged. */
   files?: SettingFile[];
   /** Set to true to confirm a change that deletes data. */
   confirm?: boolean;
@@ -3876,6 +4091,7 @@ export interface Commands<B = Body> {
   "msg.append": [MsgAppendFields, StreamLength];
   "msg.close": [MsgCloseFields, StreamClosed];
   "msg.act": [MsgActFields, Entered];
+  "msg.votes": [MsgVotesFields, VotePage];
   "conv.create": [ConvCreateFields, ConvCreated];
   "conv.add": [ConvAddFields, Entered];
   "conv.remove": [ConvRemoveFields, Entered];
@@ -3887,6 +4103,7 @@ export interface Commands<B = Body> {
   "conv.members": [ConvMembersFields, MemberPage];
   "conv.mute": [ConvMuteFields, Entered];
   "conv.bans": [ConvBansFields, BanPage];
+  "conv.unban": [ConvUnbanFields, Empty];
   "presence.set": [PresenceSetFields, Empty];
   "presence.watch": [PresenceWatchFields, PresenceList];
   "presence.unwatch": [PresenceUnwatchFields, Empty];
@@ -3937,6 +4154,10 @@ export interface Commands<B = Body> {
   "event.list": [EventListFields, EventPage<B>];
   "msg.import": [MsgImportFields<B>, ImportResult];
   "link.preview": [LinkPreviewFields, LinkPreviewed];
+  "thread.follow": [ThreadFollowFields, Empty];
+  "thread.unfollow": [ThreadUnfollowFields, Empty];
+  "thread.info": [ThreadInfoFields, Thread];
+  "thread.list": [ThreadListFields, ThreadPage<B>];
 }
 
 /** name -> event */
@@ -3970,6 +4191,8 @@ export interface Events<B = Body> {
   "conv.expired": ConvExpiredEvent;
   "msg.appended": MsgAppendedEvent;
   "conv.joined": ConvJoinedEvent;
+  "notifications.changed": NotificationsChangedEvent;
+  "thread.followed": ThreadFollowedEvent;
 }
 
 /** The methods shared by CaucusClient and CaucusServer. */
@@ -3994,12 +4217,15 @@ export interface Methods<B = Body> {
   notifications(): Promise<NotificationSettings>;
   /** Replaces the caller's notification settings.
    *
-   * The settings apply to all devices. Omitting a field turns that setting off. */
+   * The settings apply to all devices. Omitting a field turns that setting off, except for
+   * `group_level`. */
   setNotifications(options?: {
     /** A daily period during which notifications are deferred. */
     quiet_hours?: QuietHours;
     /** If true, notifications omit the message text. */
     hide_text?: boolean;
+    /** The default notification level for groups. Unchanged if omitted. */
+    group_level?: NotifyLevel;
   }): Promise<Empty>;
   /** Registers a device for push notifications.
    *
@@ -4072,8 +4298,11 @@ export interface Methods<B = Body> {
      * `message_not_found`. Requires cluster version 4. */
     reply_to_id?: string;
     /** If true, the reply appears only in its thread, and counts as unread only for the thread's
-     * participants. */
+     * followers. */
     thread_only?: boolean;
+    /** If true, the reply addresses the thread's followers, and does not mention the author of
+     * `reply_to`. */
+    in_thread?: boolean;
     /** The files to attach. Each must be a completed upload to this conversation. */
     files?: FileRef[];
     /** The `code` returned by `link.preview`. Ignored if `body.text` does not contain the URL, or
@@ -4287,6 +4516,22 @@ export interface Methods<B = Body> {
      * was unedited. */
     edited?: number;
   }): Promise<Entered>;
+  /** Lists the votes in a poll, ordered by user id.
+   *
+   * The list is empty unless `seq` refers to a poll that the caller can read. An imported poll
+   * has vote counts, but no voters.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param seq A sequence number: the position of a message or other stored event, such as an
+   * edit, in its conversation. */
+  votes(conv: string, seq: number, options?: {
+    /** Returns only the votes for the button with this `id`. */
+    action?: string;
+    /** The pagination cursor: the `next` value from the previous page. */
+    after?: string;
+    /** The maximum number of results per page. 0 selects the default. Values above 100 are
+     * treated as 100. */
+    limit?: number;
+  }): Promise<VotePage>;
   /** Creates a conversation.
    *
    * The caller always becomes a member. Each pair of users has only one direct conversation,
@@ -4439,6 +4684,12 @@ export interface Methods<B = Body> {
      * treated as 100. */
     limit?: number;
   }): Promise<BanPage>;
+  /** Lifts a user's ban from a group, without adding the user.
+   *
+   * Also ends the banned user's timeout. Has no effect on a member.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
+  unban(conv: string, user: string): Promise<Empty>;
   /** Sets the caller's presence status.
    * @param status The presence status that a user sets. Other users see `invisible` as
    * `offline`. */
@@ -4490,8 +4741,9 @@ export interface Methods<B = Body> {
   }): Promise<BlockPage>;
   /** Sets the caller's notification level for a conversation.
    * @param conv A conversation id. Clients must treat it as opaque.
-   * @param level Which messages trigger a notification for the user. */
-  setNotify(conv: string, level: NotifyLevel, options?: {
+   * @param level Which messages trigger a notification. `default` selects the caller's
+   * `group_level` in a group, and `all` in a direct conversation. */
+  setNotify(conv: string, level: "all" | "mentions" | "nothing" | "default", options?: {
     /** When the notification level expires, in Unix milliseconds. */
     until?: number;
   }): Promise<Empty>;
@@ -4863,4 +5115,31 @@ export interface Methods<B = Body> {
     /** An idempotency key. A retry with the same key does not store the image again. */
     cid?: string;
   }): Promise<LinkPreviewed>;
+  /** Follows a thread, so that later replies are unread for the caller.
+   *
+   * Fails with `message_not_found`: The message does not exist, or is a reply.
+   * Fails with `too_large`: The thread has too many followers.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param thread The seq of the thread's root message. */
+  followThread(conv: string, thread: number): Promise<Empty>;
+  /** Unfollows a thread, and clears its unread replies.
+   *
+   * The caller follows the thread again after replying in it, or after being mentioned by
+   * name.
+   *
+   * Fails with `message_not_found`: The message does not exist, or is a reply.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param thread The seq of the thread's root message. */
+  unfollowThread(conv: string, thread: number): Promise<Empty>;
+  /** Returns whether the caller follows a thread, and the read position in it.
+   * @param conv A conversation id. Clients must treat it as opaque.
+   * @param thread The seq of the thread's root message. */
+  getThread(conv: string, thread: number): Promise<Thread>;
+  /** Lists the caller's followed threads in all conversations. */
+  listThreads(options?: {
+    /** The pagination cursor: the `next` value from the previous page. */
+    before?: string;
+    /** The maximum number of results per page. Defaults to 20. */
+    limit?: number;
+  }): Promise<ThreadPage<B>>;
 }

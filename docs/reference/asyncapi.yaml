@@ -180,6 +180,10 @@ channels:
         $ref: "#/components/messages/command.msg.act"
       reply.msg.act:
         $ref: "#/components/messages/reply.msg.act"
+      command.msg.votes:
+        $ref: "#/components/messages/command.msg.votes"
+      reply.msg.votes:
+        $ref: "#/components/messages/reply.msg.votes"
       command.conv.create:
         $ref: "#/components/messages/command.conv.create"
       reply.conv.create:
@@ -224,6 +228,10 @@ channels:
         $ref: "#/components/messages/command.conv.bans"
       reply.conv.bans:
         $ref: "#/components/messages/reply.conv.bans"
+      command.conv.unban:
+        $ref: "#/components/messages/command.conv.unban"
+      reply.conv.unban:
+        $ref: "#/components/messages/reply.conv.unban"
       command.presence.set:
         $ref: "#/components/messages/command.presence.set"
       reply.presence.set:
@@ -424,6 +432,22 @@ channels:
         $ref: "#/components/messages/command.link.preview"
       reply.link.preview:
         $ref: "#/components/messages/reply.link.preview"
+      command.thread.follow:
+        $ref: "#/components/messages/command.thread.follow"
+      reply.thread.follow:
+        $ref: "#/components/messages/reply.thread.follow"
+      command.thread.unfollow:
+        $ref: "#/components/messages/command.thread.unfollow"
+      reply.thread.unfollow:
+        $ref: "#/components/messages/reply.thread.unfollow"
+      command.thread.info:
+        $ref: "#/components/messages/command.thread.info"
+      reply.thread.info:
+        $ref: "#/components/messages/reply.thread.info"
+      command.thread.list:
+        $ref: "#/components/messages/command.thread.list"
+      reply.thread.list:
+        $ref: "#/components/messages/reply.thread.list"
       event.message:
         $ref: "#/components/messages/event.message"
       event.message.edited:
@@ -482,6 +506,10 @@ channels:
         $ref: "#/components/messages/event.msg.appended"
       event.conv.joined:
         $ref: "#/components/messages/event.conv.joined"
+      event.notifications.changed:
+        $ref: "#/components/messages/event.notifications.changed"
+      event.thread.followed:
+        $ref: "#/components/messages/event.thread.followed"
   webhook:
     address: null
     title: A POST request that delivers events to a webhook
@@ -541,6 +569,8 @@ operations:
       - $ref: "#/channels/client/messages/event.conv.expired"
       - $ref: "#/channels/client/messages/event.msg.appended"
       - $ref: "#/channels/client/messages/event.conv.joined"
+      - $ref: "#/channels/client/messages/event.notifications.changed"
+      - $ref: "#/channels/client/messages/event.thread.followed"
   webhook:
     action: send
     channel:
@@ -657,7 +687,7 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Replaces the caller's notification settings.
-    description: The settings apply to all devices. Omitting a field turns that setting off.
+    description: The settings apply to all devices. Omitting a field turns that setting off, except for `group_level`.
     x-errors: []
     messages:
       - $ref: "#/channels/client/messages/command.notifications.set"
@@ -990,6 +1020,21 @@ operations:
       messages:
         - $ref: "#/channels/client/messages/reply.msg.act"
         - $ref: "#/channels/client/messages/reply.error"
+  msg.votes:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Lists the votes in a poll, ordered by user id.
+    description: The list is empty unless `seq` refers to a poll that the caller can read. An imported poll has vote counts, but no voters.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.msg.votes"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.msg.votes"
+        - $ref: "#/channels/client/messages/reply.error"
   conv.create:
     action: receive
     channel:
@@ -1194,6 +1239,21 @@ operations:
         $ref: "#/channels/client"
       messages:
         - $ref: "#/channels/client/messages/reply.conv.bans"
+        - $ref: "#/channels/client/messages/reply.error"
+  conv.unban:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Lifts a user's ban from a group, without adding the user.
+    description: Also ends the banned user's timeout. Has no effect on a member.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.conv.unban"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.conv.unban"
         - $ref: "#/channels/client/messages/reply.error"
   presence.set:
     action: receive
@@ -2006,6 +2066,72 @@ operations:
       messages:
         - $ref: "#/channels/client/messages/reply.link.preview"
         - $ref: "#/channels/client/messages/reply.error"
+  thread.follow:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Follows a thread, so that later replies are unread for the caller.
+    description: |-
+      - `message_not_found`: The message does not exist, or is a reply.
+      - `too_large`: The thread has too many followers.
+    x-errors:
+      - message_not_found
+      - too_large
+    messages:
+      - $ref: "#/channels/client/messages/command.thread.follow"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.thread.follow"
+        - $ref: "#/channels/client/messages/reply.error"
+  thread.unfollow:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Unfollows a thread, and clears its unread replies.
+    description: |-
+      The caller follows the thread again after replying in it, or after being mentioned by name.
+
+      - `message_not_found`: The message does not exist, or is a reply.
+    x-errors:
+      - message_not_found
+    messages:
+      - $ref: "#/channels/client/messages/command.thread.unfollow"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.thread.unfollow"
+        - $ref: "#/channels/client/messages/reply.error"
+  thread.info:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Returns whether the caller follows a thread, and the read position in it.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.thread.info"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.thread.info"
+        - $ref: "#/channels/client/messages/reply.error"
+  thread.list:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Lists the caller's followed threads in all conversations.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.thread.list"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.thread.list"
+        - $ref: "#/channels/client/messages/reply.error"
 components:
   correlationIds:
     rid:
@@ -2268,6 +2394,16 @@ components:
         $ref: "#/components/schemas/MsgActReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.msg.votes:
+      payload:
+        $ref: "#/components/schemas/MsgVotesCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.msg.votes:
+      payload:
+        $ref: "#/components/schemas/MsgVotesReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.conv.create:
       payload:
         $ref: "#/components/schemas/ConvCreateCommand"
@@ -2376,6 +2512,16 @@ components:
     reply.conv.bans:
       payload:
         $ref: "#/components/schemas/ConvBansReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.conv.unban:
+      payload:
+        $ref: "#/components/schemas/ConvUnbanCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.conv.unban:
+      payload:
+        $ref: "#/components/schemas/ConvUnbanReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
     command.presence.set:
@@ -2878,6 +3024,46 @@ components:
         $ref: "#/components/schemas/LinkPreviewReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.thread.follow:
+      payload:
+        $ref: "#/components/schemas/ThreadFollowCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.thread.follow:
+      payload:
+        $ref: "#/components/schemas/ThreadFollowReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.thread.unfollow:
+      payload:
+        $ref: "#/components/schemas/ThreadUnfollowCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.thread.unfollow:
+      payload:
+        $ref: "#/components/schemas/ThreadUnfollowReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.thread.info:
+      payload:
+        $ref: "#/components/schemas/ThreadInfoCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.thread.info:
+      payload:
+        $ref: "#/components/schemas/ThreadInfoReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.thread.list:
+      payload:
+        $ref: "#/components/schemas/ThreadListCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.thread.list:
+      payload:
+        $ref: "#/components/schemas/ThreadListReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     event.message:
       summary: A message was sent.
       description: If the author had read everything before this message, the author's read position advances to it, unless the message is `thread_only`.
@@ -3013,6 +3199,15 @@ components:
       description: Appears only in the event feed. Replaces `conv.member_added` in groups of more than 100 members.
       payload:
         $ref: "#/components/schemas/ConvJoinedEvent"
+    event.notifications.changed:
+      summary: The user changed their default notification level for groups.
+      payload:
+        $ref: "#/components/schemas/NotificationsChangedEvent"
+    event.thread.followed:
+      summary: The user called `thread.follow` or `thread.unfollow`.
+      description: This event may be lost. `thread.info` returns the current state.
+      payload:
+        $ref: "#/components/schemas/ThreadFollowedEvent"
   schemas:
     About:
       type: string
@@ -3121,7 +3316,7 @@ components:
       description: The file id of an avatar image. In a command or in `conv.updated`, an empty string removes the avatar.
     Ban:
       type: object
-      description: A banned user, who cannot rejoin the group unless an admin adds them.
+      description: A banned user, who cannot rejoin the group until an admin adds them or lifts the ban.
       required:
         - user
       properties:
@@ -3322,6 +3517,7 @@ components:
         - $ref: "#/components/schemas/MsgAppendCommand"
         - $ref: "#/components/schemas/MsgCloseCommand"
         - $ref: "#/components/schemas/MsgActCommand"
+        - $ref: "#/components/schemas/MsgVotesCommand"
         - $ref: "#/components/schemas/ConvCreateCommand"
         - $ref: "#/components/schemas/ConvAddCommand"
         - $ref: "#/components/schemas/ConvRemoveCommand"
@@ -3333,6 +3529,7 @@ components:
         - $ref: "#/components/schemas/ConvMembersCommand"
         - $ref: "#/components/schemas/ConvMuteCommand"
         - $ref: "#/components/schemas/ConvBansCommand"
+        - $ref: "#/components/schemas/ConvUnbanCommand"
         - $ref: "#/components/schemas/PresenceSetCommand"
         - $ref: "#/components/schemas/PresenceWatchCommand"
         - $ref: "#/components/schemas/PresenceUnwatchCommand"
@@ -3383,6 +3580,10 @@ components:
         - $ref: "#/components/schemas/EventListCommand"
         - $ref: "#/components/schemas/MsgImportCommand"
         - $ref: "#/components/schemas/LinkPreviewCommand"
+        - $ref: "#/components/schemas/ThreadFollowCommand"
+        - $ref: "#/components/schemas/ThreadUnfollowCommand"
+        - $ref: "#/components/schemas/ThreadInfoCommand"
+        - $ref: "#/components/schemas/ThreadListCommand"
     ContactAddCommand:
       type: object
       description: Adds a contact.
@@ -4104,7 +4305,13 @@ components:
         conv:
           $ref: "#/components/schemas/ConvId"
         level:
-          $ref: "#/components/schemas/NotifyLevel"
+          type: string
+          enum:
+            - all
+            - mentions
+            - nothing
+            - default
+          description: Which messages trigger a notification. `default` selects the caller's `group_level` in a group, and `all` in a direct conversation.
         until:
           type: integer
           minimum: 1704067200000
@@ -4173,6 +4380,10 @@ components:
           $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
+        notify_all:
+          type: boolean
+          const: true
+          description: True if the user chose `all` as this group's permanent level. Otherwise the user's `group_level` applies in place of a permanent `all`.
         unread_from:
           $ref: "#/components/schemas/Seq"
         unread:
@@ -4289,6 +4500,35 @@ components:
           $ref: "#/components/schemas/Cursor"
         conv:
           $ref: "#/components/schemas/ConvId"
+    ConvUnbanCommand:
+      type: object
+      description: Lifts a user's ban from a group, without adding the user.
+      required:
+        - op
+        - conv
+        - user
+      properties:
+        op:
+          type: string
+          const: conv.unban
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        user:
+          $ref: "#/components/schemas/UserId"
+    ConvUnbanReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Empty"
     ConvUpdateCommand:
       type: object
       description: Updates a group.
@@ -4542,6 +4782,10 @@ components:
           $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
+        notify_all:
+          type: boolean
+          const: true
+          description: True if the user chose `all` as this group's permanent level. Otherwise the user's `group_level` applies in place of a permanent `all`.
         unread_from:
           $ref: "#/components/schemas/Seq"
           description: The seq of the first message that the caller marked as unread with `mark.unread`.
@@ -4881,6 +5125,8 @@ components:
         - $ref: "#/components/schemas/ConvExpiredEvent"
         - $ref: "#/components/schemas/MsgAppendedEvent"
         - $ref: "#/components/schemas/ConvJoinedEvent"
+        - $ref: "#/components/schemas/NotificationsChangedEvent"
+        - $ref: "#/components/schemas/ThreadFollowedEvent"
     EventListCommand:
       type: object
       description: Lists events from the event feed.
@@ -5393,6 +5639,9 @@ components:
           items:
             $ref: "#/components/schemas/ConvId"
           description: The groups that new users join automatically. Present only if the user has the `find` permission.
+        group_level:
+          $ref: "#/components/schemas/NotifyLevel"
+          description: The user's default notification level for groups. Omitted if `all`.
         uploads:
           $ref: "#/components/schemas/UploadTerms"
         search:
@@ -6208,7 +6457,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message, or set `in_thread`.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -6223,7 +6472,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The thread's participants at the time of this reply. Present only with `thread_only`.
+          description: Up to 100 users who follow the thread or are mentioned in this reply. Present only if the reply was sent with `thread_only` or `in_thread`.
         replies:
           type: integer
           minimum: 1
@@ -6250,6 +6499,40 @@ components:
                     - reactions
                 - required:
                     - pinned
+    ListedThread:
+      type: object
+      description: A thread in the response to `thread.list`.
+      required:
+        - conv
+        - thread
+        - following
+        - read
+        - unread
+      properties:
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: The seq of the thread's root message.
+        following:
+          type: boolean
+        read:
+          $ref: "#/components/schemas/Head"
+          description: The caller's read position in the thread.
+        unread:
+          type: integer
+          minimum: 0
+          description: The number of unread replies.
+        mention:
+          type: boolean
+          const: true
+          description: True if one of the thread's `unread_replies` mentions the caller.
+        root:
+          $ref: "#/components/schemas/Message"
+          description: The root message. Omitted if it has expired or is hidden from the caller.
+        last:
+          $ref: "#/components/schemas/Message"
+          description: The newest reply.
     MarkDeliveredCommand:
       type: object
       description: Sends a delivery receipt, which advances the caller's delivery position.
@@ -6533,7 +6816,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message, or set `in_thread`.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -6548,7 +6831,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The thread's participants at the time of this reply. Present only with `thread_only`.
+          description: Up to 100 users who follow the thread or are mentioned in this reply. Present only if the reply was sent with `thread_only` or `in_thread`.
         replies:
           type: integer
           minimum: 1
@@ -6806,7 +7089,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message, or set `in_thread`.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -6821,7 +7104,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The thread's participants at the time of this reply. Present only with `thread_only`.
+          description: Up to 100 users who follow the thread or are mentioned in this reply. Present only if the reply was sent with `thread_only` or `in_thread`.
         replies:
           type: integer
           minimum: 1
@@ -7195,7 +7478,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message, or set `in_thread`.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -7210,7 +7493,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The thread's participants at the time of this reply. Present only with `thread_only`.
+          description: Up to 100 users who follow the thread or are mentioned in this reply. Present only if the reply was sent with `thread_only` or `in_thread`.
         replies:
           type: integer
           minimum: 1
@@ -7878,7 +8161,11 @@ components:
         thread_only:
           type: boolean
           default: false
-          description: If true, the reply appears only in its thread, and counts as unread only for the thread's participants.
+          description: If true, the reply appears only in its thread, and counts as unread only for the thread's followers.
+        in_thread:
+          type: boolean
+          default: false
+          description: If true, the reply addresses the thread's followers, and does not mention the author of `reply_to`.
         files:
           type: array
           maxItems: 10
@@ -7923,6 +8210,48 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Ack"
+    MsgVotesCommand:
+      type: object
+      description: Lists the votes in a poll, ordered by user id.
+      required:
+        - op
+        - conv
+        - seq
+      properties:
+        op:
+          type: string
+          const: msg.votes
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        seq:
+          $ref: "#/components/schemas/Seq"
+        action:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: Returns only the votes for the button with this `id`.
+        after:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "The pagination cursor: the `next` value from the previous page."
+        limit:
+          $ref: "#/components/schemas/Limit"
+    MsgVotesReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/VotePage"
     MuteEnd:
       type: integer
       minimum: 0
@@ -7956,10 +8285,27 @@ components:
           type: boolean
           const: true
           description: If true, notifications omit the message text.
+        group_level:
+          $ref: "#/components/schemas/NotifyLevel"
+          description: The user's default notification level for groups. Omitted if `all`.
         paused:
           type: boolean
           const: true
           description: True if notifications are currently paused by quiet hours or the `busy` status.
+    NotificationsChangedEvent:
+      type: object
+      description: The user changed their default notification level for groups.
+      required:
+        - ev
+        - group_level
+      properties:
+        ev:
+          type: string
+          const: notifications.changed
+        cursor:
+          $ref: "#/components/schemas/Cursor"
+        group_level:
+          $ref: "#/components/schemas/NotifyLevel"
     NotificationsGetCommand:
       type: object
       description: Retrieves the caller's notification settings.
@@ -8000,6 +8346,9 @@ components:
           type: boolean
           default: false
           description: If true, notifications omit the message text.
+        group_level:
+          $ref: "#/components/schemas/NotifyLevel"
+          description: The default notification level for groups. Unchanged if omitted.
       required:
         - op
     NotificationsSetReply:
@@ -9250,6 +9599,10 @@ components:
           $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
+        notify_all:
+          type: boolean
+          const: true
+          description: True if the user chose `all` as this group's permanent level. Otherwise the user's `group_level` applies in place of a permanent `all`.
         unread_from:
           $ref: "#/components/schemas/Seq"
           description: The seq of the first message that the caller marked as unread with `mark.unread`.
@@ -9358,6 +9711,190 @@ components:
               anyOf:
                 - required:
                     - peer
+    Thread:
+      type: object
+      description: The caller's state in a thread.
+      required:
+        - conv
+        - thread
+        - following
+        - read
+        - unread
+      properties:
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: The seq of the thread's root message.
+        following:
+          type: boolean
+        read:
+          $ref: "#/components/schemas/Head"
+          description: The caller's read position in the thread.
+        unread:
+          type: integer
+          minimum: 0
+          description: The number of unread replies.
+        mention:
+          type: boolean
+          const: true
+          description: True if one of the thread's `unread_replies` mentions the caller.
+    ThreadFollowCommand:
+      type: object
+      description: Follows a thread, so that later replies are unread for the caller.
+      required:
+        - op
+        - conv
+        - thread
+      properties:
+        op:
+          type: string
+          const: thread.follow
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: The seq of the thread's root message.
+    ThreadFollowReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Empty"
+    ThreadFollowedEvent:
+      type: object
+      description: The user called `thread.follow` or `thread.unfollow`.
+      required:
+        - ev
+        - conv
+        - thread
+        - following
+      properties:
+        ev:
+          type: string
+          const: thread.followed
+        cursor:
+          $ref: "#/components/schemas/Cursor"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        thread:
+          $ref: "#/components/schemas/Seq"
+        following:
+          type: boolean
+    ThreadInfoCommand:
+      type: object
+      description: Returns whether the caller follows a thread, and the read position in it.
+      required:
+        - op
+        - conv
+        - thread
+      properties:
+        op:
+          type: string
+          const: thread.info
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: The seq of the thread's root message.
+    ThreadInfoReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Thread"
+    ThreadListCommand:
+      type: object
+      description: Lists the caller's followed threads in all conversations.
+      properties:
+        op:
+          type: string
+          const: thread.list
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        before:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "The pagination cursor: the `next` value from the previous page."
+        limit:
+          $ref: "#/components/schemas/Limit"
+          description: The maximum number of results per page. Defaults to 20.
+      required:
+        - op
+    ThreadListReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/ThreadPage"
+    ThreadPage:
+      type: object
+      description: The response to `thread.list`.
+      required:
+        - threads
+      properties:
+        threads:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/ListedThread"
+          description: Unread threads first, and then by latest activity.
+        next:
+          type: string
+          description: The cursor for the next page, to pass as `before`. Omitted on the last page.
+    ThreadUnfollowCommand:
+      type: object
+      description: Unfollows a thread, and clears its unread replies.
+      required:
+        - op
+        - conv
+        - thread
+      properties:
+        op:
+          type: string
+          const: thread.unfollow
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: The seq of the thread's root message.
+    ThreadUnfollowReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Empty"
     Time:
       type: integer
       minimum: 1704067200000
@@ -9497,7 +10034,7 @@ components:
           $ref: "#/components/schemas/Empty"
     UnreadReply:
       type: object
-      description: An unread reply in a thread that the caller participates in.
+      description: An unread reply in a thread that the caller follows or is mentioned in.
       required:
         - thread
         - seq
@@ -9516,6 +10053,10 @@ components:
           type: boolean
           const: true
           description: True if the reply mentions the caller.
+        omitted:
+          type: integer
+          minimum: 0
+          description: The number of the thread's unread replies that do not fit in the list. Present only on the thread's first listed reply.
     UploadPage:
       type: object
       description: The response to `file.list`.
@@ -10067,6 +10608,30 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Token"
+    Vote:
+      type: object
+      description: A user's current vote in a poll.
+      required:
+        - user
+        - action
+      properties:
+        user:
+          $ref: "#/components/schemas/UserId"
+        action:
+          $ref: "#/components/schemas/ActionId"
+    VotePage:
+      type: object
+      description: The response to `msg.votes`.
+      required:
+        - votes
+      properties:
+        votes:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/Vote"
+        next:
+          $ref: "#/components/schemas/Next"
     WebhookEvents:
       type: object
       required:

@@ -4533,6 +4533,7 @@ components:
         - $ref: "#/components/schemas/MsgAppendCommand"
         - $ref: "#/components/schemas/MsgCloseCommand"
         - $ref: "#/components/schemas/MsgActCommand"
+        - $ref: "#/components/schemas/MsgVotesCommand"
         - $ref: "#/components/schemas/ConvCreateCommand"
         - $ref: "#/components/schemas/ConvAddCommand"
         - $ref: "#/components/schemas/ConvRemoveCommand"
@@ -4544,6 +4545,7 @@ components:
         - $ref: "#/components/schemas/ConvMembersCommand"
         - $ref: "#/components/schemas/ConvMuteCommand"
         - $ref: "#/components/schemas/ConvBansCommand"
+        - $ref: "#/components/schemas/ConvUnbanCommand"
         - $ref: "#/components/schemas/PresenceSetCommand"
         - $ref: "#/components/schemas/ContactAddCommand"
         - $ref: "#/components/schemas/ContactRemoveCommand"
@@ -4592,6 +4594,10 @@ components:
         - $ref: "#/components/schemas/EventListCommand"
         - $ref: "#/components/schemas/MsgImportCommand"
         - $ref: "#/components/schemas/LinkPreviewCommand"
+        - $ref: "#/components/schemas/ThreadFollowCommand"
+        - $ref: "#/components/schemas/ThreadUnfollowCommand"
+        - $ref: "#/components/schemas/ThreadInfoCommand"
+        - $ref: "#/components/schemas/ThreadListCommand"
       discriminator:
         propertyName: op
         mapping:
@@ -4615,6 +4621,7 @@ components:
           msg.append: "#/components/schemas/MsgAppendCommand"
           msg.close: "#/components/schemas/MsgCloseCommand"
           msg.act: "#/components/schemas/MsgActCommand"
+          msg.votes: "#/components/schemas/MsgVotesCommand"
           conv.create: "#/components/schemas/ConvCreateCommand"
           conv.add: "#/components/schemas/ConvAddCommand"
           conv.remove: "#/components/schemas/ConvRemoveCommand"
@@ -4626,6 +4633,7 @@ components:
           conv.members: "#/components/schemas/ConvMembersCommand"
           conv.mute: "#/components/schemas/ConvMuteCommand"
           conv.bans: "#/components/schemas/ConvBansCommand"
+          conv.unban: "#/components/schemas/ConvUnbanCommand"
           presence.set: "#/components/schemas/PresenceSetCommand"
           contact.add: "#/components/schemas/ContactAddCommand"
           contact.remove: "#/components/schemas/ContactRemoveCommand"
@@ -4674,6 +4682,10 @@ components:
           event.list: "#/components/schemas/EventListCommand"
           msg.import: "#/components/schemas/MsgImportCommand"
           link.preview: "#/components/schemas/LinkPreviewCommand"
+          thread.follow: "#/components/schemas/ThreadFollowCommand"
+          thread.unfollow: "#/components/schemas/ThreadUnfollowCommand"
+          thread.info: "#/components/schemas/ThreadInfoCommand"
+          thread.list: "#/components/schemas/ThreadListCommand"
     Commands:
       description: One command, or an array of them.
       oneOf:
@@ -5225,7 +5237,13 @@ components:
         conv:
           $ref: "#/components/schemas/ConvId"
         level:
-          $ref: "#/components/schemas/NotifyLevel"
+          type: string
+          enum:
+            - all
+            - mentions
+            - nothing
+            - default
+          description: Which messages trigger a notification. `default` selects the caller's `group_level` in a group, and `all` in a direct conversation.
         until:
           type: integer
           minimum: 1704067200000
@@ -5275,6 +5293,9 @@ components:
           $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
+        notify_all:
+          type: boolean
+          description: True if the user chose `all` as this group's permanent level. Otherwise the user's `group_level` applies in place of a permanent `all`.
         unread_from:
           $ref: "#/components/schemas/Seq"
         unread:
@@ -5372,6 +5393,25 @@ components:
           $ref: "#/components/schemas/Cursor"
         conv:
           $ref: "#/components/schemas/ConvId"
+    ConvUnbanCommand:
+      type: object
+      description: Lifts a user's ban from a group, without adding the user.
+      required:
+        - op
+        - conv
+        - user
+      properties:
+        op:
+          type: string
+          const: conv.unban
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        user:
+          $ref: "#/components/schemas/UserId"
     ConvUpdateCommand:
       type: object
       description: Updates a group.
@@ -5527,6 +5567,9 @@ components:
           $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
+        notify_all:
+          type: boolean
+          description: True if the user chose `all` as this group's permanent level. Otherwise the user's `group_level` applies in place of a permanent `all`.
         unread_from:
           $ref: "#/components/schemas/Seq"
           description: The seq of the first message that the caller marked as unread with `mark.unread`.
@@ -5898,7 +5941,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message, or set `in_thread`.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -5913,7 +5956,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The thread's participants at the time of this reply. Present only with `thread_only`.
+          description: Up to 100 users who follow the thread or are mentioned in this reply. Present only if the reply was sent with `thread_only` or `in_thread`.
         replies:
           type: integer
           minimum: 1
@@ -6123,6 +6166,8 @@ components:
         - $ref: "#/components/schemas/ConvExpiredEvent"
         - $ref: "#/components/schemas/MsgAppendedEvent"
         - $ref: "#/components/schemas/ConvJoinedEvent"
+        - $ref: "#/components/schemas/NotificationsChangedEvent"
+        - $ref: "#/components/schemas/ThreadFollowedEvent"
       discriminator:
         propertyName: ev
         mapping:
@@ -6155,6 +6200,8 @@ components:
           conv.expired: "#/components/schemas/ConvExpiredEvent"
           msg.appended: "#/components/schemas/MsgAppendedEvent"
           conv.joined: "#/components/schemas/ConvJoinedEvent"
+          notifications.changed: "#/components/schemas/NotificationsChangedEvent"
+          thread.followed: "#/components/schemas/ThreadFollowedEvent"
     EventListCommand:
       type: object
       description: Lists events from the event feed.
@@ -7363,7 +7410,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message, or set `in_thread`.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -7378,7 +7425,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The thread's participants at the time of this reply. Present only with `thread_only`.
+          description: Up to 100 users who follow the thread or are mentioned in this reply. Present only if the reply was sent with `thread_only` or `in_thread`.
         replies:
           type: integer
           minimum: 1
@@ -7661,7 +7708,7 @@ components:
           $ref: "#/components/schemas/Seq"
         reply_to_user:
           $ref: "#/components/schemas/UserId"
-          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message.
+          description: The author of the `reply_to` message. The reply counts as a mention of that user. Omitted if the sender replied to their own message, or set `in_thread`.
         thread:
           $ref: "#/components/schemas/Seq"
           description: The seq of the thread's root message.
@@ -7676,7 +7723,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The thread's participants at the time of this reply. Present only with `thread_only`.
+          description: Up to 100 users who follow the thread or are mentioned in this reply. Present only if the reply was sent with `thread_only` or `in_thread`.
         replies:
           type: integer
           minimum: 1
@@ -8210,7 +8257,11 @@ components:
         thread_only:
           type: boolean
           default: false
-          description: If true, the reply appears only in its thread, and counts as unread only for the thread's participants.
+          description: If true, the reply appears only in its thread, and counts as unread only for the thread's followers.
+        in_thread:
+          type: boolean
+          default: false
+          description: If true, the reply addresses the thread's followers, and does not mention the author of `reply_to`.
         files:
           type: array
           maxItems: 10
@@ -8245,6 +8296,38 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
           description: The users who may click a button. Defaults to all members.
+    MsgVotesCommand:
+      type: object
+      description: Lists the votes in a poll, ordered by user id.
+      required:
+        - op
+        - conv
+        - seq
+      properties:
+        op:
+          type: string
+          const: msg.votes
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        seq:
+          $ref: "#/components/schemas/Seq"
+        action:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: Returns only the votes for the button with this `id`.
+        after:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "The pagination cursor: the `next` value from the previous page."
+        limit:
+          $ref: "#/components/schemas/Limit"
     MuteEnd:
       type: integer
       minimum: 0
@@ -8431,6 +8514,20 @@ components:
           items:
             type: string
           description: The node URLs. Empty unless the request was sent to this node's own `--client-url`.
+    NotificationsChangedEvent:
+      type: object
+      description: The user changed their default notification level for groups.
+      required:
+        - ev
+        - group_level
+      properties:
+        ev:
+          type: string
+          const: notifications.changed
+        cursor:
+          $ref: "#/components/schemas/Cursor"
+        group_level:
+          $ref: "#/components/schemas/NotifyLevel"
     NotificationsGetCommand:
       type: object
       description: Retrieves the caller's notification settings.
@@ -8461,6 +8558,9 @@ components:
           type: boolean
           default: false
           description: If true, notifications omit the message text.
+        group_level:
+          $ref: "#/components/schemas/NotifyLevel"
+          description: The default notification level for groups. Unchanged if omitted.
       required:
         - op
     Notify:
@@ -8932,7 +9032,7 @@ components:
           maxItems: 16
           items:
             $ref: "#/components/schemas/SettingFile"
-          description: The files that `value` refers to, in order of appearance.
+          description: The files that `value` refers to, in order of appearance. To keep a stored file, omit it here and give `STORED` as its path, as in `secret=STORED`. The `issuer` must be unchanged.
         confirm:
           type: boolean
           default: false
@@ -9456,7 +9556,11 @@ components:
         thread_only:
           type: boolean
           default: false
-          description: If true, the reply appears only in its thread, and counts as unread only for the thread's participants.
+          description: If true, the reply appears only in its thread, and counts as unread only for the thread's followers.
+        in_thread:
+          type: boolean
+          default: false
+          description: If true, the reply addresses the thread's followers, and does not mention the author of `reply_to`.
         files:
           type: array
           maxItems: 10
@@ -9583,6 +9687,110 @@ components:
         problem:
           type: string
           description: Why this node cannot use the setting's value.
+        form:
+          $ref: "#/components/schemas/SettingForm"
+          description: Absent if the node runs 1.0.0.
+        upgrade_pending:
+          type: boolean
+          description: True if the setting cannot be changed until the cluster upgrade is finished.
+    SettingChoice:
+      type: object
+      description: A setting's value and its label.
+      required:
+        - value
+        - label
+      properties:
+        value:
+          type: string
+        label:
+          type: string
+    SettingControl:
+      type: object
+      description: The form control that edits a setting.
+      required:
+        - kind
+        - choices
+        - units
+        - fields
+      properties:
+        kind:
+          type: string
+          enum:
+            - text
+            - switch
+            - choice
+            - checklist
+            - number
+            - duration
+            - size
+            - list
+            - groups
+            - records
+            - secret
+            - file
+        choices:
+          type: array
+          items:
+            $ref: "#/components/schemas/SettingChoice"
+          description: The allowed values. For a numeric setting, the values with a special meaning, such as `forever`.
+        units:
+          type: array
+          items:
+            $ref: "#/components/schemas/SettingUnit"
+          description: The units, largest first.
+        min:
+          type: integer
+          minimum: 0
+          description: The minimum. Durations are in seconds.
+          format: int64
+        max:
+          type: integer
+          minimum: 0
+          description: The maximum, or the maximum number of items.
+          format: int64
+        fields:
+          type: array
+          items:
+            $ref: "#/components/schemas/SettingField"
+    SettingField:
+      type: object
+      description: A `name=value` field of a structured setting.
+      required:
+        - name
+        - label
+        - use
+        - kind
+      properties:
+        name:
+          type: string
+        label:
+          type: string
+        use:
+          type: string
+          enum:
+            - required
+            - alternative
+            - optional
+            - advanced
+          description: A record needs exactly one of its `alternative` fields. An `advanced` field is optional and rarely needed.
+        kind:
+          type: string
+          enum:
+            - text
+            - switch
+            - choice
+            - checklist
+            - number
+            - duration
+            - size
+            - list
+            - groups
+            - records
+            - secret
+            - file
+          description: The content of a `secret` or `file` is sent in `files`.
+        default:
+          type: string
     SettingFile:
       type: object
       description: The content of a file that a setting refers to.
@@ -9593,6 +9801,37 @@ components:
           type: string
           minLength: 1
           maxLength: 131072
+    SettingForm:
+      type: object
+      description: How a form presents a setting, in English.
+      required:
+        - section
+        - label
+        - description
+        - control
+      properties:
+        section:
+          type: string
+        label:
+          type: string
+        description:
+          type: string
+        control:
+          $ref: "#/components/schemas/SettingControl"
+    SettingUnit:
+      type: object
+      description: A unit in which a numeric setting can be given.
+      required:
+        - suffix
+        - factor
+      properties:
+        suffix:
+          type: string
+        factor:
+          type: integer
+          minimum: 0
+          description: The size of the unit in seconds or bytes.
+          format: int64
     Settings:
       type: object
       description: The current cluster-wide settings.
@@ -9840,6 +10079,9 @@ components:
           $ref: "#/components/schemas/Draft"
         notify:
           $ref: "#/components/schemas/Notify"
+        notify_all:
+          type: boolean
+          description: True if the user chose `all` as this group's permanent level. Otherwise the user's `group_level` applies in place of a permanent `all`.
         unread_from:
           $ref: "#/components/schemas/Seq"
           description: The seq of the first message that the caller marked as unread with `mark.unread`.
@@ -9912,6 +10154,107 @@ components:
         marks_changed:
           type: boolean
           description: True if members' read or delivery positions changed since the cursor. Call `conv.members` to refresh them.
+    ThreadFollowCommand:
+      type: object
+      description: Follows a thread, so that later replies are unread for the caller.
+      required:
+        - op
+        - conv
+        - thread
+      properties:
+        op:
+          type: string
+          const: thread.follow
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: The seq of the thread's root message.
+    ThreadFollowedEvent:
+      type: object
+      description: The user called `thread.follow` or `thread.unfollow`.
+      required:
+        - ev
+        - conv
+        - thread
+        - following
+      properties:
+        ev:
+          type: string
+          const: thread.followed
+        cursor:
+          $ref: "#/components/schemas/Cursor"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        thread:
+          $ref: "#/components/schemas/Seq"
+        following:
+          type: boolean
+    ThreadInfoCommand:
+      type: object
+      description: Returns whether the caller follows a thread, and the read position in it.
+      required:
+        - op
+        - conv
+        - thread
+      properties:
+        op:
+          type: string
+          const: thread.info
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: The seq of the thread's root message.
+    ThreadListCommand:
+      type: object
+      description: Lists the caller's followed threads in all conversations.
+      properties:
+        op:
+          type: string
+          const: thread.list
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        before:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "The pagination cursor: the `next` value from the previous page."
+        limit:
+          $ref: "#/components/schemas/Limit"
+          description: The maximum number of results per page. Defaults to 20.
+      required:
+        - op
+    ThreadUnfollowCommand:
+      type: object
+      description: Unfollows a thread, and clears its unread replies.
+      required:
+        - op
+        - conv
+        - thread
+      properties:
+        op:
+          type: string
+          const: thread.unfollow
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        thread:
+          $ref: "#/components/schemas/Seq"
+          description: The seq of the thread's root message.
     Time:
       type: integer
       minimum: 1704067200000
@@ -10040,7 +10383,7 @@ components:
           type: boolean
     UnreadReply:
       type: object
-      description: An unread reply in a thread that the caller participates in.
+      description: An unread reply in a thread that the caller follows or is mentioned in.
       required:
         - thread
         - seq
@@ -10058,6 +10401,11 @@ components:
         mention:
           type: boolean
           description: True if the reply mentions the caller.
+        omitted:
+          type: integer
+          minimum: 0
+          description: The number of the thread's unread replies that do not fit in the list. Present only on the thread's first listed reply.
+          format: int64
     UploadedFile:
       type: object
       description: A file attached to a message.

@@ -7,10 +7,11 @@ import { randomId } from "./timers.js";
 
 /** Paginated commands. The server allows only a few of them in flight at a time. */
 export const PAGE_OPS = new Set([
-  "sync", "msg.history", "msg.get", "conv.pins", "conv.list", "conv.members",
-  "conv.bans", "contact.list", "block.list", "profile.get", "user.search",
-  "group.list", "msg.search", "mention.list", "file.list", "file.link",
-  "invite.list", "report.list", "report.count", "user.list", "event.list"]);
+  "sync", "msg.history", "msg.get", "conv.pins", "msg.votes", "conv.list",
+  "conv.members", "conv.bans", "contact.list", "block.list", "profile.get",
+  "user.search", "group.list", "msg.search", "mention.list", "file.list",
+  "file.link", "invite.list", "report.list", "report.count", "user.list",
+  "event.list", "thread.list"]);
 
 /** The idempotency key is the same for all attempts. */
 const withCid = options => ({ ...options, cid: options.cid ?? randomId() });
@@ -27,7 +28,7 @@ export class Commands {
 
   async setNotifications(options = {}) {
     return this._write("notifications.set", {},
-      checkedOptions(options, "quiet_hours", "hide_text"));
+      checkedOptions(options, "quiet_hours", "hide_text", "group_level"));
   }
 
   async registerPush(options = {}) {
@@ -46,7 +47,7 @@ export class Commands {
 
   async send(conv, body, options = {}) {
     return this._write("msg.send", { conv, body },
-      withCid(checkedOptions(options, "cid", "mentions", "mentions_all", "from", "reply_to", "reply_to_id", "thread_only", "files", "link_preview", "stream", "actions", "once", "for")));
+      withCid(checkedOptions(options, "cid", "mentions", "mentions_all", "from", "reply_to", "reply_to_id", "thread_only", "in_thread", "files", "link_preview", "stream", "actions", "once", "for")));
   }
 
   async edit(conv, seq, body, options = {}) {
@@ -111,6 +112,11 @@ export class Commands {
       withCid(checkedOptions(options, "id", "cid", "edited")));
   }
 
+  async votes(conv, seq, options = {}) {
+    return this._read("msg.votes", { conv, seq },
+      checkedOptions(options, "action", "after", "limit"));
+  }
+
   async create(options = {}) {
     return this._write("conv.create", {},
       withCid(checkedOptions(options, "kind", "members", "title", "topic", "open", "cid", "data")));
@@ -162,6 +168,10 @@ export class Commands {
   async bans(conv, options = {}) {
     return this._read("conv.bans", { conv },
       checkedOptions(options, "after", "limit"));
+  }
+
+  async unban(conv, user) {
+    return this._write("conv.unban", { conv, user });
   }
 
   async setStatus(status) {
@@ -374,5 +384,22 @@ export class Commands {
   async previewLink(conv, url, options = {}) {
     return this._read("link.preview", { conv, url },
       withCid(checkedOptions(options, "cid")));
+  }
+
+  async followThread(conv, thread) {
+    return this._write("thread.follow", { conv, thread });
+  }
+
+  async unfollowThread(conv, thread) {
+    return this._write("thread.unfollow", { conv, thread });
+  }
+
+  async getThread(conv, thread) {
+    return this._read("thread.info", { conv, thread });
+  }
+
+  async listThreads(options = {}) {
+    return this._read("thread.list", {},
+      checkedOptions(options, "before", "limit"));
   }
 }

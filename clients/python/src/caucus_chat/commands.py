@@ -10,10 +10,11 @@ from .checks import author_field, checked_list, given, scope
 from .sender import Sender, cid_or_new
 
 PAGE_OPS = {
-    "sync", "msg.history", "msg.get", "conv.pins", "conv.list", "conv.members",
-    "conv.bans", "contact.list", "block.list", "profile.get", "user.search",
-    "group.list", "msg.search", "mention.list", "file.list", "file.link",
-    "invite.list", "report.list", "report.count", "user.list", "event.list"}
+    "sync", "msg.history", "msg.get", "conv.pins", "msg.votes", "conv.list",
+    "conv.members", "conv.bans", "contact.list", "block.list", "profile.get",
+    "user.search", "group.list", "msg.search", "mention.list", "file.list",
+    "file.link", "invite.list", "report.list", "report.count", "user.list",
+    "event.list", "thread.list"}
 """Paginated commands. The server allows only a few of them in flight at a time."""
 
 
@@ -59,16 +60,20 @@ class Commands(Sender):
         *,
         quiet_hours: types.QuietHours | None = None,
         hide_text: bool | None = None,
+        group_level: types.NotifyLevel | None = None,
     ) -> types.Empty:
         """Replaces the caller's notification settings.
 
-        The settings apply to all devices. Omitting a field turns that setting off.
+        The settings apply to all devices. Omitting a field turns that setting off, except
+        for `group_level`.
 
         `quiet_hours`: A daily period during which notifications are deferred.
-        `hide_text`: If true, notifications omit the message text."""
+        `hide_text`: If true, notifications omit the message text.
+        `group_level`: The default notification level for groups. Unchanged if omitted."""
         return cast(types.Empty, await self._persist("notifications.set", **{
             **given(quiet_hours=quiet_hours),
             **given(hide_text=hide_text),
+            **given(group_level=group_level),
         }))
 
     async def register_push(
@@ -155,6 +160,7 @@ class Commands(Sender):
         reply_to: int | None = None,
         reply_to_id: str | None = None,
         thread_only: bool | None = None,
+        in_thread: bool | None = None,
         files: Iterable[types.FileRef] | None = None,
         link_preview: str | None = None,
         stream: bool | None = None,
@@ -187,7 +193,9 @@ class Commands(Sender):
         `reply_to_id`: The expected `id` of the referenced message. If the id differs, the
         command fails with `message_not_found`. Requires cluster version 4.
         `thread_only`: If true, the reply appears only in its thread, and counts as unread
-        only for the thread's participants.
+        only for the thread's followers.
+        `in_thread`: If true, the reply addresses the thread's followers, and does not
+        mention the author of `reply_to`.
         `files`: The files to attach. Each must be a completed upload to this conversation.
         `link_preview`: The `code` returned by `link.preview`. Ignored if `body.text` does
         not contain the URL, or if `stream` is set.
@@ -207,6 +215,7 @@ class Commands(Sender):
             **given(reply_to=reply_to),
             **given(reply_to_id=reply_to_id),
             **given(thread_only=thread_only),
+            **given(in_thread=in_thread),
             **given(files=None if files is None else checked_list(files, "files")),
             **given(link_preview=link_preview),
             **given(stream=stream),
@@ -547,6 +556,30 @@ class Commands(Sender):
             **given(edited=edited),
         }))
 
+    def votes(
+        self,
+        conv: str,
+        seq: int,
+        *,
+        action: str | None = None,
+    ) -> AsyncIterator[types.Vote]:
+        """Lists the votes in a poll, ordered by user id.
+
+        The list is empty unless `seq` refers to a poll that the caller can read. An
+        imported poll has vote counts, but no voters.
+
+        Paginates automatically, and yields each item.
+
+        `conv`: A conversation id. Clients must treat it as opaque.
+        `seq`: A sequence number: the position of a message or other stored event, such as
+        an edit, in its conversation.
+        `action`: Returns only the votes for the button with this `id`."""
+        return self._rows("msg.votes", "votes", **{
+            "conv": conv,
+            "seq": seq,
+            **given(action=action),
+        })
+
     async def create(
         self,
         *,
@@ -818,6 +851,22 @@ class Commands(Sender):
             "conv": conv,
         })
 
+    async def unban(
+        self,
+        conv: str,
+        user: str,
+    ) -> types.Empty:
+        """Lifts a user's ban from a group, without adding the user.
+
+        Also ends the banned user's timeout. Has no effect on a member.
+
+        `conv`: A conversation id. Clients must treat it as opaque.
+        `user`: A case-sensitive user id. `.` and `..` are not allowed."""
+        return cast(types.Empty, await self._persist("conv.unban", **{
+            "conv": conv,
+            "user": user,
+        }))
+
     async def set_status(
         self,
         status: types.OwnStatus,
@@ -921,14 +970,15 @@ class Commands(Sender):
     async def set_notify(
         self,
         conv: str,
-        level: types.NotifyLevel,
+        level: Literal["all", "mentions", "nothing", "default"],
         *,
         until: int | None = None,
     ) -> types.Empty:
         """Sets the caller's notification level for a conversation.
 
         `conv`: A conversation id. Clients must treat it as opaque.
-        `level`: Which messages trigger a notification for the user.
+        `level`: Which messages trigger a notification. `default` selects the caller's
+        `group_level` in a group, and `all` in a direct conversation.
         `until`: When the notification level expires, in Unix milliseconds."""
         return cast(types.Empty, await self._persist("conv.notify", **{
             "conv": conv,
@@ -1625,4 +1675,69 @@ class Commands(Sender):
             "conv": conv,
             "url": url,
             **given(cid=cid_or_new(cid)),
+        }))
+
+    async def follow_thread(
+        self,
+        conv: str,
+        thread: int,
+    ) -> types.Empty:
+        """Follows a thread, so that later replies are unread for the caller.
+
+        Fails with `message_not_found`: The message does not exist, or is a reply.
+        Fails with `too_large`: The thread has too many followers.
+
+        `conv`: A conversation id. Clients must treat it as opaque.
+        `thread`: The seq of the thread's root message."""
+        return cast(types.Empty, await self._persist("thread.follow", **{
+            "conv": conv,
+            "thread": thread,
+        }))
+
+    async def unfollow_thread(
+        self,
+        conv: str,
+        thread: int,
+    ) -> types.Empty:
+        """Unfollows a thread, and clears its unread replies.
+
+        The caller follows the thread again after replying in it, or after being mentioned
+        by name.
+
+        Fails with `message_not_found`: The message does not exist, or is a reply.
+
+        `conv`: A conversation id. Clients must treat it as opaque.
+        `thread`: The seq of the thread's root message."""
+        return cast(types.Empty, await self._persist("thread.unfollow", **{
+            "conv": conv,
+            "thread": thread,
+        }))
+
+    async def get_thread(
+        self,
+        conv: str,
+        thread: int,
+    ) -> types.Thread:
+        """Returns whether the caller follows a thread, and the read position in it.
+
+        `conv`: A conversation id. Clients must treat it as opaque.
+        `thread`: The seq of the thread's root message."""
+        return cast(types.Thread, await self._persist("thread.info", **{
+            "conv": conv,
+            "thread": thread,
+        }))
+
+    async def list_threads(
+        self,
+        *,
+        before: str | None = None,
+        limit: int | None = None,
+    ) -> types.ThreadPage:
+        """Lists the caller's followed threads in all conversations.
+
+        `before`: The pagination cursor: the `next` value from the previous page.
+        `limit`: The maximum number of results per page. Defaults to 20."""
+        return cast(types.ThreadPage, await self._persist("thread.list", **{
+            **given(before=before),
+            **given(limit=limit),
         }))

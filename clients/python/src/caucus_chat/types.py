@@ -172,11 +172,12 @@ lists and reports.
 `reply_to`: A sequence number: the position of a message or other stored event, such
 as an edit, in its conversation.
 `reply_to_user`: The author of the `reply_to` message. The reply counts as a mention
-of that user. Omitted if the sender replied to their own message.
+of that user. Omitted if the sender replied to their own message, or set
+`in_thread`.
 `thread`: The seq of the thread's root message.
 `thread_only`: If true, display the reply only in its thread.
-`participants`: The thread's participants at the time of this reply. Present only
-with `thread_only`.
+`participants`: Up to 100 users who follow the thread or are mentioned in this
+reply. Present only if the reply was sent with `thread_only` or `in_thread`.
 `author`: May be present in groups, so that members can display the message without
 `profile.get`. Not stored, and omitted from history and the event feed."""
 
@@ -815,8 +816,9 @@ UnreadReply = TypedDict("UnreadReply", {
     "from": str,
     "target": NotRequired[int],
     "mention": NotRequired[Literal[True]],
+    "omitted": NotRequired[int],
 })
-"""An unread reply in a thread that the caller participates in.
+"""An unread reply in a thread that the caller follows or is mentioned in.
 
 `thread`: A sequence number: the position of a message or other stored event, such
 as an edit, in its conversation.
@@ -825,7 +827,9 @@ an edit, in its conversation.
 `from`: A case-sensitive user id. `.` and `..` are not allowed.
 `target`: The seq of the edited reply. Present if an edit added the mention, in
 which case `seq` identifies that edit.
-`mention`: True if the reply mentions the caller."""
+`mention`: True if the reply mentions the caller.
+`omitted`: The number of the thread's unread replies that do not fit in the list.
+Present only on the thread's first listed reply."""
 
 ConvPreferencesEvent = TypedDict("ConvPreferencesEvent", {
     "ev": Literal["conv.preferences"],
@@ -834,6 +838,7 @@ ConvPreferencesEvent = TypedDict("ConvPreferencesEvent", {
     "folder": NotRequired[Folder],
     "draft": NotRequired[Draft],
     "notify": NotRequired[Notify],
+    "notify_all": NotRequired[Literal[True]],
     "unread_from": NotRequired[int],
     "unread": int,
     "unread_replies": NotRequired[list[UnreadReply]],
@@ -850,6 +855,8 @@ Defaults to `main`.
 `draft`: The user's unsent draft: any JSON object of at most 8 KiB.
 `notify`: A conversation's notification setting. `level` applies until the time
 `until`, and `then` applies afterwards.
+`notify_all`: True if the user chose `all` as this group's permanent level.
+Otherwise the user's `group_level` applies in place of a permanent `all`.
 `unread_from`: A sequence number: the position of a message or other stored event,
 such as an edit, in its conversation.
 `head`: A sequence number, or 0 for none."""
@@ -932,7 +939,33 @@ a cursor.
 `conv`: A conversation id. Clients must treat it as opaque.
 `from`: A case-sensitive user id. `.` and `..` are not allowed."""
 
-Event = Union[MessageEvent, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageActedEvent, MessageClosedEvent, MarkEvent, RightsChangedEvent, PresenceEvent, TypingEvent, ConvAddedEvent, HeadsEvent, ResyncEvent, GoawayEvent, ErrorEvent, ConvRemovedEvent, PresenceBatchEvent, UserChangedEvent, ConvPreferencesEvent, BlockEvent, ProfileEvent, ConvExpiredEvent, MsgAppendedEvent, ConvJoinedEvent]
+NotificationsChangedEvent = TypedDict("NotificationsChangedEvent", {
+    "ev": Literal["notifications.changed"],
+    "cursor": NotRequired[str],
+    "group_level": NotifyLevel,
+})
+"""The user changed their default notification level for groups.
+
+`cursor`: A position in the event feed. Only events delivered through the feed have
+a cursor.
+`group_level`: Which messages trigger a notification for the user."""
+
+ThreadFollowedEvent = TypedDict("ThreadFollowedEvent", {
+    "ev": Literal["thread.followed"],
+    "cursor": NotRequired[str],
+    "conv": str,
+    "thread": int,
+    "following": bool,
+})
+"""The user called `thread.follow` or `thread.unfollow`.
+
+`cursor`: A position in the event feed. Only events delivered through the feed have
+a cursor.
+`conv`: A conversation id. Clients must treat it as opaque.
+`thread`: A sequence number: the position of a message or other stored event, such
+as an edit, in its conversation."""
+
+Event = Union[MessageEvent, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageActedEvent, MessageClosedEvent, MarkEvent, RightsChangedEvent, PresenceEvent, TypingEvent, ConvAddedEvent, HeadsEvent, ResyncEvent, GoawayEvent, ErrorEvent, ConvRemovedEvent, PresenceBatchEvent, UserChangedEvent, ConvPreferencesEvent, BlockEvent, ProfileEvent, ConvExpiredEvent, MsgAppendedEvent, ConvJoinedEvent, NotificationsChangedEvent, ThreadFollowedEvent]
 """Any event. `ev` holds the event type."""
 
 OwnStatus = Literal["online", "away", "busy", "invisible"]
@@ -1119,6 +1152,7 @@ Hello = TypedDict("Hello", {
     "keep_messages_s": NotRequired[int],
     "server_name": NotRequired[str],
     "default_groups": NotRequired[list[str]],
+    "group_level": NotRequired[NotifyLevel],
     "uploads": NotRequired[UploadTerms],
     "search": NotRequired[Literal[True]],
     "operator": NotRequired[Literal[True]],
@@ -1148,6 +1182,7 @@ deleted. In `conv.update`, 0 removes the group's own retention period.
 `server_name`: A display name.
 `default_groups`: The groups that new users join automatically. Present only if the
 user has the `find` permission.
+`group_level`: The user's default notification level for groups. Omitted if `all`.
 `uploads`: The server's upload limits. If uploads are disabled, the `off` field
 gives the reason.
 `search`: True if message search (`msg.search`) is enabled.
@@ -1258,11 +1293,12 @@ lists and reports.
 `reply_to`: A sequence number: the position of a message or other stored event, such
 as an edit, in its conversation.
 `reply_to_user`: The author of the `reply_to` message. The reply counts as a mention
-of that user. Omitted if the sender replied to their own message.
+of that user. Omitted if the sender replied to their own message, or set
+`in_thread`.
 `thread`: The seq of the thread's root message.
 `thread_only`: If true, display the reply only in its thread.
-`participants`: The thread's participants at the time of this reply. Present only
-with `thread_only`."""
+`participants`: Up to 100 users who follow the thread or are mentioned in this
+reply. Present only if the reply was sent with `thread_only` or `in_thread`."""
 
 Entry = Union[Message, MessageEditedEvent, MessageDeletedEvent, MessageReactionEvent, MessagePinnedEvent, ConvMemberAddedEvent, ConvMemberRemovedEvent, ConvUpdatedEvent, ConvMemberMutedEvent, MessageActedEvent, MessageClosedEvent]
 """An item in a conversation's history (`messages`). An item without `ev` is a message
@@ -1289,6 +1325,7 @@ SyncRow = TypedDict("SyncRow", {
     "folder": NotRequired[Folder],
     "draft": NotRequired[Draft],
     "notify": NotRequired[Notify],
+    "notify_all": NotRequired[Literal[True]],
     "unread_from": NotRequired[int],
     "mentioned": NotRequired[list[Mention]],
     "unread_replies": NotRequired[list[UnreadReply]],
@@ -1339,6 +1376,8 @@ Defaults to `main`.
 `draft`: The user's unsent draft: any JSON object of at most 8 KiB.
 `notify`: A conversation's notification setting. `level` applies until the time
 `until`, and `then` applies afterwards.
+`notify_all`: True if the user chose `all` as this group's permanent level.
+Otherwise the user's `group_level` applies in place of a permanent `all`.
 `unread_from`: The seq of the first message that the caller marked as unread with
 `mark.unread`.
 `mentioned`: The latest unread mention from each of the last few users who mentioned
@@ -1399,12 +1438,14 @@ all conversations. Pass the most recent cursor to `sync`.
 NotificationSettings = TypedDict("NotificationSettings", {
     "quiet_hours": NotRequired[QuietHours],
     "hide_text": NotRequired[Literal[True]],
+    "group_level": NotRequired[NotifyLevel],
     "paused": NotRequired[Literal[True]],
 })
 """The response to `notifications.get`.
 
 `quiet_hours`: A daily period during which notifications are deferred.
 `hide_text`: If true, notifications omit the message text.
+`group_level`: The user's default notification level for groups. Omitted if `all`.
 `paused`: True if notifications are currently paused by quiet hours or the `busy`
 status."""
 
@@ -1494,6 +1535,24 @@ StreamClosed = TypedDict("StreamClosed", {
 `status`: The final status of a streamed message.
 `length`: The length of the text after this command, in UTF-8 bytes."""
 
+Vote = TypedDict("Vote", {
+    "user": str,
+    "action": str,
+})
+"""A user's current vote in a poll.
+
+`user`: A case-sensitive user id. `.` and `..` are not allowed.
+`action`: The `id` of a button. An empty string retracts the caller's vote in a
+poll."""
+
+VotePage = TypedDict("VotePage", {
+    "votes": list[Vote],
+    "next": NotRequired[str],
+})
+"""The response to `msg.votes`.
+
+`next`: The cursor for the next page, to pass as `after`. Omitted on the last page."""
+
 ConvCreated = TypedDict("ConvCreated", {
     "conv": str,
     "created": bool,
@@ -1523,6 +1582,7 @@ ConversationRow = TypedDict("ConversationRow", {
     "folder": NotRequired[Folder],
     "draft": NotRequired[Draft],
     "notify": NotRequired[Notify],
+    "notify_all": NotRequired[Literal[True]],
     "unread_from": NotRequired[int],
     "mentioned": NotRequired[list[Mention]],
     "unread_replies": NotRequired[list[UnreadReply]],
@@ -1564,6 +1624,8 @@ Defaults to `main`.
 `draft`: The user's unsent draft: any JSON object of at most 8 KiB.
 `notify`: A conversation's notification setting. `level` applies until the time
 `until`, and `then` applies afterwards.
+`notify_all`: True if the user chose `all` as this group's permanent level.
+Otherwise the user's `group_level` applies in place of a permanent `all`.
 `unread_from`: The seq of the first message that the caller marked as unread with
 `mark.unread`.
 `mentioned`: The latest unread mention from each of the last few users who mentioned
@@ -1643,7 +1705,8 @@ Ban = TypedDict("Ban", {
     "removed": NotRequired[Literal[True]],
     "muted_until": NotRequired[int],
 })
-"""A banned user, who cannot rejoin the group unless an admin adds them.
+"""A banned user, who cannot rejoin the group until an admin adds them or lifts the
+ban.
 
 `user`: A case-sensitive user id. `.` and `..` are not allowed.
 `removed`: True if an admin removed the user from the group. The user then stays
@@ -1821,11 +1884,12 @@ lists and reports.
 `reply_to`: A sequence number: the position of a message or other stored event, such
 as an edit, in its conversation.
 `reply_to_user`: The author of the `reply_to` message. The reply counts as a mention
-of that user. Omitted if the sender replied to their own message.
+of that user. Omitted if the sender replied to their own message, or set
+`in_thread`.
 `thread`: The seq of the thread's root message.
 `thread_only`: If true, display the reply only in its thread.
-`participants`: The thread's participants at the time of this reply. Present only
-with `thread_only`.
+`participants`: Up to 100 users who follow the thread or are mentioned in this
+reply. Present only if the reply was sent with `thread_only` or `in_thread`.
 `matches`: The positions of up to 32 matches. A search without `text` has none."""
 
 MatchPage = TypedDict("MatchPage", {
@@ -1912,11 +1976,12 @@ lists and reports.
 `reply_to`: A sequence number: the position of a message or other stored event, such
 as an edit, in its conversation.
 `reply_to_user`: The author of the `reply_to` message. The reply counts as a mention
-of that user. Omitted if the sender replied to their own message.
+of that user. Omitted if the sender replied to their own message, or set
+`in_thread`.
 `thread`: The seq of the thread's root message.
 `thread_only`: If true, display the reply only in its thread.
-`participants`: The thread's participants at the time of this reply. Present only
-with `thread_only`."""
+`participants`: Up to 100 users who follow the thread or are mentioned in this
+reply. Present only if the reply was sent with `thread_only` or `in_thread`."""
 
 MentionPage = TypedDict("MentionPage", {
     "messages": list[ListedMessage],
@@ -2226,6 +2291,51 @@ LinkPreviewed = TypedDict("LinkPreviewed", {
 `card`: A link preview: metadata that the server fetched from a URL.
 `code`: The signed preview. Pass it as `link_preview` to `msg.send`."""
 
+Thread = TypedDict("Thread", {
+    "conv": str,
+    "thread": int,
+    "following": bool,
+    "read": int,
+    "unread": int,
+    "mention": NotRequired[Literal[True]],
+})
+"""The caller's state in a thread.
+
+`conv`: A conversation id. Clients must treat it as opaque.
+`thread`: The seq of the thread's root message.
+`read`: The caller's read position in the thread.
+`unread`: The number of unread replies.
+`mention`: True if one of the thread's `unread_replies` mentions the caller."""
+
+ListedThread = TypedDict("ListedThread", {
+    "conv": str,
+    "thread": int,
+    "following": bool,
+    "read": int,
+    "unread": int,
+    "mention": NotRequired[Literal[True]],
+    "root": NotRequired[Message],
+    "last": NotRequired[Message],
+})
+"""A thread in the response to `thread.list`.
+
+`conv`: A conversation id. Clients must treat it as opaque.
+`thread`: The seq of the thread's root message.
+`read`: The caller's read position in the thread.
+`unread`: The number of unread replies.
+`mention`: True if one of the thread's `unread_replies` mentions the caller.
+`root`: The root message. Omitted if it has expired or is hidden from the caller.
+`last`: The newest reply."""
+
+ThreadPage = TypedDict("ThreadPage", {
+    "threads": list[ListedThread],
+    "next": NotRequired[str],
+})
+"""The response to `thread.list`.
+
+`threads`: Unread threads first, and then by latest activity.
+`next`: The cursor for the next page, to pass as `before`. Omitted on the last page."""
+
 SignOnProvider = TypedDict("SignOnProvider", {
     "label": str,
 })
@@ -2463,6 +2573,59 @@ NodeOption = TypedDict("NodeOption", {
 })
 """The value of a setting in one node's startup options."""
 
+SettingChoice = TypedDict("SettingChoice", {
+    "value": str,
+    "label": str,
+})
+"""A setting's value and its label."""
+
+SettingUnit = TypedDict("SettingUnit", {
+    "suffix": str,
+    "factor": int,
+})
+"""A unit in which a numeric setting can be given.
+
+`factor`: The size of the unit in seconds or bytes."""
+
+SettingField = TypedDict("SettingField", {
+    "name": str,
+    "label": str,
+    "use": Literal["required", "alternative", "optional", "advanced"],
+    "kind": Literal["text", "switch", "choice", "checklist", "number", "duration", "size", "list", "groups", "records", "secret", "file"],
+    "default": NotRequired[str],
+})
+"""A `name=value` field of a structured setting.
+
+`use`: A record needs exactly one of its `alternative` fields. An `advanced` field
+is optional and rarely needed.
+`kind`: The content of a `secret` or `file` is sent in `files`."""
+
+SettingControl = TypedDict("SettingControl", {
+    "kind": Literal["text", "switch", "choice", "checklist", "number", "duration", "size", "list", "groups", "records", "secret", "file"],
+    "choices": list[SettingChoice],
+    "units": list[SettingUnit],
+    "min": NotRequired[int],
+    "max": NotRequired[int],
+    "fields": list[SettingField],
+})
+"""The form control that edits a setting.
+
+`choices`: The allowed values. For a numeric setting, the values with a special
+meaning, such as `forever`.
+`units`: The units, largest first.
+`min`: The minimum. Durations are in seconds.
+`max`: The maximum, or the maximum number of items."""
+
+SettingForm = TypedDict("SettingForm", {
+    "section": str,
+    "label": str,
+    "description": str,
+    "control": SettingControl,
+})
+"""How a form presents a setting, in English.
+
+`control`: The form control that edits a setting."""
+
 Setting = TypedDict("Setting", {
     "name": str,
     "value": str,
@@ -2473,12 +2636,17 @@ Setting = TypedDict("Setting", {
     "takes_files": bool,
     "options": list[NodeOption],
     "problem": NotRequired[str],
+    "form": NotRequired[SettingForm],
+    "upgrade_pending": NotRequired[Literal[True]],
 })
 """A cluster-wide setting.
 
 `options`: The nodes whose startup option differs from the setting and is ignored.
 Lists all nodes if the setting is `undecided`.
-`problem`: Why this node cannot use the setting's value."""
+`problem`: Why this node cannot use the setting's value.
+`form`: Absent if the node runs 1.0.0.
+`upgrade_pending`: True if the setting cannot be changed until the cluster upgrade
+is finished."""
 
 Settings = TypedDict("Settings", {
     "settings": list[Setting],
