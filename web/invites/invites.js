@@ -102,13 +102,14 @@ function rowOf(invite, { client, profiles, me }, list) {
 }
 
 function inviteForm(client, conv, onCreated) {
-  const groups = [...client.conversations.values()].filter(group => mayInviteTo(group, client));
-  const target = h(
-    "select",
-    {},
-    h("option", { value: "" }, t("This server")),
-    groups.map(group => h("option", { value: group.conv }, nameOf(group))),
-  );
+  const target = h("select", {}, h("option", { value: "" }, t("This server")));
+  const targetField = Object.assign(field(t("Invite to"), target), { hidden: true });
+  const addGroups = () => {
+    for (const group of client.conversations.values())
+      if (mayInviteTo(group, client)) target.append(h("option", { value: group.conv }, nameOf(group)));
+    targetField.hidden = target.length === 1;
+  };
+  if (!conv) client.loadAllConversations().then(addGroups, addGroups);
   const end = h(
     "select",
     {},
@@ -125,13 +126,7 @@ function inviteForm(client, conv, onCreated) {
     );
   return actionForm(
     { button: t("Create link"), action: create },
-    h(
-      "div",
-      { class: "field-row" },
-      !conv && groups.length > 0 && field(t("Invite to"), target),
-      field(t("Expires"), end),
-      field(t("Number of uses"), uses),
-    ),
+    h("div", { class: "field-row" }, !conv && targetField, field(t("Expires"), end), field(t("Number of uses"), uses)),
   );
 }
 

@@ -15,6 +15,8 @@ const listKeys = () => [
   [t("Next conversation"), ALT, "↓"],
   [t("Previous unread conversation"), ALT, "Shift", "↑"],
   [t("Next unread conversation"), ALT, "Shift", "↓"],
+  [t("Move in the conversation list"), "↑", "↓"],
+  [t("Show a conversation's options"), "Shift", "F10"],
   [t("Edit your last message"), "↑"],
   [t("Start a new line"), "Shift", "Enter"],
   [t("Send from inside a code block"), CTRL, "Enter"],
@@ -46,11 +48,11 @@ export function showKeys() {
   );
 }
 
-/** Listens until `signal` aborts. `list` is the ConversationList. `onOpen(conversation)` handles a selection. */
-export function followKeys(store, { list, onOpen }, signal) {
+/** Listens until `signal` aborts. `list` is the ConversationList. The other options are for the Switcher. */
+export function followKeys(store, { list, ...handlers }, signal) {
   const actionOf = ({ key, code, ctrlKey, metaKey, altKey, shiftKey, target }) => {
     const hasCtrl = (ctrlKey || metaKey) && !altKey;
-    if (hasCtrl && !shiftKey && letterOf({ key, code }) === "K") return () => new Switcher(store, onOpen).open();
+    if (hasCtrl && !shiftKey && letterOf({ key, code }) === "K") return () => new Switcher(store, handlers).open();
     const step = { ArrowUp: -1, ArrowDown: 1 }[key];
     if (altKey && step) return () => (shiftKey ? list.openNextUnread(step) : list.openNext(step));
     // In a text input, "?" must type the character, even if the input is empty.

@@ -1,24 +1,34 @@
-// The quick switcher (Ctrl+K), which jumps to a conversation or user by name.
+// The quick switcher (Ctrl+K), which jumps to a conversation, user or public group, or with `from:` to a message.
 
 import { t, tn } from "../i18n/i18n.js";
+import { GroupSearch } from "../people/group_search.js";
 import { PeopleSearch } from "../people/search.js";
-import { avatarOf, personAvatar } from "../ui/avatar.js";
+import { contextOf } from "../search/context.js";
+import { MessageSearch } from "../search/message_search.js";
+import { statusOf } from "../search/results.js";
+import { parseSender } from "../search/sender.js";
+import { authorAvatar, avatarOf, personAvatar } from "../ui/avatar.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
-import { foldName } from "../ui/names.js";
+import { foldName, hashOf } from "../ui/names.js";
 
-/** Maximum number of results, for conversations and for users separately. */
+/** Maximum number of results of each kind. */
 const ROWS_MAX = 6;
+
+/** Returns the best results for the folded text `wanted`: exact names first, then names that start with it. */
+function bestOf(items, wanted, textOf) {
+  const rankOf = text => (text === wanted) + text.startsWith(wanted);
+  return items.sort((a, b) => rankOf(textOf(b)) - rankOf(textOf(a))).slice(0, ROWS_MAX);
+}
 
 export class Switcher {
   #store;
-  #onOpen;
-  #search;
-  /**
-   * The search results, as [{key, name, hint, face(), find()}]. `face` renders the avatar, and `find` returns the
-   * conversation.
-   */
+  #handlers;
+  #people;
+  #groups;
+  #messages;
+  /** The search results, as [{key, name, hint, face(), pick()}]. `face` renders the avatar. */
   #choices = [];
   /** The selected result's key. An index would not work, because a new message may reorder the results. */
   #chosen = null;
@@ -29,6 +39,7 @@ export class Switcher {
     role: "combobox",
     autocomplete: "off",
     autofocus: true,
+    maxlength: 80, // stays within the server's 256-byte limit for any UTF-8 text
     placeholder: t("Go to a conversation or a person"),
     "aria-label": t("Conversation or person"),
     "aria-controls": "switcher-list",
@@ -37,11 +48,13 @@ export class Switcher {
   });
   #dialog;
 
-  /** `onOpen(conversation)` is called with the selected conversation. */
-  constructor(store, onOpen) {
+  /** `handlers.onOpen(conversation)` opens a conversation, and `handlers.onSearch(text)` starts a full search. */
+  constructor(store, handlers) {
     this.#store = store;
-    this.#onOpen = onOpen;
-    this.#search = new PeopleSearch(store, () => this.#draw());
+    this.#handlers = handlers;
+    this.#people = new PeopleSearch(store, () => this.#draw());
+    this.#groups = new GroupSearch(store.client, () => this.#draw());
+    this.#messages = new MessageSearch(store, () => this.#draw());
   }
 
   open() {
@@ -49,28 +62,40 @@ export class Switcher {
     this.#dialog = showDialog(
       t("Go to"),
       h("div", { class: "filter-box" }, icon("search"), this.#input),
-      this.#list,
       this.#status,
+      this.#list,
     );
     this.#dialog.classList.add("switcher");
     this.#dialog.setAttribute("closedby", "any");
+    this.#dialog.addEventListener("close", () => {
+      this.#people.reset();
+      this.#groups.find("");
+      this.#messages.stop();
+    });
     drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
   }
 
   #findChoices(text) {
+    const query = this.#store.client.hello.search && parseSender(text) ? { text } : null;
+    if (query?.text !== this.#messages.query?.text) this.#messages.find(query);
+    const groups = this.#groups.find(query ? "" : text);
+    return query ? this.#messageChoices(text) : this.#nameChoices(text, groups);
+  }
+
+  #nameChoices(text, groups) {
     const store = this.#store;
     const wanted = foldName(text);
     const textOf = one => foldName(`${store.titleOf(one)} ${one.peer ?? ""}`);
-    const begins = one => textOf(one).startsWith(wanted);
-    const found = store
-      .sorted()
-      .filter(one => textOf(one).includes(wanted))
-      .sort((a, b) => begins(b) - begins(a))
-      .slice(0, ROWS_MAX);
+    const found = bestOf(
+      store.sorted().filter(one => textOf(one).includes(wanted)),
+      wanted,
+      textOf,
+    );
+    const open = find => this.#finish(async () => this.#handlers.onOpen(await find()));
     const people =
       !text || !store.may("start")
         ? []
-        : this.#search.find(text, {
+        : this.#people.find(text, {
             limit: ROWS_MAX,
             skip: user => found.some(({ peer }) => peer === user),
           });
@@ -80,16 +105,65 @@ export class Switcher {
         name: store.titleOf(one),
         hint: one.unread > 0 ? tn("{count} unread", "{count} unread", one.unread) : "",
         face: () => avatarOf(one, store, "small"),
-        find: () => one,
+        pick: () => open(() => one),
       })),
-      ...people.map(user => ({
-        key: `@${user}`,
-        name: store.profiles.bareNameOf(user),
-        hint: `@${user}`,
-        face: () => personAvatar(user, store, { size: "small" }),
-        find: () => store.client.create({ kind: "direct", members: [user] }),
+      ...people.map(user =>
+        this.#userChoice(user, () => open(() => store.client.create({ kind: "direct", members: [user] }))),
+      ),
+      ...bestOf(groups, wanted, textOf).map(group => ({
+        key: group.conv,
+        name: store.titleOf(group),
+        hint: t("Join public group"),
+        face: () => avatarOf(group, store, "small"),
+        pick: () => open(() => store.client.join(group.conv)),
       })),
     ];
+  }
+
+  #userChoice(user, pick) {
+    return {
+      key: `@${user}`,
+      name: this.#store.profiles.bareNameOf(user),
+      hint: `@${user}`,
+      face: () => personAvatar(user, this.#store, { size: "small" }),
+      pick,
+    };
+  }
+
+  #messageChoices(text) {
+    const store = this.#store;
+    const { resolved, shown, isLoading } = this.#messages;
+    if (resolved.hint && !isLoading)
+      return (resolved.choices ?? []).map(choice =>
+        this.#userChoice(choice.user, () => {
+          this.#input.value = choice.text;
+          this.#input.focus();
+          this.#choose(null);
+        }),
+      );
+    return [
+      // This choice is first, so that Enter has the same effect before and after the results arrive.
+      {
+        key: "search",
+        name: t("Show all results"),
+        hint: "",
+        face: () => icon("search"),
+        pick: () => this.#finish(() => this.#handlers.onSearch(text)),
+      },
+      ...shown.slice(0, ROWS_MAX).map(message => ({
+        key: hashOf(message.conv, message.seq),
+        name: contextOf(message, user => store.profiles.nameOf(user)).join(""),
+        hint: store.titleOf(store.client.conversations.get(message.conv)),
+        face: () => authorAvatar(message, store, { size: "small" }),
+        pick: () => this.#finish(() => store.emit("navigate", hashOf(message.conv, message.seq))),
+      })),
+    ];
+  }
+
+  get #statusText() {
+    if (this.#messages.query) return statusOf(this.#messages);
+    if (this.#choices.length > 0) return "";
+    return this.#groups.isLoading ? t("Searching…") : this.#groups.problem || t("Nothing found.");
   }
 
   get #index() {
@@ -115,7 +189,7 @@ export class Switcher {
               role: "option",
               class: "mention-option",
               "aria-selected": String(i === index),
-              onClick: () => this.#pick(choice),
+              onClick: () => this.#choices[i].pick(),
             },
             choice.face(),
             h("bdi", {}, choice.name),
@@ -125,7 +199,7 @@ export class Switcher {
     );
     const isEmpty = this.#choices.length === 0;
     this.#list.hidden = isEmpty;
-    this.#status.textContent = isEmpty ? t("Nothing found.") : "";
+    if (this.#status.textContent !== this.#statusText) this.#status.textContent = this.#statusText;
     this.#input.ariaExpanded = String(!isEmpty);
     this.#input.setAttribute("aria-activedescendant", isEmpty ? "" : `switcher-${index}`);
   }
@@ -142,12 +216,12 @@ export class Switcher {
     if (step === undefined || isComposing(event) || choices.length === 0) return;
     event.preventDefault();
     const choice = choices.at((this.#index + step) % choices.length);
-    if (step === 0) this.#pick(choice);
+    if (step === 0) choice.pick();
     else this.#choose(choice.key);
   }
 
-  #pick({ find }) {
+  #finish(action) {
     this.#dialog.close();
-    this.#store.attempt(async () => this.#onOpen(await find()));
+    this.#store.attempt(action);
   }
 }

@@ -1,36 +1,33 @@
 // The list of conversations, with the buttons that filter it.
 
-import { t } from "../i18n/i18n.js";
+import { t, tc } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
 import { h, iconButton } from "../ui/dom.js";
 import { foldName } from "../ui/names.js";
-import { WindowedList } from "../ui/windowed_list.js";
-import { rowOf } from "./row.js";
+import { Rows } from "./rows.js";
 import { Sections } from "./sections.js";
 
 const listFilters = () => ({
   all: { label: t("All"), empty: t("All conversations are archived.") },
   unread: { label: t("Unread"), empty: t("You're all caught up.") },
+  direct: { label: tc("messages", "Direct"), title: t("Direct messages"), empty: t("No direct messages.") },
   archive: { label: t("Archive"), empty: t("The archive is empty.") },
 });
 
-const headingRow = text => ({ version: text, build: () => h("li", { class: "list-heading" }, h("h2", {}, text)) });
-
 export class ConversationList {
-  /** The conversations that pass the filter or the search, in their order. */
-  shown = [];
   #store;
   #onOpen;
   #sections;
   #rows;
   #filter = "all";
-  #buttons = Object.entries(listFilters()).map(([value, { label }]) =>
+  #buttons = Object.entries(listFilters()).map(([value, { label, title }]) =>
     h(
       "button",
       {
         type: "button",
         class: "list-filter",
         value,
+        title,
         onClick: () => this.#choose(value),
       },
       label,
@@ -39,23 +36,24 @@ export class ConversationList {
   #readAll = iconButton("checks", t("Mark all as read"), () => this.#markAllRead());
   #older = h("p", { class: "list-older", hidden: true }, t("Loading older conversations…"));
   #empty = h("p", { class: "list-empty", hidden: true });
-  toolbar = h("div", { class: "list-filters" }, this.#buttons, this.#readAll);
+  toolbar = h("div", { class: "list-filters" }, h("div", {}, this.#buttons), this.#readAll);
 
   /** `onOpen(conversation)` is called when a keyboard shortcut opens a conversation. */
   constructor(store, { onOpen }) {
     this.#store = store;
     this.#onOpen = onOpen;
     this.#sections = new Sections(store);
-    const list = h("ul", { class: "rows" });
-    this.#rows = new WindowedList(list, {
-      keyOf: item => item.heading ?? item.conv,
-      rowOf: item => (item.heading ? headingRow(item.heading) : rowOf(item, store)),
-    });
-    this.element = h("div", {}, list, this.#older, this.#empty);
+    this.#rows = new Rows(store);
+    this.element = h("div", {}, this.#rows.element, this.#older, this.#empty);
     new IntersectionObserver(entries => entries.at(-1).isIntersecting && store.loadAllConversations()).observe(
       this.#older,
     );
     store.client.loadImportantConversations();
+  }
+
+  /** The conversations that pass the filter or the search, in their order. */
+  get shown() {
+    return this.#rows.shown;
   }
 
   get isBlank() {
@@ -66,10 +64,9 @@ export class ConversationList {
   draw(wanted) {
     const store = this.#store;
     const { client } = store;
-    if (wanted) store.loadAllConversations();
+    if (wanted || this.#filter === "direct") store.loadAllConversations();
     const isFound = one => foldName(`${store.titleOf(one)} ${one.peer ?? ""}`).includes(wanted);
     const items = wanted ? store.sorted().filter(isFound) : this.#sections.arrange(this.#filter);
-    this.shown = items.filter(item => !item.heading);
     this.toolbar.hidden = wanted !== "" || client.conversations.size === 0;
     for (const button of this.#buttons) button.ariaPressed = String(button.value === this.#filter);
     this.#readAll.disabled = client.state !== "online";
@@ -91,7 +88,7 @@ export class ConversationList {
 
   #open(one) {
     if (!one) return;
-    if (this.shown.includes(one)) this.#rows.drawAround(one.conv)?.scrollIntoView({ block: "nearest" });
+    this.#rows.reveal(one);
     this.#store.open(one.conv); // immediately, because key repeat can be faster than `hashchange`
     this.#onOpen(one);
   }

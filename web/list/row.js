@@ -1,6 +1,7 @@
 // One row in the conversation list, with its options menu.
 
 import { levelText } from "../alerts/level_menu.js";
+import { messageSeqOf } from "../client/mentions.js";
 import { numberText, t, tc, tn } from "../i18n/i18n.js";
 import { avatarOf } from "../ui/avatar.js";
 import { h, icon, iconButton } from "../ui/dom.js";
@@ -10,15 +11,19 @@ import { hashOf } from "../ui/names.js";
 
 const DRAFT_PREVIEW_MAX = 100;
 
-/** The second line of a row: who is typing, or the last message. */
+/** The second line of a row: who is typing, the latest unread mention, or the last message. */
 function previewOf(one, store) {
   const typing = typingText(store.typingIn(one.conv), one.kind);
   if (typing) return { text: `${typing}…`, live: true };
   const waiting = store.client.outbox.of(one.conv).at(-1);
-  if (waiting) return { prefix: waiting.state === "failed" ? t("Not sent") : t("You"), text: store.summaryOf(waiting) };
+  const failed = waiting?.state === "failed";
+  if (waiting) return { prefix: failed ? t("Not sent") : t("You"), text: store.summaryOf(waiting), failed };
   if (!one.last) return { text: one.log.firstSeq > 1 ? t("No recent messages") : t("No messages yet"), faint: true };
-  const prefix = one.last.from === store.me ? t("You") : one.kind === "group" && store.profiles.authorOf(one.last);
-  return { prefix, text: store.summaryOf(one.last) };
+  const mention = store.mentionsOf(one).at(-1);
+  const message = mention && messageSeqOf(mention) !== one.last.seq ? one.log.at(messageSeqOf(mention)) : one.last;
+  if (!message) return { text: t("You are mentioned") };
+  const prefix = message.from === store.me ? t("You") : one.kind === "group" && store.profiles.authorOf(message);
+  return { prefix, text: store.summaryOf(message) };
 }
 
 function menuItems(one, store) {
@@ -52,9 +57,17 @@ function menuItems(one, store) {
   ];
 }
 
-function withMenu(link, one, store) {
-  const show = () => openMenu(button, t("Options"), menuItems(one, store));
-  const button = iconButton("more", t("Options"), show, { class: "icon-button row-options", "aria-haspopup": "menu" });
+function withMenu(link, one, store, onMenuClosed) {
+  const show = () => {
+    const menu = openMenu(button, t("Options"), menuItems(one, store));
+    menu.addEventListener("toggle", ({ newState }) => newState === "closed" && onMenuClosed());
+    menu.addEventListener("contextmenu", event => event.preventDefault()); // fires when the Menu key is released
+  };
+  const button = iconButton("more", t("Options"), show, {
+    class: "icon-button row-options",
+    "aria-haspopup": "menu",
+    tabindex: -1,
+  });
   return h("li", { class: "conversation" }, link, button);
 }
 
@@ -70,20 +83,22 @@ function stateOf(one, store) {
     when: one.activeAt ? listTime(one.activeAt, now) : "",
     unread: store.countUnread(one),
     isMentioned: store.countMentions(one) > 0,
-    silenced: store.levelOf(one) !== "all" && levelText(one, now),
+    silenced: store.levelOf(one) !== "all",
+    muted: store.hasMutedIcon(one) && levelText(one, now),
     status: store.presenceOf(one.peer)?.status,
   };
 }
 
 /** Returns a conversation's list row as {version, build}. `build` is called again when `version` changes. */
-export function rowOf(one, store) {
+export function rowOf(one, store, onMenuClosed) {
   const state = stateOf(one, store);
-  const { name, preview, unread, silenced } = state;
+  const { name, preview, unread, silenced, muted } = state;
   const buildLink = () =>
     h(
       "a",
       {
-        class: `row${unread ? " unread" : ""}${silenced ? " silenced" : ""}`,
+        class: `row${unread ? " unread" : ""}${silenced ? " silenced" : ""}${muted ? " muted" : ""}`,
+        tabindex: -1,
         href: hashOf(one.conv),
         "aria-current": state.isOpen && "true",
         "data-conv": one.conv,
@@ -96,8 +111,7 @@ export function rowOf(one, store) {
           "span",
           { class: "row-top" },
           h("span", { class: "row-name" }, name),
-          silenced &&
-            h("span", { class: "row-level", role: "img", title: silenced, "aria-label": silenced }, icon("muted")),
+          muted && h("span", { class: "row-level", role: "img", title: muted, "aria-label": muted }, icon("muted")),
           h("time", { class: "row-time" }, state.when),
         ),
         h(
@@ -106,7 +120,7 @@ export function rowOf(one, store) {
           state.hasDraft && h("span", { class: "row-draft" }, t("Draft")),
           h(
             "span",
-            { class: `row-preview${preview.live ? " live" : ""}` + (preview.faint ? " faint" : "") },
+            { class: ["row-preview", ...["live", "faint", "failed"].filter(style => preview[style])].join(" ") },
             preview.prefix ? authoredText(preview.prefix, h("bdi", {}, preview.text)) : h("bdi", {}, preview.text),
           ),
           state.isMentioned && h("span", { class: "badge at", role: "img", "aria-label": t("You are mentioned") }, "@"),
@@ -119,5 +133,5 @@ export function rowOf(one, store) {
         ),
       ),
     );
-  return { version: JSON.stringify(state), build: () => withMenu(buildLink(), one, store) };
+  return { version: JSON.stringify(state), build: () => withMenu(buildLink(), one, store, onMenuClosed) };
 }

@@ -14,16 +14,20 @@ export class Sections {
   }
 
   /**
-   * Returns the list's rows: Conversations, with a {heading} row before each section. `filter` is "all", "unread" or
-   * "archive".
+   * Returns the list's rows: Conversations, with a {heading} row before each section. `filter` is "all", "unread",
+   * "direct" or "archive".
    */
   arrange(filter) {
     const store = this.#store;
     const { current } = store;
     if (filter === "archive") return store.sorted().filter(one => one.folder === "archive");
     const sections = { mentions: [], favourites: [], main: [] };
-    for (const one of store.sorted())
-      if (filter === "all" || store.hasUnread(one) || one === current) sections[this.#sectionOf(one)]?.push(one);
+    const passes = {
+      all: () => true,
+      unread: one => store.hasUnread(one) || one === current,
+      direct: one => one.kind === "direct",
+    }[filter];
+    for (const one of store.sorted().filter(passes)) sections[this.#sectionOf(one)]?.push(one);
     this.#mentioned = sections.mentions;
     if (sections.mentions.length + sections.favourites.length === 0) return sections.main;
     return Object.entries(sections).flatMap(([name, rows]) =>

@@ -4,6 +4,16 @@ import { h, reconcile } from "../ui/dom.js";
 import { personLabel } from "./label.js";
 import { PeopleSearch } from "./search.js";
 
+/** Returns a button with a user's avatar and name, as a row for `reconcile`. */
+export function personRow(user, store, onClick) {
+  return {
+    key: user,
+    version: [store.profiles.bareNameOf(user), store.presenceOf(user)?.status].join(),
+    build: () =>
+      h("li", {}, h("button", { type: "button", class: "mention-option", onClick }, personLabel(user, store))),
+  };
+}
+
 /**
  * Returns {element, draw(text, conversations)}. `draw` omits users whose direct conversation is already listed in
  * `conversations`. Calls `onTalk(conversation)` when a user is selected, and `redraw()` when results arrive.
@@ -13,30 +23,15 @@ export function foundPeople(store, { onTalk, redraw }) {
   const element = h("ul", { class: "rows found-people" });
   const talkTo = user =>
     store.attempt(async () => onTalk(await store.client.create({ kind: "direct", members: [user] })));
-  const rowOf = user => ({
-    key: user,
-    version: [store.profiles.bareNameOf(user), store.presenceOf(user)?.status].join(),
-    build: () =>
-      h(
-        "li",
-        {},
-        h(
-          "button",
-          {
-            type: "button",
-            class: "mention-option",
-            onClick: () => talkTo(user),
-          },
-          personLabel(user, store),
-        ),
-      ),
-  });
 
   function draw(text, conversations) {
     const skip = user => conversations.some(({ peer }) => peer === user);
     const users = text && store.may("start") ? search.find(text, { skip }) : [];
     element.hidden = users.length === 0;
-    reconcile(element, users.map(rowOf));
+    reconcile(
+      element,
+      users.map(user => personRow(user, store, () => talkTo(user))),
+    );
   }
   return { element, draw };
 }

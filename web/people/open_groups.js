@@ -2,18 +2,14 @@
 
 import { t } from "../i18n/i18n.js";
 import { avatarOf } from "../ui/avatar.js";
-import { field, textButton } from "../ui/dialog.js";
-import { h } from "../ui/dom.js";
+import { field, showDialog, textButton } from "../ui/dialog.js";
+import { h, icon } from "../ui/dom.js";
 import { membersText, nameOf } from "../ui/format.js";
+import { isTouchScreen } from "../ui/keys.js";
 import { plainTopic } from "../ui/markdown.js";
 import { convOf } from "../ui/names.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
-
-const PAGE = 10;
-
-function listsGroups(client) {
-  return client.hello.directory === "all" && client.rights.includes("find");
-}
+import { listsGroups } from "./group_search.js";
 
 /** The label of the checkbox that makes a group public. */
 export function openText(client) {
@@ -26,6 +22,7 @@ export class OpenGroups {
   #store;
   #client;
   #onJoined;
+  #pageSize;
   #input = h("input", {
     id: "join-link",
     autocomplete: "off",
@@ -39,7 +36,8 @@ export class OpenGroups {
     rowOf: group => this.#rowOf(group),
   });
 
-  constructor(store, { onJoined }) {
+  constructor(store, { onJoined, label = t("Or join a public group"), pageSize = 10 }) {
+    this.#pageSize = pageSize;
     this.#store = store;
     this.#client = store.client;
     this.#onJoined = onJoined;
@@ -52,7 +50,7 @@ export class OpenGroups {
           if (this.#isLink) this.#join(() => this.#followLink());
         },
       },
-      field(t("Or join a public group"), this.#input),
+      field(label, this.#input),
       this.#list.element,
     );
   }
@@ -65,6 +63,7 @@ export class OpenGroups {
 
   #search() {
     const { element } = this.#list;
+    element.scrollTop = 0;
     element.hidden = !this.#isLink && !listsGroups(this.#client);
     if (this.#isLink || !this.#input.value) this.#list.reload();
     else this.#list.reloadSoon();
@@ -77,11 +76,14 @@ export class OpenGroups {
   async #loadPage(after) {
     if (this.#isLink) return { items: [{ isLink: true }] };
     if (!listsGroups(this.#client)) return { items: [] };
+    if (this.#client.state !== "online") throw new Error(t("Public groups are not available offline."));
     const { groups, next } = await this.#client.groups({
       text: this.#input.value.trim() || undefined,
       after,
-      limit: PAGE,
+      limit: this.#pageSize,
     });
+    // `group.list` does not report membership, and the user's older conversations may not be loaded yet.
+    if (groups.some(({ conv }) => !this.#client.conversations.has(conv))) await this.#store.loadAllConversations();
     return { items: groups, next };
   }
 
@@ -93,8 +95,10 @@ export class OpenGroups {
       "li",
       {},
       avatarOf(group, this.#store),
-      recordText(nameOf(group), membersText(group.members), plainTopic(group)),
-      textButton(isMember ? t("Open") : t("Join"), () => this.#join(() => this.#client.join(group.conv))),
+      recordText(nameOf(group), isMember && t("Joined"), membersText(group.members), plainTopic(group)),
+      isMember
+        ? textButton(t("Open"), () => this.#onJoined(group))
+        : textButton(t("Join"), () => this.#join(() => this.#client.join(group.conv)), "quiet join"),
     );
   }
 
@@ -113,4 +117,33 @@ export class OpenGroups {
       }),
     );
   }
+}
+
+function browseGroups(store, onOpen) {
+  const groups = new OpenGroups(store, {
+    label: t("Public groups"),
+    pageSize: 50,
+    onJoined: group => {
+      dialog.close();
+      onOpen(group);
+    },
+  });
+  const dialog = showDialog(t("Browse groups"), groups.element);
+  dialog.classList.add("search-dialog", "browse-groups");
+  groups.open();
+  if (!isTouchScreen()) dialog.querySelector("input").focus();
+}
+
+/** The sidebar's "Browse groups" entry. `onOpen({conv})` is called with the group that the user joins or opens. */
+export function browseButton(store, onOpen) {
+  const button = h(
+    "button",
+    { type: "button", class: "sidebar-link", hidden: true, onClick: () => browseGroups(store, onOpen) },
+    icon("people"),
+    h("span", {}, t("Browse groups")),
+  );
+  store.on("change", () => {
+    button.hidden = !listsGroups(store.client);
+  });
+  return button;
 }

@@ -39,7 +39,7 @@ export class ConversationSearch {
 
   constructor(store) {
     this.#store = store;
-    this.#results = resultList(store, message => this.#rowOf(message));
+    this.#results = resultList(store, { rowOf: message => this.#rowOf(message), input: this.#text });
     this.#author = new PeoplePicker(store, {
       id: uniqueId(),
       label: tc("author", "Sender"),

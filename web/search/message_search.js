@@ -2,14 +2,17 @@
 
 import { StaleGuard } from "../client/stale_guard.js";
 import { errorText } from "../i18n/errors.js";
+import { resolveSender } from "./sender.js";
 
 const TYPING_PAUSE_MS = 200;
 /** A page of results can be empty without being the last. One load reads at most this many pages to find a result. */
 const EMPTY_PAGES_MAX = 10;
 
 export class MessageSearch {
-  /** The current query, as the fields of a `msg.search` request, or null. */
+  /** The current query, as the fields of a `msg.search` request, or null. Its text may contain `from:`. */
   query = null;
+  /** The result of `resolveSender` for the query that `messages` belong to. */
+  resolved = {};
   /** The results. The previous query's results stay until the first new page arrives. */
   messages = [];
   next;
@@ -17,17 +20,33 @@ export class MessageSearch {
   isIncomplete = false;
   /** Why the last load has failed, or "". */
   problem = "";
-  #client;
+  #store;
+  #subscriptions;
   #onChange;
   #timer = null;
   #guard = new StaleGuard();
 
-  constructor(client, onChange) {
-    this.#client = client;
+  constructor(store, onChange) {
+    this.#store = store;
     this.#onChange = onChange;
-    client.on("entries", event => this.#follow(event));
-    for (const name of ["ready", "restarted"]) // search again, because changes may have been missed
-      client.on(name, () => this.find(this.query));
+    this.#subscriptions = [
+      store.client.on("entries", event => this.#follow(event)),
+      // Search again, because changes may have been missed.
+      ...["ready", "restarted"].map(name => store.client.on(name, () => this.find(this.query))),
+    ];
+  }
+
+  /** The results that the user may see. */
+  get shown() {
+    const { client, blocks } = this.#store;
+    return this.messages.filter(
+      message => client.conversations.get(message.conv)?.log.firstSeq <= message.seq && !blocks.folds(message),
+    );
+  }
+
+  stop() {
+    this.find(null);
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
   }
 
   /** Starts a new search after a debounce delay. */
@@ -36,7 +55,7 @@ export class MessageSearch {
     this.#guard.cancel();
     Object.assign(this, { query, next: undefined, isLoading: query !== null, isIncomplete: false, problem: "" });
     if (query) this.#timer = setTimeout(() => this.loadMore(), TYPING_PAUSE_MS);
-    else this.messages = [];
+    else Object.assign(this, { messages: [], resolved: {} });
   }
 
   async loadMore() {
@@ -45,25 +64,28 @@ export class MessageSearch {
     this.#onChange();
     await this.#guard.runLatest(
       isCurrent => this.#nextPage(isCurrent),
-      ({ messages, next, problem = "" }) => {
-        Object.assign(this, { messages: [...earlier, ...messages], next, isLoading: false, problem });
+      ({ messages, next, resolved, problem = "" }) => {
+        Object.assign(this, { messages: [...earlier, ...messages], next, resolved, isLoading: false, problem });
         this.#onChange();
       },
     );
   }
 
   async #nextPage(isCurrent) {
-    let page = { messages: [], next: this.next };
-    for (let i = 0; i < EMPTY_PAGES_MAX; ++i) {
+    const resolved = this.next
+      ? this.resolved
+      : await resolveSender(this.#store, this.query).catch(error => ({ problem: errorText(error) }));
+    let page = { messages: [], next: this.next, problem: resolved.problem };
+    for (let i = 0; i < EMPTY_PAGES_MAX && resolved.fields && isCurrent(); ++i) {
       const before = page.next;
-      page = await this.#client
-        .searchMessages({ ...this.query, before })
+      page = await this.#store.client
+        .searchMessages({ ...resolved.fields, before })
         .catch(error => ({ messages: [], next: before, problem: errorText(error) }));
       if (!isCurrent()) break;
       this.isIncomplete ||= page.incomplete === true;
       if (page.messages.length > 0 || !page.next || page.problem) break;
     }
-    return page;
+    return { ...page, resolved };
   }
 
   /** Removes edited or deleted messages from the results and repeats the search, so that their old text disappears. */

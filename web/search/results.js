@@ -2,9 +2,10 @@
 
 import { hasCodes } from "../emoji/table.js";
 import { t } from "../i18n/i18n.js";
+import { personRow } from "../people/found_people.js";
 import { avatarOf } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
-import { h } from "../ui/dom.js";
+import { h, reconcile } from "../ui/dom.js";
 import { authoredText, formatTime, fullTimeOf, listTime } from "../ui/format.js";
 import { hashOf } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
@@ -60,9 +61,12 @@ export function resultOf(message, store) {
   return { version, build };
 }
 
-function statusOf(search, count) {
+/** The status line for a MessageSearch, or "". */
+export function statusOf(search) {
+  const count = search.shown.length;
   if (search.isLoading) return count > 0 ? "" : t("Searching…");
   if (search.problem) return t("Could not search: {reason}", { reason: search.problem });
+  if (search.resolved.hint) return search.resolved.hint;
   if (search.isIncomplete) return t("Some messages may be missing. Try again in a moment.");
   if (count > 0 || search.next) return "";
   return search.query.has_files ? t("No files found.") : t("No messages found.");
@@ -70,11 +74,12 @@ function statusOf(search, count) {
 
 /**
  * Builds the list of search results. Returns {element, draw(query)}. `query`: the fields of `msg.search`, or null to
- * hide the element. `rowOf(message)` returns {version, build}.
+ * hide the element. `rowOf(message)` returns {version, build}. `input` is the search box.
  */
-export function resultList(store, rowOf, heading) {
-  const { client } = store;
-  const search = new MessageSearch(client, () => store.changed());
+export function resultList(store, { rowOf, input, title = "" }) {
+  const heading = h("h2");
+  const senders = h("ul", { class: "rows found-people" });
+  const search = new MessageSearch(store, () => store.changed());
   const list = h("ul", { class: "rows" });
   const rows = new WindowedList(list, { rowOf });
   const status = h("p", { class: "list-empty", role: "status" });
@@ -89,17 +94,30 @@ export function resultList(store, rowOf, heading) {
     heading,
     list,
     status,
+    senders,
     again,
     more,
   );
 
+  function retype(text) {
+    input.value = text;
+    input.focus();
+    input.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+
   function draw(query) {
     if (JSON.stringify(query) !== JSON.stringify(search.query)) search.find(query);
-    const shown = search.messages.filter(
-      message => client.conversations.get(message.conv)?.log.firstSeq <= message.seq && !store.blocks.folds(message),
+    const { fields, choices = [] } = search.resolved;
+    heading.textContent = fields?.from
+      ? t("Messages from {name}", { name: store.profiles.nameOf(fields.from) })
+      : title;
+    heading.hidden = !heading.textContent;
+    reconcile(
+      senders,
+      choices.map(({ user, text }) => ({ ...personRow(user, store, () => retype(text)), key: text })),
     );
-    rows.draw(shown);
-    const statusText = query ? statusOf(search, shown.length) : "";
+    rows.draw(search.shown);
+    const statusText = query ? statusOf(search) : "";
     if (status.textContent !== statusText)
       // Set the text only when it changes, or screen readers would announce it again.
       status.textContent = statusText;
@@ -111,7 +129,11 @@ export function resultList(store, rowOf, heading) {
 }
 
 /** The sidebar's message results across all conversations. Returns {element, draw(text)}. */
-export function searchResults(store) {
-  const { element, draw } = resultList(store, message => resultOf(message, store), h("h2", {}, t("Messages")));
+export function searchResults(store, input) {
+  const { element, draw } = resultList(store, {
+    rowOf: message => resultOf(message, store),
+    input,
+    title: t("Messages"),
+  });
   return { element, draw: typed => draw(store.client.hello.search && typed.trim() ? { text: typed.trim() } : null) };
 }

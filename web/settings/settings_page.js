@@ -4,6 +4,7 @@ import { showOwnFiles } from "../files/own_files.js";
 import { LANGUAGES, t } from "../i18n/i18n.js";
 import { chooseLanguage, chosenLanguage } from "../i18n/page.js";
 import { showKeys } from "../keyboard/shortcuts.js";
+import { compactSetting } from "../list/compact.js";
 import { showBlocked } from "../people/blocking.js";
 import { editProfile } from "../people/card.js";
 import { showExport } from "../people/export.js";
@@ -44,6 +45,7 @@ function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLog
   return [
     section(t("Notifications on this device"), deviceSettings(store, alerts)),
     section(t("Notifications on all devices"), knows("notifications.set") && sharedSettings(store, alerts)),
+    section(t("Appearance"), h("div", { class: "settings-fields" }, compactSetting(store))),
     section(
       t("General"),
       languageField(),

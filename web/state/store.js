@@ -239,6 +239,7 @@ export class Store extends People {
         .finally(() => {
           this.#listing = null;
         });
+    return this.#listing;
   }
 
   /** Marks the open conversation as read up to `seq`, by default up to its newest message. */
@@ -392,11 +393,17 @@ export class Store extends People {
     this.reading.loadTarget();
   }
 
+  /** Loads a conversation from a later page of the list. Only the whole list proves that the user is not a member. */
+  #findCurrent() {
+    if (!this.client.hasAllConversations && !this.#listing)
+      this.client.known(this.openConv).catch(() => this.loadAllConversations());
+  }
+
   #prepareCurrent() {
     const one = this.current;
     if (one && this.client.state === "waiting") return this.#prepareOffline(one);
     if (this.openConv === null || this.client.state !== "online") return;
-    if (!one) return this.loadAllConversations(); // the conversation may be on a later page of the list
+    if (!one) return this.#findCurrent();
     this.watch(one); // subscribe to the conversation's events before loading, so that no change is missed
     this.#placeDivider(one);
     if (one.log.hasOlder && one.log.lines.length < PAGE) this.loadNewest(one.conv);

@@ -78,6 +78,7 @@ export function openMenu(anchor, label, items) {
   );
   openPopover(anchor, menu);
   menu.querySelector("button").focus();
+  return menu;
 }
 
 /**

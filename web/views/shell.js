@@ -33,7 +33,7 @@ function inboxView(store, { account, operate, signal }) {
     onTalk,
     signal,
   });
-  followKeys(store, { list: sidebar.list, onOpen: onTalk }, signal);
+  followKeys(store, { list: sidebar.list, onOpen: onTalk, onSearch: sidebar.search }, signal);
   return { ...sidebar, onNew, onTalk };
 }
 

@@ -4,15 +4,18 @@ import { reportsLink } from "../admin/report_badge.js";
 import { t } from "../i18n/i18n.js";
 import { firstSteps } from "../invites/first_steps.js";
 import { mentionsButton } from "../mentions/list.js";
+import { isCompact } from "../list/compact.js";
 import { ConversationList } from "../list/conversation_list.js";
 import { foundPeople } from "../people/found_people.js";
+import { browseButton } from "../people/open_groups.js";
 import { searchResults } from "../search/results.js";
+import { parseSender } from "../search/sender.js";
 import { accountMenu } from "../settings/account_menu.js";
 import { threadsLink } from "../threads/loader.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { foldName } from "../ui/names.js";
 
-/** Returns {element, draw, list}. The embedded chat passes no `account`: its host application handles login. */
+/** Returns {element, draw, list, search(text)}. The embedded chat passes no `account`: its host handles login. */
 export function sidebarView(store, { onNew, onContacts, onTalk, signal, account: accountDoes }) {
   const list = new ConversationList(store, { onOpen: onTalk });
   const account = accountDoes && accountMenu(store, accountDoes);
@@ -24,7 +27,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     onInput: () => draw(),
     maxlength: 80, // stays within the server's 256-byte limit for any UTF-8 text
   });
-  const results = searchResults(store);
+  const results = searchResults(store, filter);
   const people = foundPeople(store, {
     redraw: draw,
     onTalk: conversation => {
@@ -50,12 +53,12 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
       start,
     ),
     h("div", { class: "filter-box" }, icon("search"), filter),
-    h("div", { class: "sidebar-links" }, threadsLink(store)),
+    h("div", { class: "sidebar-links" }, threadsLink(store), browseButton(store, onTalk)),
     account && reportsLink(store, signal),
     list.toolbar,
     h(
       "nav",
-      { class: "list", "aria-label": t("Conversations") },
+      { class: "list", "aria-label": t("Conversations"), tabindex: -1 }, // Firefox makes scroll areas tab stops
       list.element,
       people.element,
       empty,
@@ -65,6 +68,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
   );
 
   function draw() {
+    element.classList.toggle("compact", Boolean(account) && isCompact());
     server.textContent = store.client.hello.server_name ?? "";
     server.hidden = !server.textContent;
     account?.draw();
@@ -73,7 +77,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     const wanted = foldName(filter.value);
     list.draw(wanted);
     results.draw(filter.value);
-    people.draw(filter.value.trim(), list.shown);
+    people.draw(parseSender(filter.value) ? "" : filter.value.trim(), list.shown);
     steps.draw();
     empty.hidden = !list.isBlank || [people, results, steps].some(part => !part.element.hidden);
     empty.textContent =
@@ -87,5 +91,12 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
               ? t("Your conversations appear when the connection is back.")
               : t("Loading…");
   }
-  return { element, draw, list };
+
+  function search(text) {
+    if (!element.offsetParent) store.emit("navigate", "#/"); // a narrow window shows only one pane
+    filter.value = text;
+    filter.focus();
+    draw();
+  }
+  return { element, draw, list, search };
 }
