@@ -6,6 +6,7 @@ import { CaucusError, needsLogin } from "./client/errors.js";
 import { fetchJson, post, withSignal } from "./client/http.js";
 import * as signOn from "./client/sign_on.js";
 import { keyOf } from "./base_url.js";
+import { deviceStorage } from "./browser/storage.js";
 import { errorText } from "./i18n/errors.js";
 import { isEnglish, t } from "./i18n/i18n.js";
 import { nodes } from "./nodes.js";
@@ -60,7 +61,7 @@ function askForToken(user, request, fields, words) {
 
 /** Saves the session for the next page load. */
 export function remember(session) {
-  localStorage.setItem(SESSION_KEY, JSON.stringify(session));
+  deviceStorage.setItem(SESSION_KEY, JSON.stringify(session));
   return session;
 }
 
@@ -176,7 +177,7 @@ export async function changePassword({ token }, password, new_password) {
 /** Returns the saved session, or null. Expiry is left to the server, because the browser's clock may be wrong. */
 export function rememberedSession() {
   try {
-    const session = JSON.parse(localStorage.getItem(SESSION_KEY));
+    const session = JSON.parse(deviceStorage.getItem(SESSION_KEY));
     return session?.token ? session : null;
   } catch {
     return null;
@@ -202,12 +203,12 @@ export function followSession({ onSession, onLogOut }, signal) {
 
 /** Forgets the session, unless another tab has stored a newer one. */
 export function forgetSession({ token }) {
-  if (rememberedSession()?.token === token) localStorage.removeItem(SESSION_KEY);
+  if (rememberedSession()?.token === token) deviceStorage.removeItem(SESSION_KEY);
 }
 
 /** Forgets the user's session, whichever tab has stored it. */
 export function forgetUser({ user }) {
-  if (rememberedSession()?.user === user) localStorage.removeItem(SESSION_KEY);
+  if (rememberedSession()?.user === user) deviceStorage.removeItem(SESSION_KEY);
 }
 
 /** Revokes the token's session. Resolves with false if the token may still be valid. */

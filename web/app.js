@@ -26,6 +26,8 @@ import { findNodes, nodes, socketUrls } from "./nodes.js";
 import { Notifications } from "./notifications.js";
 import { installWorker, showOfflineNotice } from "./offline.js";
 import { BASE } from "./base_url.js";
+import { startIfSupported } from "./browser/baseline.js";
+import { deviceStorage } from "./browser/storage.js";
 import { showOwnRemoval } from "./people/removal.js";
 import { Session } from "./session.js";
 import { settingsPage } from "./settings/settings_page.js";
@@ -204,6 +206,10 @@ function showConversations(remembered) {
   store.on("change", () => ended.signal.aborted || setTitle(store));
   followAppBadge(store, ended.signal);
   followAddress(store, ended.signal);
+  if (deviceStorage.hasUnsaved)
+    store.emit("problem", {
+      text: t("Browser storage is blocked or full. Closing this page logs you out and discards unsent messages."),
+    });
   client.connect();
 }
 
@@ -217,4 +223,4 @@ async function start() {
   shareLanguage().then(installWorker);
 }
 
-start(); // a top-level `await` would make the bundler split this script
+startIfSupported(start); // a top-level `await` would make the bundler split this script

@@ -4,6 +4,8 @@
 import { clusterTab } from "./admin/cluster.js";
 import { operatorRequest } from "./admin/operator_request.js";
 import { keyOf } from "./base_url.js";
+import { tabStorage } from "./browser/storage.js";
+import { startIfSupported } from "./browser/baseline.js";
 import { t } from "./i18n/i18n.js";
 import { applyLanguage } from "./i18n/page.js";
 import { h } from "./ui/dom.js";
@@ -19,7 +21,7 @@ function askForToken(notice) {
       notice,
       onToken: token => {
         // Use `sessionStorage`, so that the operator's token is kept only until the tab is closed.
-        sessionStorage.setItem(TOKEN_KEY, token);
+        tabStorage.setItem(TOKEN_KEY, token);
         watch(token);
       },
     }),
@@ -30,16 +32,17 @@ function watch(token) {
   const cluster = clusterTab({
     operate: (...request) => operatorRequest(token, ...request),
     onDenied: why => {
-      sessionStorage.removeItem(TOKEN_KEY);
+      tabStorage.removeItem(TOKEN_KEY);
       askForToken(why);
     },
   });
   app.replaceChildren(h("main", { class: "cluster-page" }, h("h1", {}, t("Cluster")), cluster));
 }
 
-applyLanguage().then(() => {
+startIfSupported(async () => {
+  await applyLanguage();
   document.title = `${t("Cluster")} · Caucus`;
-  const kept = sessionStorage.getItem(TOKEN_KEY);
+  const kept = tabStorage.getItem(TOKEN_KEY);
   if (kept) watch(kept);
   else askForToken("");
 });

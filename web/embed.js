@@ -19,6 +19,8 @@ import { operatorRequest } from "./admin/operator_request.js";
 import { CaucusClient } from "./caucus.js";
 import { followDevice } from "./device.js";
 import { BASE } from "./base_url.js";
+import { startIfSupported } from "./browser/baseline.js";
+import { findStorage, MemoryStorage } from "./browser/storage.js";
 import { t } from "./i18n/i18n.js";
 import { applyLanguage } from "./i18n/page.js";
 import { Store } from "./state/store.js";
@@ -41,31 +43,6 @@ const PAGE_ORIGIN = options.origin ?? "*";
 function optionsOfAddress() {
   // Ids may contain "+", which URLSearchParams would decode as a space.
   return Object.fromEntries(new URLSearchParams(location.hash.slice(1).replaceAll("+", "%2B")));
-}
-
-/** An in-memory fallback for browsers that block `localStorage` in iframes. */
-class MemoryStorage {
-  #items = new Map();
-
-  get length() {
-    return this.#items.size;
-  }
-
-  key(i) {
-    return [...this.#items.keys()][i] ?? null;
-  }
-
-  getItem(key) {
-    return this.#items.get(key) ?? null;
-  }
-
-  setItem(key, value) {
-    this.#items.set(key, value);
-  }
-
-  removeItem(key) {
-    this.#items.delete(key);
-  }
 }
 
 /** Marks messages as read only while the iframe is visible. The host page may hide it or scroll it out of view. */
@@ -97,12 +74,7 @@ class FrameStore extends Store {
 
 /** Returns the storage for drafts and unsent messages. It is persistent only if the token identifies the user. */
 function storageOf(user) {
-  try {
-    if (user) return localStorage;
-  } catch {
-    // The browser blocks storage in this iframe.
-  }
-  return new MemoryStorage();
+  return (user && findStorage("localStorage")) || new MemoryStorage();
 }
 
 /** Requests a token from the host page, and repeats the request until one arrives. */
@@ -283,4 +255,4 @@ async function start() {
   if (parent === window) showText(t("This page is meant to be embedded in another website."));
 }
 
-start();
+startIfSupported(start);

@@ -10,11 +10,11 @@ const NEEDED = {
   "contact.add": ".sidebar-head button:has(.icon-contacts)",
 };
 
-const sheet = new CSSStyleSheet();
-document.adoptedStyleSheets.push(sheet);
+let sheet;
 
 /** `commands` lists the supported commands, or is undefined if all are supported. */
 export function hideUseless(commands) {
+  if (!sheet) document.adoptedStyleSheets.push((sheet = new CSSStyleSheet()));
   sheet.replaceSync("");
   for (const [command, elements] of Object.entries(NEEDED))
     if (commands && !commands.includes(command)) sheet.insertRule(`${elements} { display: none !important }`);

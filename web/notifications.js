@@ -2,6 +2,7 @@
 
 import { fetchJson } from "./client/http.js";
 import { BASE, keyOf } from "./base_url.js";
+import { deviceStorage } from "./browser/storage.js";
 import { t } from "./i18n/i18n.js";
 import { nodes } from "./nodes.js";
 
@@ -46,7 +47,7 @@ export class Notifications {
       workers = navigator.serviceWorker,
       ask = () => globalThis.Notification?.requestPermission(),
       key = nodeKey,
-      storage = localStorage,
+      storage = deviceStorage,
     } = {},
   ) {
     this.#client = client;

@@ -2,6 +2,7 @@
 // Dismisses notifications, including push notifications, once their message is read or deleted.
 
 import { BASE, keyOf } from "../base_url.js";
+import { deviceStorage } from "../browser/storage.js";
 import { messageSeqOf } from "../client/mentions.js";
 import { loadCodesIn } from "../emoji/table.js";
 import { t } from "../i18n/i18n.js";
@@ -57,15 +58,15 @@ export class Alerts {
   }
 
   get isOn() {
-    return isAllowed() && localStorage.getItem(MODE_KEY) !== "off";
+    return isAllowed() && deviceStorage.getItem(MODE_KEY) !== "off";
   }
 
   get hasSound() {
-    return localStorage.getItem(SOUND_KEY) !== "off";
+    return deviceStorage.getItem(SOUND_KEY) !== "off";
   }
 
   toggleSound() {
-    localStorage.setItem(SOUND_KEY, this.hasSound ? "off" : "on");
+    deviceStorage.setItem(SOUND_KEY, this.hasSound ? "off" : "on");
   }
 
   /** Toggles both in-page and push notifications, and confirms the result in a toast. */
@@ -73,7 +74,7 @@ export class Alerts {
     return this.#store.attempt(async () => {
       if (needsHomeScreen()) return (await import("./home_screen.js")).showHomeScreenSteps(this.#store.client);
       const mode = await this.#switchPushes();
-      localStorage.setItem(MODE_KEY, mode);
+      deviceStorage.setItem(MODE_KEY, mode);
       this.#store.emit("problem", {
         text:
           mode === "no pushes"
@@ -97,7 +98,7 @@ export class Alerts {
   async mayOffer() {
     return (
       this.#store.client.knows("push.register") &&
-      localStorage.getItem(MODE_KEY) !== "off" &&
+      deviceStorage.getItem(MODE_KEY) !== "off" &&
       (needsHomeScreen() || (globalThis.Notification?.permission ?? "denied") !== "denied") &&
       !(await this.isSwitchedOn())
     );
@@ -120,7 +121,7 @@ export class Alerts {
   }
 
   get #isOnWithoutPushes() {
-    return this.isOn && localStorage.getItem(MODE_KEY) === "no pushes";
+    return this.isOn && deviceStorage.getItem(MODE_KEY) === "no pushes";
   }
 
   async #switchPushes() {

@@ -13,8 +13,12 @@ export class Chime {
 
   /** Call this during a user gesture: browsers block audio until then. */
   unlock() {
-    if (this.#context || !globalThis.AudioContext) return;
-    this.#context = new AudioContext();
+    if (this.#context) return;
+    try {
+      this.#context = new AudioContext();
+    } catch {
+      return; // Web Audio is unavailable, as in Safari's Lockdown Mode
+    }
     // Suspend the context while it is idle, because a running AudioContext keeps the audio device awake.
     this.#context.resume().then(
       () => this.#isResting || this.#context.suspend(),

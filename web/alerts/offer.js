@@ -2,6 +2,7 @@
 // message, because that is when notifications become useful.
 
 import { keyOf } from "../base_url.js";
+import { deviceStorage } from "../browser/storage.js";
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
@@ -23,14 +24,14 @@ export function notificationOffer(store, alerts, signal) {
       label,
     );
   store.on("messages", async () => {
-    if (localStorage.getItem(ASKED_KEY) || !store.isLooking || !(await alerts.mayOffer())) return;
-    localStorage.setItem(ASKED_KEY, "yes");
+    if (deviceStorage.getItem(ASKED_KEY) || !store.isLooking || !(await alerts.mayOffer())) return;
+    deviceStorage.setItem(ASKED_KEY, "yes");
     element.replaceChildren(
       h("span", {}, t("Get notified of new messages?")),
       answer(t("Turn on"), () => alerts.toggle()),
       answer(t("No, thanks")),
     );
   });
-  signal.addEventListener("abort", () => localStorage.removeItem(ASKED_KEY));
+  signal.addEventListener("abort", () => deviceStorage.removeItem(ASKED_KEY));
   return element;
 }

@@ -10,6 +10,7 @@ import { nodeResolve } from "@rollup/plugin-node-resolve";
 import { transform } from "esbuild";
 import { rollup } from "rollup";
 
+import { BASELINE } from "../browser/baseline.js";
 import { emojiCodes, emojiTable } from "./emoji_table.js";
 import { cataloguesPlugin, readCatalogues } from "./catalogues.js";
 import { lazyStyles } from "./lazy_styles.js";
@@ -22,6 +23,11 @@ const STYLE = / *<link rel="stylesheet" href="([^"]+)">\n/g;
 const SCRIPT = /<script type="module" src="([^"]+)">/;
 /** Copyright notices of MIT-licensed libraries whose npm packages contain no licence file. */
 const MIT_NOTICES = { thumbhash: "Copyright (c) 2023 Evan Wallace" };
+
+const BROWSERS = Object.entries(BASELINE).map(entry => entry.join(" "));
+/** Added to each page as plain HTML, because the script may not run at all. css/base.css controls its visibility. */
+const CANNOT_START = `  <main id="cannot-start"><h1>Trouble loading?</h1><p>Caucus needs JavaScript and a recent browser:
+    ${BROWSERS.join(", ")} or later. Update your browser or check your connection.</p></main>\n`;
 
 const outputs = new Map(); // name -> content
 const sources = new Set();
@@ -90,6 +96,7 @@ async function bundlePage(path) {
     path,
     html
       .replace(STYLE, "")
+      .replace("</body>", `${CANNOT_START}</body>`)
       .replace("favicon.svg", icon)
       .replace(SCRIPT, `<link rel="stylesheet" href="${style}">\n` + `  <script type="module" src="${scripts[0]}">`),
   );

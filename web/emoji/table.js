@@ -1,6 +1,7 @@
 // The lazy-loaded emoji table, shortcode replacement, and this browser's recently used emoji.
 
 import { keyOf } from "../base_url.js";
+import { deviceStorage } from "../browser/storage.js";
 
 const RECENT_KEY = keyOf("emoji");
 const RECENT_MAX = 16;
@@ -56,18 +57,10 @@ export function replaceEmojiCodes(text) {
 
 /** Returns the recently used emoji, most recent first. */
 export function recentEmoji() {
-  try {
-    return localStorage.getItem(RECENT_KEY)?.split(" ") ?? [];
-  } catch {
-    return []; // storage may be blocked in an iframe
-  }
+  return deviceStorage.getItem(RECENT_KEY)?.split(" ") ?? [];
 }
 
 export function rememberEmoji(emoji) {
   const recent = [...new Set([emoji, ...recentEmoji()])].slice(0, RECENT_MAX);
-  try {
-    localStorage.setItem(RECENT_KEY, recent.join(" "));
-  } catch {
-    // Storage is unavailable, so the picker will have no "Recent" section.
-  }
+  deviceStorage.setItem(RECENT_KEY, recent.join(" "));
 }

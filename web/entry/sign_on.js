@@ -3,13 +3,14 @@
 
 import { finishSignOn, startSignOn } from "../api.js";
 import { BASE, keyOf } from "../base_url.js";
+import { storeForNextPage, tabStorage } from "../browser/storage.js";
 import { entryLinkIn, activationOf } from "./links.js";
 
 const ATTEMPT_KEY = keyOf("sign-on");
 
 export async function goToProvider() {
   const { url, attempt } = await startSignOn(`${BASE}/`);
-  sessionStorage.setItem(ATTEMPT_KEY, JSON.stringify({ attempt, from: location.href }));
+  storeForNextPage(tabStorage, ATTEMPT_KEY, JSON.stringify({ attempt, from: location.href }));
   location.assign(url);
 }
 
@@ -21,8 +22,8 @@ export function isBackFromProvider() {
 /** Handles the SSO callback and restores the original URL. Returns the new session, or throws a user-facing error. */
 export function takeProviderAnswer() {
   const url = location.href;
-  const { attempt, from = `${BASE}/` } = JSON.parse(sessionStorage.getItem(ATTEMPT_KEY)) ?? {};
-  sessionStorage.removeItem(ATTEMPT_KEY);
+  const { attempt, from = `${BASE}/` } = JSON.parse(tabStorage.getItem(ATTEMPT_KEY)) ?? {};
+  tabStorage.removeItem(ATTEMPT_KEY);
   history.replaceState(null, "", from);
   const link = entryLinkIn(location.hash);
   return finishSignOn({

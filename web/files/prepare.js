@@ -45,6 +45,27 @@ function refuseToClean() {
   );
 }
 
+/** Fingerprinting protection can make a canvas return blank or random pixels, which would replace the user's image. */
+function isCanvasReadable() {
+  try {
+    const context = h("canvas", { width: 4, height: 4 }).getContext("2d");
+    context.fillRect(0, 0, 4, 4);
+    // Expect opaque black, but allow the invisible noise that milder protection adds.
+    return context.getImageData(0, 0, 4, 4).data.every((value, i) => (i % 4 === 3 ? 255 - value : value) < 32);
+  } catch {
+    return false;
+  }
+}
+
+/** Returns an ImageBitmap, or null if this browser cannot decode or redraw the image. */
+async function decodeImage(file) {
+  try {
+    return isCanvasReadable() ? await createImageBitmap(file) : null;
+  } catch {
+    return null;
+  }
+}
+
 /** Draws the rectangle {x?, y?, width, height} of `source` on a new canvas. */
 function drawScaled(source, { x = 0, y = 0, width, height }, scale) {
   const fit = length => Math.max(1, Math.round(length * Math.min(1, scale)));
@@ -82,7 +103,7 @@ async function makeThumbnail(source, file, isAnimated = false) {
 }
 
 async function preparePicture(file, mustClean) {
-  const bitmap = await createImageBitmap(file).catch(() => null);
+  const bitmap = await decodeImage(file);
   if (!bitmap) return mustClean ? refuseToClean() : { file };
   try {
     const animation = await readAnimation(file);
@@ -108,7 +129,7 @@ async function measureVideo(file) {
     setTimeout(resolve, VIDEO_TIMEOUT_MS);
   });
   const { videoWidth: width, videoHeight: height } = video;
-  const measured = width > 0 ? measure(video, { width, height }) : {};
+  const measured = width > 0 && isCanvasReadable() ? measure(video, { width, height }) : {};
   URL.revokeObjectURL(video.src);
   video.src = "";
   return measured;
@@ -130,9 +151,8 @@ export async function prepareFile(file, { isOriginal }) {
 
 /** Crops an image to a small centred square and returns it as a File. */
 export async function prepareAvatar(file) {
-  const bitmap = await createImageBitmap(file).catch(() => {
-    throw new Error(t("This browser cannot read the image. Try a JPEG or a PNG."));
-  });
+  const bitmap = await decodeImage(file);
+  if (!bitmap) throw new Error(t("This browser cannot read the image. Try a JPEG or a PNG."));
   const side = Math.min(bitmap.width, bitmap.height);
   const canvas = drawScaled(
     bitmap,

@@ -1,22 +1,19 @@
 // Selects the UI language from the user's setting, falling back to the browser's languages.
 
 import { keyOf } from "../base_url.js";
+import { deviceStorage, storeForNextPage } from "../browser/storage.js";
 import { direction, findLanguage, language, setLanguage } from "./i18n.js";
 
 const CHOICE_KEY = keyOf("language");
 
 /** Returns the language that the user selected in the settings, if any. */
 export function chosenLanguage() {
-  try {
-    return localStorage.getItem(CHOICE_KEY);
-  } catch {
-    return null; // storage may be blocked in an iframe
-  }
+  return deviceStorage.getItem(CHOICE_KEY);
 }
 
 /** Saves the language ("" for the browser default) and reloads, because views translate their strings only once. */
 export function chooseLanguage(tag) {
-  localStorage.setItem(CHOICE_KEY, tag);
+  storeForNextPage(deviceStorage, CHOICE_KEY, tag);
   location.reload();
 }
 

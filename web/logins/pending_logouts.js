@@ -2,6 +2,7 @@
 
 import { revokeToken } from "../api.js";
 import { keyOf } from "../base_url.js";
+import { deviceStorage } from "../browser/storage.js";
 
 const PENDING_KEY = keyOf("pending-logouts");
 const RETRY_MS = 10_000;
@@ -9,12 +10,12 @@ const RETRY_MS = 10_000;
 let onAttempt = () => {};
 
 function readPending() {
-  return localStorage.getItem(PENDING_KEY)?.split(" ") ?? [];
+  return deviceStorage.getItem(PENDING_KEY)?.split(" ") ?? [];
 }
 
 function writePending(tokens) {
-  if (tokens.length > 0) localStorage.setItem(PENDING_KEY, [...new Set(tokens)].join(" "));
-  else localStorage.removeItem(PENDING_KEY);
+  if (tokens.length > 0) deviceStorage.setItem(PENDING_KEY, [...new Set(tokens)].join(" "));
+  else deviceStorage.removeItem(PENDING_KEY);
 }
 
 async function revokeAll(tokens) {

@@ -22,7 +22,7 @@ function link(name, label, onClick) {
 }
 
 /** Lists each language by its native name, so that users can find theirs whatever the current language is. */
-function languageField() {
+function languageField(store) {
   const options = LANGUAGES.map(tag =>
     h(
       "option",
@@ -32,7 +32,7 @@ function languageField() {
   );
   const select = h(
     "select",
-    { onChange: () => chooseLanguage(select.value) },
+    { onChange: () => store.attempt(() => chooseLanguage(select.value)) },
     h("option", { value: "" }, t("Browser default")),
     options,
   );
@@ -48,7 +48,7 @@ function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLog
     section(t("Appearance"), h("div", { class: "settings-fields" }, compactSetting(store))),
     section(
       t("General"),
-      languageField(),
+      languageField(store),
       knows("profile.set") && store.may("profile") && link("person", t("Your profile"), () => editProfile(store)),
       knows("block.add") && link("block", t("Blocked users"), () => showBlocked(store)),
       !isTouchScreen() && link("keyboard", t("Keyboard shortcuts"), showKeys),

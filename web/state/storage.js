@@ -2,6 +2,7 @@
 
 import { rememberedSession } from "../api.js";
 import { keyOf } from "../base_url.js";
+import { deviceStorage } from "../browser/storage.js";
 import { indexedDbStorage } from "../caucus.js";
 
 /** This localStorage key holds the id of a logged-out user whose pending uploads are not deleted yet. */
@@ -25,14 +26,14 @@ function emptyStorage(storage) {
 
 /** Deletes a user's pending uploads at logout. */
 export async function forgetFilesOf(user) {
-  localStorage.setItem(LOGGED_OUT_KEY, user);
+  deviceStorage.setItem(LOGGED_OUT_KEY, user);
   await emptyStorage(fileStorageOf(user));
-  localStorage.removeItem(LOGGED_OUT_KEY);
+  deviceStorage.removeItem(LOGGED_OUT_KEY);
 }
 
 /** Runs at startup, in case a tab was closed during logout before it had emptied the databases. */
 export function finishLogout() {
-  const user = localStorage.getItem(LOGGED_OUT_KEY);
+  const user = deviceStorage.getItem(LOGGED_OUT_KEY);
   if (user) forgetFilesOf(user);
   if (!rememberedSession()) emptyStorage(cacheStorage);
 }

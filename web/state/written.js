@@ -2,6 +2,7 @@
 // and are deleted at logout.
 
 import { keyOf } from "../base_url.js";
+import { findStorage, MemoryStorage } from "../browser/storage.js";
 
 /** The total size of unsent messages, in characters, beyond which the composer accepts no more.
  * Browsers allow about 5 million characters per origin. */
@@ -27,7 +28,7 @@ export class Written {
   #lastOrder = 0;
   #forgotten = false;
 
-  constructor(user, storage = localStorage) {
+  constructor(user, storage = findStorage("localStorage") ?? new MemoryStorage()) {
     this.#storage = storage;
     // User ids cannot contain a slash, so the prefixes of two users never overlap.
     this.#unsent = `${keyOf("unsent")}/${user}/`;

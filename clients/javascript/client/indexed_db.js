@@ -23,9 +23,15 @@ function runTransaction(database, change) {
     const [keys, values] = [store.getAllKeys(), store.getAll()];
     values.onsuccess = () => {
       const before = new Map(keys.result.map((key, i) => [key, values.result[i]]));
-      const after = change(before);
-      writeDifference(store, before, after);
-      transaction.oncomplete = () => resolve(after);
+      try {
+        const after = change(before);
+        writeDifference(store, before, after);
+        transaction.oncomplete = () => resolve(after);
+      } catch (error) {
+        // `put` throws if the browser cannot store a value's type.
+        reject(error);
+        transaction.abort();
+      }
     };
     transaction.onabort = () => reject(transaction.error);
   });
