@@ -1,4 +1,4 @@
-# Runs the sanitizers and fuzzers, which are too slow for every change.
+# Runs the sanitizers, fuzzers and cross-browser tests, which are too slow for every change.
 name: Nightly
 
 on:
@@ -19,6 +19,7 @@ jobs:
           - { name: asan-ubsan, command: test --sanitize }
           - { name: tsan, command: check tsan }
           - { name: fuzz, command: check fuzz 300 }
+          - { name: browsers, command: check browsers }
     runs-on: ubuntu-latest
     timeout-minutes: 180
     container:
@@ -42,4 +43,5 @@ jobs:
           name: logs-${{ matrix.name }}
           path: |
             build/*/*.log
+            build/browsers
             build/*/Testing/Temporary/LastTest.log

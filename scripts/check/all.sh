@@ -20,6 +20,7 @@ step build plain # finds missing includes that the unity build hides
 step test --sanitize
 step check package
 step check upgrade
+step check browsers
 step check s3
 step check openapi
 step check monitoring

@@ -54,6 +54,13 @@ packages_of() {
       # Without a font, Chromium draws text as empty boxes.
       echo chromium-headless-shell fonts-dejavu-core
       ;;
+    desktop)
+      # A virtual X11 desktop with a window manager, real input and screenshots.
+      echo xvfb openbox xdotool scrot fonts-dejavu-core
+      ;;
+    chromium) echo chromium-driver ;;
+    firefox) echo firefox-esr ;;
+    webkit) echo 'webkitgtk-webdriver|webkit2gtk-driver' ;;
     openapi)
       command -v go >/dev/null || echo golang-go
       command -v javac >/dev/null || echo default-jdk-headless

@@ -9,15 +9,19 @@ export class ReverseProxy {
   /** Paths that were requested outside the prefix. */
   strays = [];
   #server;
+  #port = 0;
   #sockets = new Set();
 
   /** `folder` is a path such as "/chat/". Like nginx by default, a proxy with `dropsUpgrade` forwards
-   * WebSocket handshakes as plain requests, and one with `host` replaces that header. */
-  static async start(node, folder, { dropsUpgrade = false, host } = {}) {
+   * WebSocket handshakes as plain requests, and one with `host` replaces that header. `prelude` is code
+   * that the proxy prepends to the web client's main script. */
+  static async start(node, folder, { dropsUpgrade = false, host, prelude } = {}) {
     const proxy = new ReverseProxy();
     proxy.#server = createServer((asked, answer) => {
       const path = proxy.#innerPath(asked.url, folder);
       if (path === null) return answer.writeHead(404).end();
+      const hasPrelude = prelude && /^\/app-\w+\.js$/.test(path);
+      if (hasPrelude) delete asked.headers["accept-encoding"];
       asked.pipe(
         request(
           {
@@ -28,7 +32,9 @@ export class ReverseProxy {
             headers: { ...asked.headers, ...(host && { host }), ...(dropsUpgrade && { connection: "close" }) },
           },
           reply => {
+            if (hasPrelude) delete reply.headers["content-length"];
             answer.writeHead(reply.statusCode, reply.headers);
+            if (hasPrelude) answer.write(prelude);
             reply.pipe(answer);
           },
         ).on("error", () => answer.destroy()),
@@ -37,10 +43,22 @@ export class ReverseProxy {
     proxy.#server.on("connection", socket => proxy.#keep(socket));
     if (!dropsUpgrade)
       proxy.#server.on("upgrade", (asked, socket, head) => proxy.#upgrade(node, folder, asked, socket, head));
-    proxy.#server.listen(0, "127.0.0.1");
-    await once(proxy.#server, "listening");
-    proxy.url = `http://127.0.0.1:${proxy.#server.address().port}${folder}`;
+    await proxy.listen();
+    proxy.url = `http://127.0.0.1:${proxy.#port}${folder}`;
     return proxy;
+  }
+
+  /** After `stop`, listens on the same port again. */
+  async listen() {
+    await once(this.#server.listen(this.#port, "127.0.0.1"), "listening");
+    this.#port = this.#server.address().port;
+  }
+
+  /** Delays all data to the connected clients until the returned function is called. */
+  holdResponses() {
+    const held = [...this.#sockets].filter(socket => socket.localPort === this.#port);
+    for (const socket of held) socket.cork();
+    return () => held.forEach(socket => socket.uncork());
   }
 
   async stop() {
