@@ -27,9 +27,12 @@ async function nodeKey() {
 
 /** Whether this is a browser tab on an iPhone or iPad, where only an installed app can show notifications. */
 export function needsHomeScreen() {
-  const { userAgent, maxTouchPoints, standalone } = navigator;
-  // Safari on an iPad sends the user agent of a Mac.
-  const isIos = /iPhone|iPad/.test(userAgent) || (/Macintosh/.test(userAgent) && maxTouchPoints > 1);
+  const { userAgent, maxTouchPoints, standalone, vendor } = navigator;
+  // Safari on an iPad sends the user agent of a Mac, and an in-app browser may send any user agent.
+  const isIos =
+    /iPhone|iPad/.test(userAgent) ||
+    (/Macintosh/.test(userAgent) && maxTouchPoints > 1) ||
+    (/^Apple/.test(vendor) && !globalThis.Notification);
   return isIos && !standalone && isSecureContext && !(globalThis.Notification && globalThis.PushManager);
 }
 
