@@ -256,6 +256,7 @@ export class Tray {
   #footOf(batch) {
     const { key, message, attachments } = batch;
     const isOnline = this.#store.client.state === "online";
+    const isUnsaved = batch.isKept === false;
     const hasChoice = attachments.some(canBeOriginal);
     const state = message && (attachments.some(({ error }) => error) ? t("Not sent") : t("Sends after the upload"));
     const onChange = ({ target }) => {

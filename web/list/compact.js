@@ -1,18 +1,19 @@
 // The compact mode of the conversation list. The choice is stored per browser, because it depends on the screen size.
 
 import { keyOf } from "../base_url.js";
+import { deviceStorage } from "../browser/storage.js";
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 
 const KEY = keyOf("compact-list");
 
 export function isCompact() {
-  return localStorage.getItem(KEY) === "true";
+  return deviceStorage.getItem(KEY) === "true";
 }
 
 export function compactSetting(store) {
   const onChange = ({ target }) => {
-    localStorage.setItem(KEY, target.checked);
+    deviceStorage.setItem(KEY, target.checked);
     store.changed();
   };
   return h(

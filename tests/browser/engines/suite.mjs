@@ -194,6 +194,8 @@ describe(ENGINE, () => {
     await tab.sees(".attachment");
     await tab.typeInto("#composer", "Attached in a tunnel\n");
     await tab.sees(".tray-message");
+    // Under automation, as in Safari's private windows, WebKit cannot store files in IndexedDB.
+    if (ENGINE === "webkit") await tab.sees(".tray", "Keep this page open");
     await proxy.listen();
     await desktop.setOnline(true);
     for (const text of ["Written in a tunnel", "Attached in a tunnel"]) await findStored(text);
