@@ -286,7 +286,9 @@ export class Tray {
                   textButton(t("Discard"), () => this.#discard(batch)),
                 ],
           ),
+        // Safari on iOS ignores `beforeunload`, so the warning must also be on the page.
+        isUnsaved && h("div", {}, t("Keep this page open until the upload has finished.")),
       );
-    return { key, build, version: [hasChoice, state, isOnline].join() };
+    return { key, build, version: [hasChoice, isUnsaved, state, isOnline].join() };
   }
 }
