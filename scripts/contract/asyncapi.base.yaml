@@ -225,6 +225,7 @@ components:
             from_name: { type: string }
             text: { type: string, description: The message text. Included only in Web Push notifications. }
             unread: { type: integer, minimum: 1 }
+            badge: { type: integer, minimum: 1, description: "The conversation's unread mentions and thread replies. Present at the level `mentions`, unless equal to `unread`." }
         - description: The user has read the conversation.
           type: object
           required: [type, user, conv]
