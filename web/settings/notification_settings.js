@@ -104,9 +104,11 @@ export function sharedSettings({ client }, alerts) {
     element.addEventListener("change", ({ target }) =>
       problem.attempt(async () => {
         hours.element.hidden = !isQuiet.checked;
+        // The level also differs after a failed attempt to save it.
+        const hasNewLevel = target === level || level.value !== (client.hello.group_level ?? "all");
         await client.request("notifications.set", {
           hide_text: !showsText.checked,
-          ...(target === level && { group_level: level.value }),
+          ...(hasNewLevel && { group_level: level.value }),
           ...(isQuiet.checked && { quiet_hours: hours.read() }),
         });
         alerts.forgetSettings();
