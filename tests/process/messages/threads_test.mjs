@@ -1,15 +1,17 @@
-// Tests unread counts after a send, and after thread-only replies.
+// Tests unread counts after a send, and followed threads.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
+import { Receiver } from "../lib/receiver.mjs";
 import { mint } from "../lib/token.mjs";
+import { until } from "../lib/wait.mjs";
 
 let node, ann, bob, cat;
 
 before(async () => {
-  node = await Node.start();
+  node = await Node.start({ args: ["--push-private"] });
   [ann, bob, cat] = await Promise.all(
     ["ann", "bob", "cat"].map(async user => {
       await node.register(user);
@@ -131,21 +133,39 @@ test("threads are listed unread first across conversations, and follow changes r
   assert.deepEqual(rowsOf(await dan.ask("thread.list", { before: first.next })), ["2,0,1,2"]);
   await dan.ask("thread.unfollow", { conv: convs[0], thread: 1 });
   await phone.event("the change", ({ ev, following }) => ev === "thread.followed" && !following);
-  await dan.ask("conv.leave", { conv: convs[1] });
+  await dan.ask("conv.delete", { conv: convs[1] });
   assert.deepEqual(rowsOf(await dan.ask("thread.list")), ["2,0,1,2"]);
 });
 
 test("`sync` and `conv.list` do not grow with read threads", async () => {
   const conv = await newGroup();
   const countFields = async threads => {
-    const { cursor } = await ann.ask("sync");
     for (let i = 0; i < threads; i++) {
       const { seq } = await reply(cat, conv, (await ann.send(conv, "root")).seq, IN_THREAD);
       await ann.ask("mark.thread", { conv, seq });
     }
+    const { cursor } = await ann.ask("sync");
+    await cat.send(conv, "news");
     const pages = [await ann.ask("sync", { cursor }), await ann.ask("conv.list")];
     return pages.map(page => JSON.stringify(page.conversations.find(row => row.conv === conv)).split(",").length);
   };
-  await countFields(1);
   assert.deepEqual(await countFields(1), await countFields(20));
+});
+
+test("at the level `mentions`, a reply in a thread that the user replied in is pushed", async t => {
+  const receiver = await Receiver.start();
+  t.after(() => receiver.stop());
+  await node.register("eve");
+  const eve = await Client.open(node, mint(node, "eve"), { active: false });
+  await eve.ask("push.register", receiver.webhook("phone"));
+  const { conv } = await eve.ask("conv.create", { kind: "group", members: ["cat"] });
+  await eve.ask("conv.notify", { conv, level: "mentions" });
+  await cat.send(conv, "1");
+  await reply(eve, conv, 1, IN_THREAD);
+  for (const thread_only of [true, false]) {
+    const { seq } = await reply(cat, conv, 1, { ...IN_THREAD, thread_only });
+    const push = await until("the push", () => receiver.taken("phone").find(one => one.seq === seq));
+    assert.deepEqual([push.reason, push.thread], ["thread", 1]);
+  }
+  assert.equal(await repliesOf(eve, conv), "3 4");
 });
