@@ -2,6 +2,7 @@
 
 import { BASE } from "../base_url.js";
 import { t, tc } from "../i18n/i18n.js";
+import { bansTab } from "../moderation/bans.js";
 import { showCard } from "../people/card.js";
 import { ask } from "../ui/ask.js";
 import { avatarOf } from "../ui/avatar.js";
@@ -10,6 +11,7 @@ import { h } from "../ui/dom.js";
 import { membersText, nameOf, shortTimeOf } from "../ui/format.js";
 import { linkOf } from "../ui/names.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
+import { tabbedPanels } from "../ui/tabs.js";
 import { GroupMembers } from "../views/group_members.js";
 import { defaultGroupRow, isDefaultGroup, setDefaultGroup } from "./default_groups.js";
 
@@ -50,6 +52,7 @@ function manageGroup(group, tab, list) {
     await store.reloadMembers(conv);
   }
   const members = new GroupMembers(store, reload);
+  const bans = bansTab(store, conv);
   const enter = () =>
     attempt(async () => {
       await client.addMembers(conv, [store.me]);
@@ -57,10 +60,14 @@ function manageGroup(group, tab, list) {
     });
   const dialog = showDialog(
     nameOf(group),
-    members.element,
-    client.hello.operator && defaultSwitch(group, tab, attempt),
+    h(
+      "div",
+      { class: "group-actions" },
+      client.hello.operator && defaultSwitch(group, tab, attempt),
+      textButton(client.conversations.has(conv) ? t("View group") : t("Join group"), enter),
+    ),
     problem,
-    textButton(client.conversations.has(conv) ? t("View group") : t("Join group"), enter),
+    tabbedPanels([{ label: t("Members"), element: members.element }, bans]).element,
   );
   dialog.classList.add("group-dialog");
   dialog.addEventListener(
@@ -68,7 +75,10 @@ function manageGroup(group, tab, list) {
     store.on("person", user => showCard(store, user)),
   );
   dialog.addEventListener("close", () => list.update(groups => groups.map(row => (row === group ? { ...row } : row))));
-  drawWhileOpen(dialog, store, () => members.draw(group));
+  drawWhileOpen(dialog, store, () => {
+    members.draw(group);
+    bans.draw();
+  });
   attempt(reload);
 }
 
@@ -93,13 +103,13 @@ function rowOf(group, tab, list) {
   );
 }
 
-export function groupsTab(tab) {
-  const { client } = tab;
+/** A searchable list of all groups. `buildRow(group, list)` returns an `li`. */
+export function groupSearch(client, buildRow) {
   const search = h("input", { type: "search", maxlength: 64, autocomplete: "off", onInput: () => list.reloadSoon() });
   const list = new PagedList({
     label: t("Groups"),
     empty: t("No groups found."),
-    rowOf: group => rowOf(group, tab, list),
+    rowOf: group => buildRow(group, list),
     load: async after => {
       const { groups, next } = await client.groups({ all: true, text: search.value.trim() || undefined, after });
       return { items: groups, next };
@@ -107,4 +117,8 @@ export function groupsTab(tab) {
   });
   list.reload();
   return h("div", { class: "stacked" }, field(t("Search groups"), search), list.element);
+}
+
+export function groupsTab(tab) {
+  return groupSearch(tab.client, (group, list) => rowOf(group, tab, list));
 }

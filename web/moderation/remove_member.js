@@ -20,9 +20,12 @@ export async function removeMember({ client, profiles }, conv, user) {
   const isWanted = await ask({
     title: t("Remove {name}?", { name }),
     button: t("Remove"),
-    text: t("{name} will not see new messages in this group, and cannot come back until an admin adds them.", {
-      name,
-    }),
+    text: t(
+      "{name} will not see new messages in this group, and cannot come back until an admin unbans or adds them.",
+      {
+        name,
+      },
+    ),
   });
   if (isWanted) await banMember(client, conv, user);
   return isWanted;

@@ -1,17 +1,19 @@
-// The group details dialog: topic, members, settings and the Leave button.
+// The group details dialog: topic, members, settings, bans and the Leave button.
 
 import { avatarField } from "../files/avatar_field.js";
 import { mayManageHooks, showHooks } from "../hooks/hooks.js";
 import { t } from "../i18n/i18n.js";
 import { isJoinable, mayInviteTo, showInvites } from "../invites/invites.js";
+import { bansTab } from "../moderation/bans.js";
 import { groupPolicy } from "../moderation/group_policy.js";
-import { actingRole } from "../moderation/remove_member.js";
+import { actingRole, outranks } from "../moderation/remove_member.js";
 import { openText } from "../people/open_groups.js";
 import { ask } from "../ui/ask.js";
 import { avatarOf } from "../ui/avatar.js";
 import { field, problemLine, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
 import { nameOf } from "../ui/format.js";
+import { tabbedPanels } from "../ui/tabs.js";
 import { formattedText } from "./formatted_text.js";
 import { explainConflict, GroupMembers } from "./group_members.js";
 import { groupRetention } from "./group_retention.js";
@@ -58,6 +60,8 @@ export class GroupDialog {
   #onLeft;
   #conv = null;
   #members;
+  #bans;
+  #tabs;
   /**
    * The optimistic value of the "Public" checkbox, as {open, seq}. It is shown until the update event with that `seq`
    * arrives.
@@ -119,7 +123,6 @@ export class GroupDialog {
     this.facts = h(
       "div",
       { class: "facts" },
-      this.link,
       this.picture,
       this.textForms.map(({ element }) => element),
       this.openRow,
@@ -134,6 +137,13 @@ export class GroupDialog {
     this.#conv = one.conv;
     this.#choice = null;
     this.#members = new GroupMembers(this.#store);
+    this.#bans = bansTab(this.#store, one.conv);
+    const { client } = this.#store;
+    this.#tabs = tabbedPanels([
+      { label: t("Members"), element: this.#members.element },
+      { label: t("Settings"), element: this.facts, isShown: () => [...this.facts.children].some(row => !row.hidden) },
+      { ...this.#bans, isShown: () => outranks(this.#store.current, client) && client.knows("conv.bans") },
+    ]);
     this.picture.replaceChildren(
       avatarField(this.#store, {
         conv: one.conv,
@@ -147,10 +157,9 @@ export class GroupDialog {
     this.#dialog = showDialog(
       this.heading,
       this.topic,
-      this.#members.element,
-      this.facts,
+      h("div", { class: "group-actions" }, this.link, this.leaveButton),
       this.problem.element,
-      this.leaveButton,
+      this.#tabs.element,
     );
     this.#dialog.classList.add("group-dialog");
     this.#store.refreshLargeGroup(this.#conv);
@@ -186,7 +195,9 @@ export class GroupDialog {
     this.link.hidden = !mayInviteTo(one, this.#store.client);
     this.hooks.hidden = !mayManageHooks(one, this.#store.client);
     this.leaveButton.hidden = !this.#store.mayHere("leave");
+    this.#tabs.draw();
     this.#members.draw(one);
+    this.#bans.draw();
   }
 
   async #change(what) {

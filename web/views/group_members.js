@@ -1,17 +1,17 @@
 // A group's member list, with search, role and moderation controls, and a form for adding members.
 
 import { t } from "../i18n/i18n.js";
-import { muteButton } from "../moderation/mute_button.js";
-import { actingRole, outranks, removeMember } from "../moderation/remove_member.js";
+import { memberMenuItems, roleTexts } from "../moderation/member_menu.js";
+import { actingRole } from "../moderation/remove_member.js";
 import { PeoplePicker } from "../people/picker.js";
 import { personAvatar } from "../ui/avatar.js";
 import { problemLine, textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { membersText, presenceText, shortTimeOf } from "../ui/format.js";
+import { openMenu } from "../ui/menu.js";
 import { foldName, withNames } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
 
-const roles = () => ({ owner: t("Owner"), admin: t("Admin"), member: t("Member") });
 const TYPING_PAUSE_MS = 150;
 
 /** Rethrows `error`, with a clearer message if the last owner tried to leave or step down. */
@@ -71,10 +71,10 @@ export class GroupMembers {
     this.element = h(
       "div",
       { class: "group-members" },
-      h("div", { class: "field members-head" }, this.#count, this.#filter),
-      h("div", { class: "members-scroller" }, list, this.#status, this.#more),
       this.#addForm,
       this.#problem.element,
+      h("div", { class: "field members-head" }, this.#count, this.#filter),
+      h("div", { class: "members-list" }, list, this.#status, this.#more),
     );
   }
 
@@ -136,29 +136,9 @@ export class GroupMembers {
     });
   }
 
-  #rolePicker(user, role) {
-    const { client, profiles } = this.#store;
-    const give = () =>
-      client.setRole(this.#group.conv, [user], select.value).catch(error => {
-        select.value = role;
-        throw error;
-      });
-    const select = h(
-      "select",
-      {
-        class: "role-picker",
-        "aria-label": t("Role of {name}", { name: profiles.nameOf(user) }),
-        onChange: () => this.#change(give),
-      },
-      Object.entries(roles()).map(([value, name]) => h("option", { value, selected: value === role }, name)),
-    );
-    return select;
-  }
-
   #rowOf(user, { role, mutedUntil }) {
     const store = this.#store;
     const { client, profiles } = store;
-    const { conv } = this.#group;
     const name = profiles.nameOf(user);
     const own = user === store.me;
     const presence = store.presenceOf(user, { withLastSeen: true });
@@ -167,9 +147,10 @@ export class GroupMembers {
     const text = isMuted
       ? t("Timed out until {time}", { time: shortTimeOf(mutedUntil) })
       : presenceText(presence, client.nodeTime());
-    const governs = !own && outranks(this.#group, client, role);
-    const givesRoles = outranks(this.#group, client, "owner");
-    const mute = until => this.#change(() => client.mute(conv, user, until));
+    const listItems = () =>
+      memberMenuItems(store, this.#group, { user, role, isMuted }, action => this.#change(action));
+    const hasMenu = listItems().length > 0;
+    const label = t("Manage {name}", { name });
     const build = () =>
       h(
         "li",
@@ -185,11 +166,12 @@ export class GroupMembers {
             h("span", {}, text),
           ),
         ),
-        givesRoles ? this.#rolePicker(user, role) : role !== "member" && h("span", { class: "role" }, roles()[role]),
-        governs && client.knows("conv.mute") && muteButton(client, { name, isMuted, mute }),
-        governs &&
-          iconButton("close", t("Remove {name}", { name }), () => this.#change(() => removeMember(store, conv, user))),
+        role !== "member" && h("span", { class: "role" }, roleTexts()[role]),
+        hasMenu &&
+          iconButton("more", label, event => openMenu(event.currentTarget, label, listItems()), {
+            "aria-haspopup": "menu",
+          }),
       );
-    return { build, version: [name, role, governs, givesRoles, status, text].join("\n") };
+    return { build, version: [name, role, hasMenu, status, text].join("\n") };
   }
 }

@@ -274,7 +274,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     await club.say("ann", conv, "hello");
     const ben = await club.visit("ben", `#/c/${encodeURIComponent(conv)}`);
     const faces = [".chat-face", ".side", ".row"].map(place => ben.page.locator(`${place} ${LOADED}`));
-    await ann.openGroup();
+    await ann.openGroup("Settings");
     await chooseFiles(page, [await makePhoto(page)], "Upload photo");
     await ben.seesNotice("Ann Lee changed the group photo");
     assert.equal(await faces[0].evaluate(image => image.naturalWidth), 256);

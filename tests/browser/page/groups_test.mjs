@@ -45,9 +45,11 @@ withNode("a group", scene => {
   it("can remove members, who then see nothing of it", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await groupOfTwo(scene);
     const dialog = await anna.openGroup();
-    await dialog.getByRole("button", { name: `Remove ${ben.name}` }).click();
+    await anna.manageMember(ben.name, "Remove from group");
     await anna.confirm("Remove");
     await anna.member(ben.name).waitFor({ state: "detached" });
+    await dialog.getByRole("tab", { name: "Banned" }).click();
+    await dialog.getByText("Removed by an admin").waitFor();
     await anna.closeGroup();
     await wasTold(ben, "You are no longer in “Lunch”.");
     await ben.row("Lunch").waitFor({ state: "detached" });
@@ -72,14 +74,14 @@ withNode("a group", scene => {
     };
     await leaveGroup();
     await dialog.getByText("A group needs an owner").waitFor();
-    await dialog.getByLabel(`Role of ${ben.name}`).selectOption("owner");
+    await anna.manageMember(ben.name, "Owner");
     await ben.seesNotice(`${anna.name} made you an owner`);
     await leaveGroup();
     await dialog.waitFor({ state: "hidden" });
     await anna.row("Lunch").waitFor({ state: "detached" });
     await ben.seesNotice(`${anna.name} left`);
     await ben.seesStatus("1 member");
-    await ben.openGroup();
+    await ben.openGroup("Settings");
     await ben.page.getByLabel("Title", { exact: true }).fill("Dinner");
     await ben.page.getByRole("button", { name: "Save title" }).click();
     await ben.closeGroup();
@@ -92,12 +94,12 @@ withNode("a group", scene => {
     await ben.openGroup();
     assert.equal(await ben.page.getByLabel("Add people").filter({ visible: true }).count(), 0);
     await anna.openGroup();
-    await anna.page.getByLabel(`Role of ${ben.name}`).selectOption("admin");
+    await anna.manageMember(ben.name, "Admin");
     await ben.page.getByLabel("Add people").fill(clara.name);
     await ben.page.getByRole("button", { name: "Add", exact: true }).click();
     await ben.member(clara.name).waitFor();
     await anna.member(clara.name).waitFor();
-    assert.equal(await ben.page.getByLabel(`Remove ${anna.name}`).count(), 0);
+    assert.equal(await ben.page.getByLabel(`Manage ${anna.name}`).count(), 0);
     await ben.closeGroup();
     await anna.closeGroup();
     await anna.seesNotice(`You made ${ben.name} an admin`);
@@ -115,7 +117,7 @@ withNode("a group", scene => {
     const join = clara.page.getByRole("button", { name: "Join" }).filter({ visible: true });
     await join.click();
     await wasTold(clara, /\w/);
-    const dialog = await anna.openGroup();
+    const dialog = await anna.openGroup("Settings");
     await dialog.getByLabel("can find and join").check();
     await ben.seesNotice(`${anna.name} changed the group: “Lunch”, public`);
     await join.click();

@@ -96,10 +96,9 @@ describe("the web client", {
     await anna.page.getByRole("alert").getByText("This message has enough reactions.").waitFor();
     refuse("conv.update", "conflict", "no owner");
     await anna.openGroup();
-    const picker = anna.page.getByLabel("Role of anna");
-    await picker.selectOption("member");
+    await anna.manageMember("anna", "Member");
     await anna.page.getByText("A group needs an owner").waitFor();
-    assert.equal(await picker.inputValue(), "owner");
+    assert.equal(await anna.member("anna").locator(".role").textContent(), "Owner");
     await anna.leave();
   });
 
@@ -113,7 +112,7 @@ describe("the web client", {
       }),
       true);
     const anna = await annaInGroup();
-    await anna.openGroup();
+    await anna.openGroup("Settings");
     const box = anna.page.getByRole("checkbox");
     await box.click();
     node.tellEntry(group.say("ben", "Soon?"));
@@ -165,7 +164,8 @@ describe("the web client", {
     await anna.openGroup();
     const dialog = anna.page.getByRole("dialog");
     await dialog.getByRole("button", { name: "Leave group" }).waitFor();
-    for (const label of ["Title", "Add people", "Public:", "Role of ben", "Remove ben"])
+    assert.equal(await dialog.getByRole("tab").count(), 0);
+    for (const label of ["Title", "Add people", "Public:", "Manage ben"])
       assert.equal(await dialog.getByLabel(label).filter({ visible: true }).count(), 0, label);
     node.tellEntry(group.giveRole("ben", ["anna"], "admin"));
     await dialog.getByLabel("Add people").waitFor();

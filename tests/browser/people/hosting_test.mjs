@@ -116,7 +116,7 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     const olga = await club.visit("olga");
     const { page } = olga;
     await olga.open("Ops");
-    await button(await olga.openGroup(), "Incoming webhooks").click();
+    await button(await olga.openGroup("Settings"), "Incoming webhooks").click();
     await page.getByLabel("Name", { exact: true }).fill("Alerts");
     await button(page, "Create webhook").click();
     const address = await page.getByLabel("URL", { exact: true }).inputValue();

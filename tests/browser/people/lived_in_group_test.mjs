@@ -51,22 +51,31 @@ withClub("a long-lived group", ["--server-name", "Lakeside Rowing"], club => {
     await ann.page.locator(".author", { hasText: "Ben Ott" }).waitFor();
     for (const user of ["ben", "zola"]) await club.ask("olga", "user.put", { user, disabled: true });
     await ann.page.locator(".author", { hasText: "Ben Ott (disabled)" }).waitFor();
-    const { page } = await club.visit("olga", "admin#groups");
+    const olga = await club.visit("olga", "admin#groups");
+    const { page } = olga;
     await button(page, "Manage").click();
-    await page.getByLabel("Role of Ann Lee").selectOption("Owner");
+    await olga.manageMember("Ann Lee", "Owner");
     await checkScreen(page, "admin_group");
-    await button(page, "Remove Ben Ott (disabled)").click();
+    await olga.manageMember("Ben Ott (disabled)", "Remove from group");
     await button(page, "Remove").click();
     await page.locator('[data-user="ben"]').waitFor({ state: "detached" });
 
-    const group = await ann.openGroup();
+    const group = await ann.openGroup("Settings");
     await group.getByLabel("Topic").fill("On **Saturday**");
     await ann.page.keyboard.press("Enter");
     await ann.page.locator(".chat-subtitle", { hasText: "On Saturday" }).waitFor();
     assert.equal((await club.ask("ann", "conv.info", { conv })).topic, "On **Saturday**");
+    await group.getByRole("tab", { name: "Members" }).click();
     await group.getByLabel("Search members").fill("emi");
-    await group.getByLabel("Role of Émile Zola (disabled)").waitFor();
+    await group.getByLabel("Manage Émile Zola (disabled)").waitFor();
     assert.equal(await group.locator("[data-user]").count(), 1);
     await checkScreen(ann.page, "group_members");
+
+    await group.getByRole("tab", { name: "Banned" }).click();
+    await button(group, "Unban Ben Ott (disabled)").waitFor();
+    await checkScreen(ann.page, "group_bans");
+    await button(group, "Unban Ben Ott (disabled)").click();
+    await group.getByText("No banned users.").waitFor();
+    assert.deepEqual((await club.ask("ann", "conv.bans", { conv })).bans, []);
   });
 });

@@ -23,10 +23,10 @@ withNode(
       const anna = await club.arrive();
       const { page, name: user } = anna;
       await anna.openGroup();
-      await page.getByRole("button", { name: "Time out Ben Okafor" }).click();
-      await page.getByRole("menuitem", { name: "Time out for 1 hour" }).click();
+      await anna.manageMember("Ben Okafor", "Time out for 1 hour");
       await page.getByText("You timed out Ben Okafor until").waitFor();
       await assert.rejects(club.say("ben", "Hello?"), /muted/);
+      await page.getByRole("tab", { name: "Settings" }).click();
       await page.getByLabel("New members see").selectOption("Only new messages");
       await page.getByLabel("Who can post").selectOption("Only admins");
       await page.getByText("You changed the settings: only admins can post").waitFor();
@@ -113,6 +113,8 @@ withNode(
       assert.doesNotMatch(String(await buttonsIn(page)), /Your profile|Delete account/);
       await page.goBack();
       await anna.openGroup();
+      assert.doesNotMatch(String(await buttonsIn(page)), /Leave|Add|Invite|photo/);
+      await page.getByRole("tab", { name: "Settings" }).click();
       assert.doesNotMatch(String(await buttonsIn(page)), /Leave|Add|Invite|photo/);
       await anna.closeGroup();
 

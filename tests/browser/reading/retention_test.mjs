@@ -14,6 +14,7 @@ withNode("retention", scene => {
     await club.ask("anna", "msg.pin", { seq });
     const { page } = await club.arrive();
     await page.getByRole("button", { name: "Group info" }).click();
+    await page.getByRole("tab", { name: "Settings" }).click();
     await page.getByLabel("Keep messages").selectOption("For 30 days");
     await page.getByRole("button", { name: "Remove", exact: true }).click();
     await page.getByText("messages are deleted after 30 days").waitFor();

@@ -216,14 +216,21 @@ export class Person {
 
   // -- the group dialog -------------------------------------------------------
 
-  async openGroup() {
+  async openGroup(tab) {
     await this.page.getByRole("button", { name: "Group info" }).click();
+    if (tab) await this.page.getByRole("tab", { name: tab }).click();
     return this.page.locator(".group-dialog");
   }
 
   /** The row of a member in the group's dialog. */
   member(name) {
     return this.page.locator(`.group-dialog [data-user="${name}"]`);
+  }
+
+  /** Chooses `item` in the menu of the member with this display name. */
+  async manageMember(name, item) {
+    await this.page.getByRole("button", { name: `Manage ${name}` }).click();
+    await this.page.getByRole("menu").getByText(item, { exact: true }).click();
   }
 
   async closeGroup() {
