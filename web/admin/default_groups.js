@@ -13,13 +13,21 @@ export function defaultGroupRow(box) {
  */
 export async function setDefaultGroup({ client, operate }, conv, isDefault) {
   const { settings } = await operate("GET", "admin/settings");
-  const groups = settings
-    .find(({ name }) => name === "default-groups")
-    .value.split(",")
-    .filter(id => id !== "none" && id !== conv)
+  const groups = defaultGroupsIn(settings)
+    .filter(id => id !== conv)
     .concat(isDefault ? conv : []);
   await operate("PUT", "admin/settings/default-groups", { value: groups.join() || "none" });
   client.hello.default_groups = groups;
+}
+
+function defaultGroupsIn(settings) {
+  const { value } = settings.find(({ name }) => name === "default-groups");
+  return value === "none" ? [] : value.split(",");
+}
+
+/** Updates the copy from the `hello` handshake. */
+export function noteDefaultGroups(client, settings) {
+  client.hello.default_groups = defaultGroupsIn(settings);
 }
 
 export function isDefaultGroup(conv, client) {

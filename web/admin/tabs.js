@@ -10,7 +10,7 @@ import { keysTab } from "./keys.js";
 import { peopleTab } from "./people.js";
 import { reportBadge } from "./report_badge.js";
 import { reportsTab } from "./reports.js";
-import { settingsTab } from "./settings.js";
+import { settingsTab } from "./settings/tab.js";
 import { webhooksTab } from "./webhooks.js";
 
 /** `build({client, store, operate, signal})` returns the tab's element. `signal`

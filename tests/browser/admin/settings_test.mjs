@@ -15,6 +15,15 @@ withNode(
     let page;
     const button = name => page.getByRole("button", { name, exact: true });
     const shows = text => page.getByText(text).waitFor();
+    const row = name => page.locator(`[data-setting="${name}"]`);
+    /** Saves the edited setting, and returns the value that the server stored. */
+    async function save(name, confirm = () => {}) {
+      const response = page.waitForResponse(one => one.url().endsWith(`settings/${name}`) && one.ok());
+      await button("Save").click();
+      await confirm();
+      await row(name).getByText("Saved", { exact: true }).waitFor();
+      return (await (await response).json()).settings.find(setting => setting.name === name).value;
+    }
 
     it("changes a setting, unless a command-line option overrides it", limit, async () => {
       const olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga.berg");
@@ -22,35 +31,50 @@ withNode(
       await olga.createAccount("Olga Berg");
       await page.goto(`${scene.node.url}admin#settings`);
       await shows("Locked by the node option --invites.");
-      assert.equal(await button("Change invites").count(), 0);
-      await button("Change registration").click();
-      await page.getByLabel("Value").selectOption("invite");
-      await button("Save").click();
-      await shows("registration: invite");
+      assert.ok(await row("invites").getByRole("combobox").isDisabled());
+      await row("registration").getByRole("combobox").selectOption("Invited users");
+      assert.equal(await save("registration"), "invite");
       await checkScreen(page, "admin_settings");
+      await row("registration").getByText("Reset to default").click();
+      assert.equal(await save("registration"), "open");
+      await page.getByRole("switch", { name: "Show message text" }).click();
+      assert.equal(await save("push-text"), "off");
+      await page.getByLabel("Pin messages").check();
+      assert.equal(await save("deny"), "pin");
+      await row("max-file").getByRole("spinbutton").fill("1.5");
+      assert.equal(await save("max-file"), "1536K");
     });
 
     it("explains a bad value, and asks before it removes data", limit, async () => {
-      await button("Change keep-messages").click();
-      await page.getByLabel("Value").fill("6m");
+      await row("allow-origin").getByRole("button", { name: "Add" }).click();
+      await page.keyboard.type("shop\n");
+      await row("allow-origin").getByText("Invalid value: shop is not an origin").waitFor();
+      await button("Cancel").click();
+      await row("keep-messages").getByLabel("Unit").selectOption("days");
       await button("Save").click();
-      await shows("could be minutes or months");
-      await page.getByLabel("Value").fill("180d");
-      await button("Save").click();
-      await shows("This deletes about 0 messages");
-      await button("Remove").click();
-      await shows("keep-messages: 180d");
+      await row("keep-messages").getByText("Enter a value from").waitFor();
+      await page.keyboard.type("180");
+      const confirm = async () => {
+        await shows("This deletes about 0 messages");
+        await button("Remove").click();
+      };
+      assert.equal(await save("keep-messages", confirm), "180d");
     });
 
-    it("accepts a key file", limit, async () => {
-      await button("Change jwt-issuer").click();
-      await page.getByLabel("Value").fill("issuer=shop,secret=FILE");
-      await page
-        .getByLabel("File for secret=")
-        .setInputFiles({ name: "secret", mimeType: "text/plain", buffer: Buffer.alloc(32, 200) });
-      await checkScreen(page, "admin_setting_file");
+    it("accepts a key file, and keeps it when another field changes", limit, async () => {
+      const form = row("jwt-issuer");
+      await form.getByRole("button", { name: "Add" }).click();
+      await page.keyboard.type("shop");
+      await form.getByLabel("Key type").selectOption("Shared secret");
       await button("Save").click();
-      await shows("jwt-issuer: issuer=shop,secret=FILE");
+      await shows("“Shared secret” is required.");
+      await form
+        .locator("[type=file]")
+        .setInputFiles({ name: "secret", mimeType: "text/plain", buffer: Buffer.alloc(32, 200) });
+      assert.equal(await save("jwt-issuer"), "issuer=shop,secret=FILE");
+      await form.getByLabel("Audience").fill("chat");
+      await checkScreen(page, "admin_setting_file");
+      assert.equal(await save("jwt-issuer"), "issuer=shop,audience=chat,secret=FILE");
     });
   },
   ["--invites", "members"],

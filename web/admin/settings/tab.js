@@ -1,0 +1,87 @@
+// The server settings tab, for operators. The form is generated from the declarations that the server sends.
+
+import { t } from "../../i18n/i18n.js";
+import { ask } from "../../ui/ask.js";
+import { problemLine, textButton } from "../../ui/dialog.js";
+import { h } from "../../ui/dom.js";
+import { noteDefaultGroups } from "../default_groups.js";
+import { declaredText } from "./parts.js";
+import { SettingRow } from "./row.js";
+import "./settings.css";
+
+async function encodeFile(file) {
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  return { base64: btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join("")) };
+}
+
+/** Saves a setting and returns all settings. Returns undefined if the operator cancels a change that deletes data. */
+async function putSetting(name, { value, files = [] }, operate) {
+  const path = `admin/settings/${name}`;
+  const change = { value, files: await Promise.all(files.map(encodeFile)) };
+  try {
+    return await operate("PUT", path, change);
+  } catch (error) {
+    if (error.code === "bad_request")
+      throw new Error(t("Invalid value: {reason}", { reason: error.message.replace(`${name}: `, "") }));
+    if (error.code !== "conflict") throw error;
+    if (await ask({ title: t("Permanently delete data?"), text: error.message, button: t("Remove") }))
+      return operate("PUT", path, { ...change, confirm: true });
+  }
+}
+
+function sectionLinks(sections) {
+  const links = sections.map(({ firstChild: heading }) =>
+    textButton(heading.textContent, () => {
+      heading.scrollIntoView();
+      heading.focus();
+    }),
+  );
+  return h("nav", { class: "setting-links", "aria-label": t("Settings") }, links);
+}
+
+function formOf(settings, { client, operate, signal }) {
+  const rows = new Map();
+  const sections = new Map();
+
+  async function save(name, change) {
+    const answer = await putSetting(name, change, operate);
+    if (!answer) return;
+    for (const setting of answer.settings) rows.get(setting.name)?.update(setting);
+    noteDefaultGroups(client, answer.settings);
+    return answer.settings.find(setting => setting.name === name);
+  }
+
+  for (const setting of settings) {
+    // During a rolling upgrade, a 1.0.0 node may respond. It sends no `form`.
+    const { name, form = { label: name, description: setting.help, control: {} } } = setting;
+    const title = form.section ? declaredText(form.section) : t("General");
+    if (!sections.has(title))
+      sections.set(title, h("section", { class: "setting-section" }, h("h3", { tabindex: -1 }, title)));
+    rows.set(name, new SettingRow({ ...setting, form }, { client, save: change => save(name, change) }));
+    sections.get(title).append(rows.get(name).element);
+  }
+  const warnOfEdits = event => [...rows.values()].some(row => row.isEdited) && event.preventDefault();
+  addEventListener("beforeunload", warnOfEdits, { signal });
+  return [sectionLinks([...sections.values()]), ...sections.values()];
+}
+
+export function settingsTab(tab) {
+  const problem = problemLine();
+  const body = h("div");
+  async function load() {
+    body.replaceChildren(h("p", { class: "hint" }, t("Loading…")));
+    let content = [textButton(t("Try again"), load)];
+    await problem.attempt(async () => {
+      content = formOf((await tab.operate("GET", "admin/settings")).settings, tab);
+    });
+    body.replaceChildren(...content);
+  }
+  load();
+  return h(
+    "div",
+    { class: "stacked" },
+    h("p", { class: "hint" }, t("Changes apply to all nodes immediately, without a restart.")),
+    problem.element,
+    body,
+  );
+}
